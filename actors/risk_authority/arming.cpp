@@ -13,7 +13,8 @@ Money new_missing_cash_max(const RiskState& state) { return Money::from_units(st
 
 bool finds_only_known_breaks(const RiskState& state, const ReconciliationCompleted& completed) {
   const RiskBreaks& breaks = state.prices.breaks;
-  if (!breaks.known || breaks.missing_cash > breaks.known->cash + new_missing_cash_max(state)) return false;
+  const Money missing = completed.cash ? breaks.missing_cash : std::max(breaks.missing_cash, completed.unproven);
+  if (!breaks.known || missing > breaks.known->cash + new_missing_cash_max(state)) return false;
   std::uint64_t known = breaks.missing_cash > Money{} ? 1 : 0;
   for (const ProductId product : breaks.known->products) known += state.products.at(product).drift != Quantity{} ? 1 : 0;
   return completed.differences <= known;
@@ -40,6 +41,8 @@ void arm_if_reconciled(RiskState& state, const ReconciliationCompleted& complete
   if (completed.cash) {
     breaks.missing_cash = completed.cash->missing;
     breaks.awaited_cash = completed.cash->awaited;
+  } else if (!completed.cash_skipped) {  // while positions differ, only the whole deficit is known
+    breaks.awaited_cash = std::max(completed.unproven - breaks.missing_cash, Money{});
   }
   if (!completed.clean && !finds_only_known_breaks(state, completed)) return;
   state.armed = true;

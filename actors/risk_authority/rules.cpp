@@ -40,6 +40,8 @@ string standing_halt_reason(const BatchCase& asked, const RuleId& rule) {
 // ---- the account may not open at all ----
 Sides disarmed(const BatchCase& asked) { return if_so(!asked.state.armed); }
 string disarmed_reason(const BatchCase& asked) {
+  if (trades_with_known_breaks(asked.state.rules))
+    return "Entry orders are blocked after startup until a reconciliation with the broker finds no new break.";
   return worded(asked.state.rules, legacy::not_reconciled,
                 "Entry orders are blocked until the first clean reconciliation with the broker after startup.");
 }
@@ -360,7 +362,7 @@ string overflow_reason(const BatchCase& asked) {
 
 constexpr auto table = std::to_array<OpeningRule>({
     {text_of(Code::NOT_RECONCILED),
-     "There has been no clean reconciliation with the broker since startup.", disarmed, disarmed_reason},
+     "There has been no reconciliation since startup, or it has found a new break.", disarmed, disarmed_reason},
     {text_of(Code::TRADING_HALTED), "An operator halted entries for the account.", halted, halted_reason},
     {text_of(Code::INPUT_QUARANTINED),
      "An operator quarantined an input of this account, and trading has not been resumed since.",

@@ -179,7 +179,7 @@ BOOST_DESCRIBE_STRUCT(KnownBreaks, (), (cash, products))
 struct RiskBreaks {
   std::uint64_t generation = 0;  // of the journal
   Money missing_cash{};          // as in the last CashCheck
-  Money awaited_cash{};
+  Money awaited_cash{};          // the rest of the last deficit: deposits in transit, or the cost of an unassigned trade
   std::optional<KnownBreaks> known{};  // only while entries wait. None: they need a clean reconciliation
 };
 BOOST_DESCRIBE_STRUCT(RiskBreaks, (), (generation, missing_cash, awaited_cash, known))

@@ -66,7 +66,7 @@ void show(const CommandLine& line) {
                             : state.pause                                ? "paused until 00:00 UTC"
                             : state.armed && !state.scoped_halts.empty() ? "allowed, except as listed"
                             : state.armed                                ? "allowed"
-                                          : "blocked until the first clean reconciliation"});
+                                          : "blocked until a reconciliation finds no new break"});
   for (const auto& [rule, halt] : state.halts)
     standing.row({"  halted by", std::string(rule.text()) + ": " + halt.reason +
                                      (halt.by.empty() ? "" : " (" + std::string(halt.by.text()) + ")")});

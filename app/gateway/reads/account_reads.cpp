@@ -32,7 +32,7 @@ struct Overview {
   std::uint32_t open_positions = 0;  // products
   std::uint32_t open_drifts = 0;
   std::uint32_t stopped_entities = 0;
-  bool armed = false;   // a clean comparison with the venue was seen since the last start
+  bool armed = false;   // a reconciliation has allowed entries since the last start
   bool halted = false;  // openings of the account or a part of it
   std::vector<HaltRow> halts;
   bool conservation_holds = false;

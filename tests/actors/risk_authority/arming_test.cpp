@@ -10,18 +10,22 @@ namespace {
 
 // Unless it is new, it has an equity of 1,000,000 and is trading.
 struct RestartedAccount {
-  explicit RestartedAccount(bool is_new = false) : account(is_new ? Account() : Account::ready()) { account.mark("ETH", 50); }
+  explicit RestartedAccount(bool is_new = false) : account(is_new ? Account() : Account::ready()) {
+    account.give(
+        CapitalAllotted{account.next_key(), InvestorId("ann"), SubscriptionId("sub-1"), account.state().cash, account.now});
+    account.mark("ETH", 50);
+  }
 
   void start(std::uint64_t generation = 0, std::uint16_t rules = newest_rules) {
     account.give(ShardStarted{"node", "build", account.now, generation, rules});
   }
   void drift(const char* product) {
-    account.give(DriftDetected{++drifts, DriftKind::position, ProductId(product), {}, {}, Quantity::whole(-5)});
+    account.give(DriftDetected{++drifts, DriftKind::position, ProductId(product), {}, {}, Quantity::whole(-5), "", account.now});
   }
   // The balance is not compared if `missing` is not given.
   std::vector<Message> compare(std::uint64_t differences, std::optional<std::int64_t> missing = {}, std::int64_t awaited = 0) {
     ReconciliationCompleted completed{++requests, differences == 0, differences};
-    if (missing) completed.cash = CashCheck{Money::whole(*missing), Money::whole(awaited)};
+    if (missing) completed.cash = CashCheck{Money::whole(*missing), Money::whole(awaited), {}, {}, {}, {}};
     return account.give(completed);
   }
   std::string denial(const char* product = "BTC") {
@@ -71,9 +75,28 @@ TEST_CASE("After a start, a known position drift blocks only its product, and a 
     one.compare(3);
     CHECK(one.denial() == "NOT_RECONCILED");
   }
-  one.account.give(DriftResolved{one.drifts, DriftKind::position, DriftResolution::explained_by_fills, ProductId("SOL")});
+  DriftResolved resolved;
+  resolved.resolution = DriftResolution::explained_by_fills;
+  resolved.product = ProductId("SOL");
+  one.account.give(resolved);
   one.compare(2);
   CHECK(one.denial() == "");
+}
+
+TEST_CASE("A known position drift does not excuse cash that goes missing during a restart") {
+  for (const std::int64_t deficit : {0, 30'000, 31'000, 31'001}) {
+    CAPTURE(deficit);
+    RestartedAccount one;
+    const auto compare = [&](std::int64_t unproven, bool skipped) {
+      one.account.give(ReconciliationCompleted{++one.requests, false, 1, {}, false, {}, skipped, Money::whole(unproven)});
+    };
+    one.drift("ETH");
+    compare(30'000, false);  // the cost of a purchase whose price is unknown
+    compare(0, true);
+    one.start();
+    compare(deficit, false);
+    CHECK(one.denial() == (deficit > 31'000 ? "NOT_RECONCILED" : ""));
+  }
 }
 
 TEST_CASE("A new account, a restored journal and older rules need a clean reconciliation") {
