@@ -25,7 +25,10 @@ std::string shortened_text(std::string text, std::size_t bytes_max) {
   return text.erase(end).append(mark);
 }
 
-std::string alert_count_text(std::size_t count) { return std::to_string(count) + (count == 1 ? " new alert" : " new alerts"); }
+std::string alert_count_text(const std::vector<AlertGroup>& alerts) {
+  return std::to_string(alerts.size()) + (alerts.size() == 1 ? " new alert (" : " new alerts (highest severity: ") +
+         std::string(shape::enumerator_name(alerts.at(0).newest.severity)) + ')';
+}
 
 std::string open_alerts_text(std::size_t count) {
   return std::to_string(count) + (count == 1 ? " critical alert is" : " critical alerts are") + " not acknowledged";
@@ -47,7 +50,7 @@ std::string notification_title(const Notification& notification) {
     case NotificationKind::alert:
       break;
   }
-  if (notification.form == NotificationForm::count_only) return alert_count_text(notification.alerts.size());
+  if (notification.form == NotificationForm::count_only) return alert_count_text(notification.alerts);
   const AlertTriggered& first = notification.alerts.at(0).newest;
   const std::size_t more = notification.alerts.size() - 1;
   return std::string(first.rule.text()) + (more == 0 ? "" : " and " + std::to_string(more) + " more");

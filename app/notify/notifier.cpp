@@ -24,6 +24,7 @@ namespace {
 
 constexpr std::int64_t idle_save_interval_ns = 10 * ns_per_s;
 constexpr std::int64_t duty_check_interval_ns = 5 * ns_per_s;
+constexpr std::int64_t switch_retry_ns = 15 * ns_per_s;  // Healthchecks may ignore more than five requests a minute
 constexpr std::int64_t lasting_failure_ns = 10 * ns_per_s;
 constexpr std::int64_t health_check_age_ns_max = 30 * ns_per_s;
 
@@ -280,8 +281,9 @@ class Notifier {
     const Time now = steady_time();
     if (failed) {
       channel.outbox.failed(due, now);
-      // A follow-up is expected to fail, although its destination works.
-      if (due.form != NotificationForm::follow_up) channel.failing_since = channel.failing_since.value_or(began);
+      if (channel.is_switch()) next_switch_check_ = began + std::min(switch_retry_ns, switch_interval_ns());
+      // A full follow-up is expected to fail, although its destination works.
+      if (!due.is_follow_up || due.form != NotificationForm::full) channel.failing_since = channel.failing_since.value_or(began);
       if (now - channel.failing_since.value_or(now) >= lasting_failure_ns) channel.lasting_failure = failure.cause;
     } else {
       channel.outbox.delivered(due, now);

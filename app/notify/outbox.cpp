@@ -1,7 +1,6 @@
 #include "app/notify/outbox.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "app/notify/notification_text.hpp"
 
@@ -10,6 +9,15 @@ namespace {
 
 bool has_elapsed(const std::optional<Time>& since, std::int64_t seconds, Time now) {
   return !since || now.ns - since->ns >= seconds * ns_per_s;
+}
+
+// If even the count fails, the destination is down, and the next attempt is the full message again.
+NotificationForm form_after_failure(const Notification& failed, bool has_failed_before) {
+  if (failed.alerts.empty() || failed.form == NotificationForm::count_only) return NotificationForm::full;
+  if (failed.form == NotificationForm::without_text) return NotificationForm::count_only;
+  if (!has_failed_before) return NotificationForm::full;
+  if (!failed.is_follow_up) return NotificationForm::count_only;
+  return failed.alerts.size() == 1 ? NotificationForm::without_text : NotificationForm::full;
 }
 
 }  // namespace
@@ -82,7 +90,7 @@ std::optional<Notification> Outbox::most_urgent(const AlertGroups& open, const N
   if (auto alerts = contact.active ? due_alerts(now) : std::nullopt) return alerts;
   auto report = for_operator_ ? due_report(open, contact, now) : std::nullopt;
   if ((report && report->kind != NotificationKind::heartbeat) || !contact.active || follow_ups_.empty()) return report;
-  return Notification{.alerts = follow_ups_.front(), .form = NotificationForm::follow_up};
+  return Notification{.alerts = follow_ups_.front(), .is_follow_up = true};
 }
 
 std::optional<Notification> Outbox::take(const AlertGroups& open, const NodeContact& contact, Time now) {
@@ -92,12 +100,14 @@ std::optional<Notification> Outbox::take(const AlertGroups& open, const NodeCont
   due->for_operator = for_operator_;
   if (for_operator_) due->open_critical = open.groups().size();
   if (!failure_) return due;
-  const bool is_same_kind = due->kind == failure_->kind && due->form == failure_->form;
-  if (is_same_kind && failure_->owes_count) {
-    due->form = NotificationForm::count_only;
+  const bool is_same_kind = due->kind == failure_->kind && due->is_follow_up == failure_->is_follow_up;
+  if (is_same_kind && failure_->next_form != NotificationForm::full) {
+    due->form = failure_->next_form;
+    if (due->form == NotificationForm::without_text)
+      due->alerts.front().newest.text = "The text of this alert could not be delivered.";
     return due;
   }
-  const bool is_retry = is_same_kind && due->form == NotificationForm::full && due->alerts.size() <= failure_->alerts;
+  const bool is_retry = is_same_kind && due->alerts.size() <= failure_->alerts;
   const std::int64_t wait_seconds = is_retry ? back_off_seconds_ : std::min(back_off_seconds_, other_wait_seconds_max);
   return has_elapsed(failure_->at, wait_seconds, now) ? due : std::nullopt;
 }
@@ -111,7 +121,7 @@ Offset Outbox::delivered_through(Offset read) const {
 void Outbox::delivered(const Notification& notification, Time now) {
   failure_.reset();
   back_off_seconds_ = 0;
-  if (notification.form == NotificationForm::follow_up) {
+  if (notification.is_follow_up) {
     if (!follow_ups_.empty()) follow_ups_.pop_front();  // clear() may have come in between
     return;
   }
@@ -135,28 +145,22 @@ void Outbox::delivered(const Notification& notification, Time now) {
   sending_ = {};
 }
 
-// A single alert is tried once more without its text, and then given up.
 void Outbox::split_follow_up() {
-  constexpr std::string_view withheld = "The text of this alert could not be delivered.";
+  if (follow_ups_.empty() || follow_ups_.front().size() == 1) return;
   std::vector<AlertGroup>& part = follow_ups_.front();
-  if (part.size() > 1) {
-    const auto middle = part.begin() + std::ssize(part) / 2;
-    std::vector<AlertGroup> first_half(part.begin(), middle);
-    part.erase(part.begin(), middle);
-    follow_ups_.push_front(std::move(first_half));
-  } else if (std::exchange(part.front().newest.text, withheld) == withheld) {
-    follow_ups_.pop_front();
-  }
+  const auto middle = part.begin() + std::ssize(part) / 2;
+  std::vector<AlertGroup> first_half(part.begin(), middle);
+  part.erase(part.begin(), middle);
+  follow_ups_.push_front(std::move(first_half));
 }
 
 void Outbox::failed(const Notification& notification, Time now) {
   constexpr std::int64_t back_off_seconds_max = 300;
-  const bool was_count = notification.form == NotificationForm::count_only;
-  const bool owes_count = notification.form == NotificationForm::full && !notification.alerts.empty() && back_off_seconds_ > 0;
-  failure_ = {now, notification.kind, was_count ? NotificationForm::full : notification.form, notification.alerts.size(),
-              owes_count};
-  if (!was_count) back_off_seconds_ = std::clamp<std::int64_t>(2 * back_off_seconds_, 1, back_off_seconds_max);
-  if (notification.form == NotificationForm::follow_up && !follow_ups_.empty()) split_follow_up();
+  const NotificationForm next_form = form_after_failure(notification, back_off_seconds_ > 0);
+  failure_ = {now, notification.kind, notification.is_follow_up, notification.alerts.size(), next_form};
+  if (notification.form == NotificationForm::full)
+    back_off_seconds_ = std::clamp<std::int64_t>(2 * back_off_seconds_, 1, back_off_seconds_max);
+  if (notification.is_follow_up) split_follow_up();
 }
 
 }  // namespace tally

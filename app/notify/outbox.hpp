@@ -8,6 +8,7 @@
 //              most ten seconds
 //   no blocking  a failure may be an outage or the refusal of one message. So from the second failure on, a message that only
 //              counts the alerts follows at once. If that arrives, the alerts are sent in ever smaller parts, after all else
+//   giving up  a single alert of such a part is dropped only if a shorter form of it arrives right after its failure
 //   recovery   after a failure, an operator gets a heartbeat if nothing else is due, which shows that delivery works again
 #pragma once
 
@@ -23,8 +24,8 @@ BOOST_DESCRIBE_ENUM(NotificationKind, alert, reminder, heartbeat, node_down, tes
 
 enum class NotificationForm : std::uint8_t {
   full,
-  count_only,  // it shows nothing of its alerts
-  follow_up,   // a part of the alerts that were only counted
+  without_text,  // it shows the rule and subject of its one alert
+  count_only,    // it shows only the number of its alerts and their highest severity
 };
 
 struct Notification {
@@ -33,6 +34,7 @@ struct Notification {
   std::size_t open_critical = 0;     // groups that are not acknowledged
   std::string note{};                // only without alerts
   NotificationForm form = NotificationForm::full;
+  bool is_follow_up = false;  // a part of the alerts that were only counted
   bool for_operator = true;
 };
 
@@ -75,9 +77,9 @@ class Outbox {
   struct FailedAttempt {
     Time at;
     NotificationKind kind = NotificationKind::alert;
-    NotificationForm form = NotificationForm::full;
+    bool is_follow_up = false;
     std::size_t alerts = 0;
-    bool owes_count = false;  // the next attempt only counts the alerts
+    NotificationForm next_form = NotificationForm::full;  // a shorter one is tried at once
   };
 
   bool has_room_for(const AlertGroup& group) const;

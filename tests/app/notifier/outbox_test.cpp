@@ -142,7 +142,8 @@ TEST_CASE("Every text is valid UTF-8 within the limit, and shows or counts each 
       for (const std::size_t count : {1U, 2U, 50U}) {
         std::vector<AlertGroup> alerts;
         for (std::size_t at = 0; at < count; ++at)
-          alerts.push_back({{RuleId("RULE_" + std::to_string(at)), Severity::critical, at % 2 ? long_text : "", long_text}, 2});
+          alerts.push_back(
+              {{RuleId("RULE_" + std::to_string(at)), Severity::critical, at % 2 ? long_text : "", long_text, {}}, 2});
         all.push_back({NotificationKind::alert, alerts, count});
         all.push_back({NotificationKind::reminder, alerts, count + 7});
       }
@@ -173,7 +174,7 @@ TEST_CASE("An alert that a destination always refuses blocks neither the alerts 
       to.outbox.add({RuleId("BAD"), Severity::critical, is_in_subject ? "poison" : "", "poison", second(0)}, 1);
       for (Offset at = 2; at <= 5; ++at) to.outbox.add(alert_about(std::to_string(at)), at);
       const std::string count = to.receive(0, 2, "poison");
-      CHECK(count.starts_with("Tallystick (demo): 5 new alerts\n"));
+      CHECK(count.starts_with("Tallystick (demo): 5 new alerts (highest severity: critical)\n"));
       CHECK(mentions(count, "tally") == for_operator);
       CHECK(to.outbox.delivered_through(5) == 0);
       to.outbox.add(alert_about("later"), 6);
@@ -209,6 +210,23 @@ TEST_CASE("An outage of any length loses no alert, even if it ends just before a
   }
 }
 
+TEST_CASE("An outage that begins after the alerts were counted loses neither them nor their texts") {
+  Destination to;
+  for (Offset at = 1; at <= 3; ++at) to.outbox.add(alert_about(std::to_string(at)), at);
+  to.fail(0);
+  to.outbox.failed(to.take(1).value(), second(1));
+  const Notification count = to.take(1).value();
+  REQUIRE(count.form == NotificationForm::count_only);
+  to.outbox.delivered(count, second(1));
+  int attempts = 0;
+  for (std::int64_t at = 1; at < 3'600; ++at) attempts += to.fail(at);
+  CHECK(attempts < 3 * (9 + 3'600 / 300));  // three forms, at doubling intervals up to 300 s
+  CHECK(to.outbox.delivered_through(3) == 0);
+  to.outbox.add(alert_about("later"), 4);
+  CHECK(occurrences(to.receive(3'600, 3'611, "nothing"), "\ntext\n") == 4);
+  CHECK(to.outbox.delivered_through(4) == 4);
+}
+
 TEST_CASE("A destination that refuses a whole flood is owed a bounded number of follow-ups") {
   Destination to;
   const std::size_t flood = (Outbox::follow_ups_max + 3) * Outbox::alerts_per_notification;
@@ -216,8 +234,8 @@ TEST_CASE("A destination that refuses a whole flood is owed a bounded number of 
   std::size_t counts = 0, follow_ups = 0;
   for (std::int64_t at = 0; const auto due = to.take(at); at += 10) {
     counts += due->form == NotificationForm::count_only ? 1 : 0;
-    follow_ups += due->form == NotificationForm::follow_up ? 1 : 0;
-    if (due->form == NotificationForm::full)
+    follow_ups += due->is_follow_up ? 1 : 0;
+    if (due->form == NotificationForm::full && !due->is_follow_up)
       to.outbox.failed(*due, second(at));
     else
       to.outbox.delivered(*due, second(at));

@@ -119,6 +119,15 @@ class NotifierTest(ProgramTest):
         self.assertEqual(refused.returncode, 1)
         self.assertIn("no check with this URL", refused.stderr)
 
+    def test_a_failed_request_of_the_switch_is_repeated_within_the_rate_limit(self):
+        self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+        self.write("url", f"http://{self.receiver.address}/t0ken").chmod(0o600)
+        self.receiver.response = b"OK (not found)"
+        began = time.monotonic()
+        self.start("tally", "notify", "run", "--config", self.configure(deadMansSwitch={"urlFile": "url"}), "--data", "data")
+        self.eventually(lambda: self.receiver.pings > 1)
+        self.assertGreater(time.monotonic() - began, 15)
+
     def test_an_undelivered_alert_survives_the_loss_of_the_leader_and_its_notifier(self):
         venue, addresses = f"127.0.0.1:{free_port()}", {name: f"127.0.0.1:{free_port()}" for name in "abc"}
         default = (ROOT / "cfg/default.yaml").read_text()
