@@ -20,6 +20,7 @@ class JournalLockTest(ProgramTest):
         profile = self.write("profile.yaml", PROFILE.read_text().replace("\n  venue: paper\n", venue))
         self.tally("cluster", "init", "--data", "data", "--name", "a", "--listen", f"127.0.0.1:{free_port()}",
                    "--profile", profile)
+        self.kill(self.start_node("data"))  # creates the lock file
         file, started = self.lock_file(), threading.Event()
 
         def lock_repeatedly():
