@@ -25,12 +25,15 @@ constexpr std::int64_t expired_token_known_ns = 90 * ns_per_day;
 constexpr std::int64_t proxy_gives_up_ns = (webhook_retry_seconds + 20) * ns_per_s;
 constexpr std::int64_t other_node_alerts_ns = 300 * ns_per_s;  // the console that wrote the note may be down
 
+constexpr const char* duplicate_reason =
+    "it repeats an earlier signal. If it was meant as a new one, give each signal its own key";
+
 struct DeliveryNote {
   SignalDelivery delivery{};
   std::string account{};  // empty: unknown, so it concerns all
   std::string user{};
   std::string token{};      // its id
-  std::string relay_key{};  // the signal's key, if the proxy repeats the delivery
+  std::string relay_key{};  // the signal's key, if the proxy repeats the delivery or it is a duplicate transition
   bool is_revoked = false;
   bool has_holders = false;  // set only if the token is revoked
 
@@ -99,14 +102,17 @@ std::string printable_excerpt(std::string text, const std::string& secret, std::
 }
 
 // Fills in as much as the message allows.
-void describe_delivery(const HttpRequest& request, DeliveryNote& note) try {
+void describe_delivery(const HttpRequest& request, bool is_duplicate, DeliveryNote& note) try {
   const boost::json::value body = parse_signal_text(request.body);
   if (const auto* product = body.as_object().if_contains("product"); product && product->is_string())
     note.delivery.product = product->get_string();
   const WebhookAlert alert = parse_alert(body);
   note.delivery.product = alert.product;
   note.delivery.direction = alert.direction;
-  if (request.relayed_at_ms != 0) note.relay_key = relayed_key_for_alert(alert, request.relayed_at_ms).text();
+  if (request.relayed_at_ms != 0)
+    note.relay_key = relayed_key_for_alert(alert, request.relayed_at_ms).text();
+  else if (alert.previous && is_duplicate)
+    note.relay_key = relayed_key_for_alert(alert, note.delivery.at.ns / ns_per_ms).text();
 } catch (const std::exception& error) {
   spdlog::debug("console: a delivery is not a complete webhook alert: {}", error.what());
 }
@@ -222,7 +228,7 @@ void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request,
   const Users::Directory directory = users.directory();
   auto note = secret.empty() ? std::nullopt : note_for_token(*directory, secret, wall_time());
   if (!note || (!is_meant_as_webhook(request) && note->delivery.source.empty())) return;
-  describe_delivery(request, *note);
+  describe_delivery(request, reason == duplicate_reason, *note);
   SignalDelivery& delivery = note->delivery;
   delivery.outcome = outcome;
   delivery.product = printable_excerpt(delivery.product, secret, 64);
@@ -250,10 +256,19 @@ void record_duplicate(const RequestContext& context, Symbol account, const SendS
     });
   });
   record_delivery(context.users, context.mirrors, context.request,
-                  differs ? DeliveryOutcome::refused : DeliveryOutcome::duplicate,
-                  "it repeats an earlier signal. If it was meant as a new one, give each signal its own key");
+                  differs ? DeliveryOutcome::refused : DeliveryOutcome::duplicate, duplicate_reason);
 } catch (const std::exception& error) {
   spdlog::warn("console: cannot check a repeated signal: {}", error.what());
+}
+
+std::vector<IdempotencyKey> duplicate_transitions(Users& users, Symbol account, const std::string& source, ProductId product) {
+  constexpr std::size_t keys_max = 64;
+  std::vector<IdempotencyKey> keys;
+  for (const DeliveryNote& note : delivery_notes_with(*users.directory(), duplicate_reason))
+    if (keys.size() < keys_max && !note.relay_key.empty() && note.concerns(account) && note.delivery.source == source &&
+        boost::algorithm::iequals(note.delivery.product, product.text()))
+      keys.emplace_back(note.relay_key);
+  return keys;
 }
 
 std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Symbol account,

@@ -43,6 +43,9 @@ void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request,
 // delivery counts as refused. Never throws.
 void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal);
 
+// The keys that the source's latest duplicates would have had, if they were transitions (webhook_transition.hpp).
+std::vector<IdempotencyKey> duplicate_transitions(Users& users, Symbol account, const std::string& source, ProductId product);
+
 // Newest first. Without a source, those of all sources that have had a provider's token.
 std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Symbol account,
                                               const std::optional<std::string>& source);

@@ -109,18 +109,31 @@ CommandTold send_transition(const RequestContext& context, Symbol account, const
   };
   const bool is_relayed = context.request.relayed_at_ms != 0;
   const std::int64_t at_ms = is_relayed ? context.request.relayed_at_ms : wall_time().ns / ns_per_ms;
-  const TransitionSignal signal = signal_of_transition(alert, at_ms, is_relayed, history.known_rows());
+  const auto with_duplicates = [&](const SourceHistory& of) {
+    return AlertHistory{of.known_rows(), duplicate_transitions(context.users, account, context.who.of, history.product)};
+  };
+  const TransitionSignal signal = signal_of_transition(alert, at_ms, is_relayed, with_duplicates(history));
   CommandTold response = signal.repeats ? CommandTold{std::string(signal.key.text()), signal.repeats->offset, true, {}, {}, {}}
                                         : submit_command(context, account, command_of(signal));
+  if (response.repeated) record_duplicate(context, account, command_of({signal.key, alert.direction}));
   for (int corrections = 0; corrections < corrections_max; ++corrections) {
-    const auto correction = correction_of_burst(source_history(context, account, alert).known_rows());
-    if (!correction) break;
-    submit_command(context, account, command_of(*correction));
+    const SourceHistory now = source_history(context, account, alert);
+    const AlertHistory alerts = with_duplicates(now);
+    if (const auto correction = correction_of_burst(alerts)) {
+      submit_command(context, account, command_of(*correction));
+      continue;
+    }
+    if (is_burst_in_doubt(alerts)) {
+      response.remarks.emplace_back(
+          "the alerts of its bar allow more than one position, because one was repeated or is late. Compare the followers' "
+          "position with the chart");
+      record_delivery(context.users, context.mirrors, context.request, DeliveryOutcome::refused, response.remarks.back());
+    }
+    break;
   }
   if (!is_stop_loss_ratio(alert.stop_loss_ratio))
     throw Denied(std::string("denied STOP_LOSS_RATIO_OUT_OF_RANGE: ") + stop_ratio_range +
                  (alert.previous->value != 0 ? reversal_still_exits : ""));
-  if (response.repeated) record_duplicate(context, account, command_of({signal.key, alert.direction}));
   return response;
 }
 

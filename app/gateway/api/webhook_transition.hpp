@@ -7,7 +7,8 @@
 //   - the position before the burst, if they lead back to it, or else
 //   - flat, because an alert is still missing.
 // An alert that equals an earlier one of its burst counts again only if it continues from the burst's position, and another
-// alert arrived in between. Otherwise it is a duplicate.
+// alert arrived in between. Otherwise it is a duplicate. But a chart may also make one move twice, so the burst ends flat if it
+// would end elsewhere with all of its duplicates.
 #pragma once
 
 #include "app/gateway/api/webhook_alert.hpp"
@@ -21,12 +22,21 @@ struct TransitionSignal {
   const SignalRow* repeats = nullptr;  // set for a duplicate, which is not sent
 };
 
-// `history` holds the source's signals for the product, newest first. `at_ms` is the time of the alert's arrival. An entry with
+// What a source has sent for a product.
+struct AlertHistory {
+  std::span<const SignalRow> signals;        // newest first
+  std::vector<IdempotencyKey> duplicates{};  // the keys that they would have had
+};
+
+// `at_ms` is the time of the alert's arrival. An entry with
 // an invalid stop ratio becomes a flat signal. Throws Denied if an alert of a later bar arrived first.
 TransitionSignal signal_of_transition(const WebhookAlert& alert, std::int64_t at_ms, bool is_relayed,
-                                      std::span<const SignalRow> history);
+                                      const AlertHistory& history);
 
-// The signal that must follow if the newest one was sent without knowing the rest of its burst, as by two consoles at once.
-std::optional<TransitionSignal> correction_of_burst(std::span<const SignalRow> history);
+// The signal that must follow if the newest one did not know the rest of its burst: a duplicate, or another console's alert.
+std::optional<TransitionSignal> correction_of_burst(const AlertHistory& history);
+
+// Whether followers may hold a position that the chart has left, or were kept out of its position, because of the newest burst.
+bool is_burst_in_doubt(const AlertHistory& history);
 
 }  // namespace tally

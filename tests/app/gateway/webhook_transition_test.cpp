@@ -15,6 +15,8 @@ using Moves = std::vector<std::string>;  // "FL" is flat to long. "Fl" has a bad
 // The journal's signals, as every console sees them.
 struct ChartAccount {
   std::vector<SignalRow> rows;  // newest first
+  std::vector<IdempotencyKey> duplicates;
+  IdempotencyKey last_key;
   std::int64_t now_ms = 1'700'000'000'000;
 
   static Direction direction_of(char letter) {
@@ -25,8 +27,11 @@ struct ChartAccount {
   TransitionSignal decide(const std::string& move, const std::string& key, bool is_relayed = false) {
     WebhookAlert alert{"P", direction_of(move[1]), key, move[1] == 'F' ? std::nullopt : std::optional(ratio_of(move[1]))};
     alert.previous = direction_of(move[0]);
-    return signal_of_transition(alert, ++now_ms, is_relayed, rows);
+    last_key = relayed_key_for_alert(alert, ++now_ms);
+    return signal_of_transition(alert, now_ms, is_relayed, history());
   }
+  AlertHistory history() const { return {rows, duplicates}; }
+  bool is_in_doubt() const { return is_burst_in_doubt(history()); }
   void record(const TransitionSignal& signal) {
     SignalRow row;
     row.offset = rows.size() + 1;
@@ -38,8 +43,13 @@ struct ChartAccount {
   // Returns the position after the last alert.
   char send(const Moves& moves, const std::string& key = "bar") {
     for (const std::string& move : moves) {
-      if (const TransitionSignal signal = decide(move, key); !signal.repeats) record(signal);
-      REQUIRE_FALSE(correction_of_burst(rows));
+      if (const TransitionSignal signal = decide(move, key); !signal.repeats) {
+        record(signal);
+      } else {
+        duplicates.push_back(last_key);
+        if (const auto correction = correction_of_burst(history())) record(*correction);
+      }
+      REQUIRE_FALSE(correction_of_burst(history()));
     }
     return position();
   }
@@ -76,6 +86,7 @@ TEST_CASE("Different alerts of one bar end in the chart's position in every orde
       for (const std::string& key : {std::string("bar"), std::string(), std::string(200, 'k')}) {
         ChartAccount account = chart_in(start);
         REQUIRE(account.send(moves, key) == end);
+        REQUIRE_FALSE(account.is_in_doubt());
         if (end != 'F') REQUIRE(account.rows.front().stop_loss_ratio == ChartAccount::ratio_of(end));
       }
       ChartAccount twice = chart_in(start), racing = chart_in(start);
@@ -85,11 +96,10 @@ TEST_CASE("Different alerts of one bar end in the chart's position in every orde
         blind.push_back(racing.decide(move, "bar"));
       }
       REQUIRE(twice.position() == end);
-      REQUIRE(twice.rows.size() == moves.size() + 1);
       for (const TransitionSignal& signal : blind) racing.record(signal);
-      if (const auto correction = correction_of_burst(racing.rows)) racing.record(*correction);
+      if (const auto correction = correction_of_burst(racing.history())) racing.record(*correction);
       REQUIRE(racing.position() == end);
-      REQUIRE_FALSE(correction_of_burst(racing.rows));
+      REQUIRE_FALSE(correction_of_burst(racing.history()));
     } while (std::ranges::next_permutation(moves).found);
   }
 }
@@ -100,6 +110,31 @@ TEST_CASE("Alerts that arrive in order are followed one by one, even if the char
     ChartAccount account = chart_in(moves.front()[0]);
     for (const std::string& move : moves) REQUIRE(account.send({move}) == move[1]);
   }
+}
+
+TEST_CASE("If a chart repeats a move in one bar, followers end in its position or flat, in every order") {
+  for (Moves moves : chart_paths()) {
+    const char start = moves.front()[0], end = moves.back()[1];
+    std::ranges::sort(moves);
+    do {
+      CAPTURE(start, moves);
+      const char position = chart_in(start).send(moves);
+      REQUIRE((position == end || position == 'F'));
+    } while (std::ranges::next_permutation(moves).found);
+  }
+}
+
+TEST_CASE("A retry at any time leaves followers in the chart's position, or flat, or is reported") {
+  for (const Moves& path : chart_paths())
+    for (std::size_t retried = 0; retried < path.size(); ++retried)
+      for (std::size_t after = retried; after < path.size(); ++after) {
+        Moves moves = path;
+        moves.insert(moves.begin() + static_cast<std::ptrdiff_t>(after) + 1, path[retried]);
+        CAPTURE(moves);
+        ChartAccount account = chart_in(path.front()[0]);
+        const char position = account.send(moves);
+        REQUIRE((position == path.back()[1] || position == 'F' || account.is_in_doubt()));
+      }
 }
 
 TEST_CASE("A retry of a transition changes nothing") {
@@ -119,11 +154,11 @@ TEST_CASE("A transition of an earlier bar does not undo a later one") {
   ChartAccount account = chart_in('L');
   account.send({"FS"}, "bar");
   account.send({"SL"}, "next");
-  CHECK_THROWS_WITH(account.decide("LF", "bar"), Catch::Matchers::ContainsSubstring("OVERTAKEN"));
+  CHECK_THROWS_WITH(account.decide("LF", "bar"), ContainsSubstring("OVERTAKEN"));
   account.send({"LF"}, "2024-01-02T10:01:00Z");
-  CHECK_THROWS_WITH(account.decide("FL", "2024-01-02T10:00:00Z"), Catch::Matchers::ContainsSubstring("OVERTAKEN"));
+  CHECK_THROWS_WITH(account.decide("FL", "2024-01-02T10:00:00Z"), ContainsSubstring("OVERTAKEN"));
   account.now_ms -= 1'000;
-  CHECK_THROWS_WITH(account.decide("FL", "other", true), Catch::Matchers::ContainsSubstring("OVERTAKEN"));
+  CHECK_THROWS_WITH(account.decide("FL", "other", true), ContainsSubstring("OVERTAKEN"));
   account.now_ms += 2 * overtaking_ms_max;  // the chart has changed to daily bars
   CHECK(account.send({"FL"}, "2024-01-02T00:00:00Z") == 'L');
 }
@@ -131,6 +166,15 @@ TEST_CASE("A transition of an earlier bar does not undo a later one") {
 TEST_CASE("A lost alert does not disturb the transitions that follow") {
   CHECK(chart_in('L').send({"FS"}) == 'S');
   CHECK(chart_in('F').send({"FL", "FS"}) == 'F');
+  CHECK(chart_in('F').send({"FL", "SF"}) == 'F');
+  CHECK(chart_in('F').send({"LF", "FS"}) == 'S');
+  for (const std::string key : {"", "bar"}) {
+    ChartAccount account = chart_in('L');
+    account.send({"FL"}, key);
+    account.now_ms += 60'000;
+    CHECK(account.send({"LF"}, key) == (key.empty() ? 'F' : 'L'));
+    CHECK(account.is_in_doubt() == !key.empty());
+  }
   for (const std::string later : {"LF", "FS"}) {
     ChartAccount account = chart_in('L');
     account.send({"FL"});
