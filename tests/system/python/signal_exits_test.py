@@ -119,6 +119,29 @@ class Signals(Account):
         self.assertIn("was ignored", self.alert("{{strategy.prev_position}}", "flat")[1])
         self.assertEqual(self.directions()[-1], 0)
 
+    def test_a_repeated_exit_that_may_be_a_second_one_ends_flat_and_is_reported(self):
+        console = self.serve()
+        self.alert("flat", "long")
+        self.bar += 1
+        self.alert("long", "flat")
+        self.alert("long", "flat")
+        self.kill(console)
+        self.serve()
+        self.assertIn("more than one position", self.alert("flat", "long")[1])
+        self.assertEqual(self.directions(), [1, 0, 0])
+        self.eventually(lambda: any("more than one position" in alert.get("text", "") for alert in self.events("system.alert")))
+
+    def test_a_reversal_exits_below_the_disk_reserve(self):
+        self.send("long", "--key", "first")
+        self.send("short", "--key", "old")
+        self.send("long")
+        self.kill(self.node)
+        self.write("profile.yaml", self.write_profile().read_text().replace("diskReserveMb: 1", "diskReserveMb: 1000000"))
+        self.start_node("data", "--profile", "profile.yaml")
+        for direction, key, exits in (("long", "again", False), ("short", "old", False), ("short", "new", True)):
+            status, text = self.send(direction, "--key", key)
+            self.assertEqual((status, EXITS in text, self.directions()[-1]), (4, exits, 0 if exits else 1), text)
+
 
 if __name__ == "__main__":
     main()

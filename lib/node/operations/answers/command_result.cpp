@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "actors/signal/signal.hpp"
 #include "actors/signal/stop_ratio.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "messages/catalog.hpp"
@@ -14,6 +15,8 @@
 #include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/account/denials.hpp"
 
 namespace tally {
@@ -180,6 +183,29 @@ void track_waiting_payout(std::vector<EntryPtr>& answer, NodeAccess& node, const
   return;  // the withdrawal itself is recorded, and the treasury does the same after a minute
 }
 
+// Whether the signal is new, and its source holds the other side.
+bool is_new_reversal(NodeAccess& node, const SendSignal& signal) {
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  const Signal::State& state = reading.state<Signal>(signal.product.symbol());
+  const auto last = state.directions.find(signal.source);
+  return last != state.directions.end() && last->second.direction.value == -signal.direction.value &&
+         !state.answered.find(ScopedKey{signal.source.symbol(), signal.key});
+}
+
+// Below the disk reserve, an account takes only flat signals. The exit of a reversal gets a key of its own, so that a retry can
+// still enter.
+CommandAnswer submit_or_exit(NodeAccess& node, const Message& message, const std::string& producer) try {
+  return node.submit(message, producer);
+} catch (const Refused& refusal) {
+  const auto* signal = std::get_if<SendSignal>(&message);
+  const std::string reason = refusal.what();
+  if (!signal || reason.find("DISK_RESERVE") == std::string::npos || !is_new_reversal(node, *signal)) throw;
+  const SendSignal exit{fresh_key(), signal->source, signal->product, {}, {}};
+  require_booked(node.submit(exit, producer), exit);
+  throw Refused(reason + ". Only the entry was refused, and the exit goes ahead", refusal.code);
+}
+
 }  // namespace
 
 std::vector<Waiting> waits_in(const CommandAnswer& answer) {
@@ -191,7 +217,7 @@ std::vector<Waiting> waits_in(const CommandAnswer& answer) {
 }
 
 CommandResult submit_once(NodeAccess& node, const Message& message, const std::string& producer) {
-  CommandResult result{node.submit(message, producer)};
+  CommandResult result{submit_or_exit(node, message, producer)};
   if (std::holds_alternative<WithdrawFunds>(message) || std::holds_alternative<AdvanceTransfer>(message))
     add_checked_payout(result.answer.cascade, node);
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message))
