@@ -67,7 +67,9 @@ export function Webhook({ made }: { made?: TokenMade }): JSX.Element {
         Paste this webhook URL and message into the alert of a TradingView strategy. Replace {!made && 'YOUR_TOKEN with a token, and '}
         0.02 with the distance of your stop, which sets the position size.
       </p>
-      <p className="muted">Partial exits are not copied, and neither are additions. Followers exit when your position is flat or reverses.</p>
+      <p className="muted">
+        Partial exits are not copied, and neither are additions. Followers exit when your position is flat or reverses.
+      </p>
       <Secret label="Webhook URL" text={`${origin}/v1/hooks/${encodeURIComponent(made?.token.account || account)}`} />
       <LocalOnly origin={origin} noun="address" />
       {products.length === 0 && <p className="muted">Replace PRODUCT with the name that the operator gives you.</p>}

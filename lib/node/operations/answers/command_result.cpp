@@ -200,7 +200,7 @@ CommandAnswer submit_or_exit(NodeAccess& node, const Message& message, const std
 } catch (const Refused& refusal) {
   const auto* signal = std::get_if<SendSignal>(&message);
   const std::string reason = refusal.what();
-  if (!signal || reason.find("DISK_RESERVE") == std::string::npos || !is_new_reversal(node, *signal)) throw;
+  if (!signal || reason.find("DISK_RESERVE:") == std::string::npos || !is_new_reversal(node, *signal)) throw;
   const SendSignal exit{fresh_key(), signal->source, signal->product, {}, {}};
   require_booked(node.submit(exit, producer), exit);
   throw Refused(reason + ". Only the entry was refused, and the exit goes ahead", refusal.code);
