@@ -39,7 +39,7 @@ class StopDistance(ProgramTest):
             self.follow(name, name)
         self.play(100)
         self.enter_as("desk", "0.01")
-        self.play(102, 96)  # the fills at 102 have crossed their distance, but the strategies measure from 100
+        self.play(102, 102, 96)  # the fills at 102 have crossed their distance, but the strategies measure from 100
         self.eventually(lambda: self.alerts("warning"))
         self.assertEqual((self.alerts("info"), self.alerts("warning")), (["desk", "tight", "wide"], ["desk"]))
 
@@ -52,7 +52,7 @@ class StopDistance(ProgramTest):
         self.start_node("data")
         self.play(94)
         self.enter_as("late", "0.01")
-        self.play(94, 90)
+        self.play(94, 94, 90)
         self.eventually(lambda: "late" in self.alerts("warning"))
         self.assertEqual(self.alerts("warning"), ["desk", "late", "wide"])
 
