@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/netting_book/stop_gate.hpp"
 #include "actors/stop_level.hpp"
 
 namespace tally {
@@ -78,6 +79,21 @@ const char* why_watched(const NettingBook::State& state, const SourceStop& stop)
   if (net_position(state, direction) - others < held_under(state, stop))
     return "an opposite position offsets it at the broker, so the node watches the level";
   return "the broker takes no stop order for this quantity, so the node watches the level";
+}
+
+// Whether the stop has been at the broker, and is now missing for a quantity that has no open exit either.
+bool is_lost(const NettingBook::State& state, const SourceStop& stop) {
+  const StopBook& book = *state.protection;
+  if (!stop.was_placed || stop.triggered) return false;
+  if (!book.unsupported) return stop.unrested_since.has_value();
+  const StopOrder* order = open_stop_order(book, stop.source);
+  Quantity bare = held_under(state, stop) - (order ? order->leaves() : Quantity{});
+  for_each_open_intent(state, false, [&](SubscriptionId subscription, Quantity wanted) {
+    if (const auto holder = book.holders.find(subscription);
+        holder != book.holders.end() && is_under(state, holder->second, stop))
+      bare += std::min(in_direction(wanted, stop.terms.direction), Quantity{});
+  });
+  return bare >= state.lot;
 }
 
 }  // namespace
@@ -210,16 +226,20 @@ std::vector<ProtectedPosition> protected_positions(const NettingBook::State& sta
 const char* why_exit_needs_node(const NettingBook::State& state) {
   if (!state.protection) return nullptr;
   const StopBook& book = *state.protection;
-  const auto has_failed = [](const SourceStop& stop) { return stop.crossed_at && stop.was_placed; };
+  // After hours, a long's stop has had no chance yet. A short's may be a stop-limit that the price has passed.
+  const auto has_failed = [&](const SourceStop& stop) {
+    return stop.crossed_at && stop.was_placed && (netting::was_crossed_in_session(state, stop) || stop.terms.direction.value < 0);
+  };
   if (state.open.empty() && std::ranges::any_of(book.stops, has_failed))
     return "the price is beyond a protective stop that has not closed the position";
   if (!state.bounds || !state.bounds->trades) return nullptr;
-  const bool was_refused = book.refused_until != Time{} && book.refused_until == state.closure.opens_at;
-  if (was_refused && state.open.empty()) return "the broker refused to queue it";
-  if (state.window && !state.window->over) return nullptr;
-  for (const NettingBook::Lane* lane : {&state.shared, &state.withdrawals})
-    if (std::ranges::any_of(lane->waiting, netting::has_exit)) return "it waits behind a protective stop or another order";
-  return nullptr;
+  const auto waits = [](const NettingBook::Lane& lane) { return std::ranges::any_of(lane.waiting, netting::has_exit); };
+  if (waits(state.withdrawals) || (waits(state.shared) && (!state.window || state.window->over))) {
+    const bool was_refused = book.refused_until != Time{} && book.refused_until == state.closure.opens_at;
+    return was_refused ? "the broker refused to queue it" : "it waits behind a protective stop or another order";
+  }
+  const bool any_lost = std::ranges::any_of(book.stops, [&](const SourceStop& stop) { return netting::is_lost(state, stop); });
+  return any_lost ? "a protective stop no longer rests at the broker" : nullptr;
 }
 
 }  // namespace tally

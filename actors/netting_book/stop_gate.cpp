@@ -12,6 +12,8 @@
 namespace tally::netting {
 namespace {
 
+constexpr std::ptrdiff_t restorations_max = 2;  // of a stop in one closure. The next one stays
+
 Direction direction_reduced(const Member& member) { return {static_cast<std::int8_t>(-sign(member.wanted()))}; }
 
 Quantity tradable_part(const Member& member, Quantity lot) { return quantity_of(whole_lots(member.wanted(), lot), lot); }
@@ -28,6 +30,10 @@ bool takes_orders_while_closed(const NettingBook::State& state, const Moment& mo
 
 bool queues_exits(const NettingBook::State& state, const Moment& moment) {
   return takes_orders_while_closed(state, moment) && state.protection->refused_until != state.closure.opens_at;
+}
+
+bool was_crossed_in_session(const NettingBook::State& state, const SourceStop& stop) {
+  return stop.crossed_at && (*stop.crossed_at <= state.closure.closed_at || stop.crossed_at->ns % ns_per_day == 0);
 }
 
 bool StopGate::is_cancelled(const StopOrder& order) const {
@@ -142,13 +148,31 @@ void StopGate::cancel_conflicts(const std::vector<Member>& members) {
     cancel_beyond(direction, net_position(state_, direction) - all.against(direction));
 }
 
-// A queued order stays open all night, and some brokers take no stop against it.
+// A queued order stays open all night, and some brokers take no stop against it. So the stop is placed again first.
+void StopGate::hold_back_opposing(std::vector<Member>& members) const {
+  if (!takes_orders_while_closed(state_, moment_) || !state_.bounds->stop_blocks_opposite) return;
+  for (const WantedStop& wanted : wanted_stops(state_)) {
+    const SourceStop& stop = *wanted.stop;
+    if (wanted.size == Quantity{} || !stop.was_placed || stop.triggered || open_stop_order(book_, stop.source)) continue;
+    std::erase_if(members, [&](const Member& member) { return direction_reduced(member) != stop.terms.direction; });
+  }
+}
+
+// If the same stop was restored and cancelled again in this closure, its exit has ended unfilled each time, whatever the cause.
+bool StopGate::has_yielded_in_vain(const StopOrder& order) const {
+  return std::ranges::count_if(book_.ended, [&](const StopOrder& ended) {
+           return ended.source == order.source && ended.leaves() == order.leaves() && ended.batch.cancel_requested &&
+                  is_closed(state_.closure, ended.batch.formed_at);
+         }) >= restorations_max;
+}
+
 std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const {
-  const OpenIntents intents = open_intents(state_, true);
+  const OpenIntents intents = open_intents(state_, false);
   for (const WantedStop& wanted : wanted_stops(state_)) {
     const StopOrder* order = open_stop_order(book_, wanted.stop->source);
-    const bool needs_successor = order && wanted.size != Quantity{} && wanted.size < order->leaves();
-    if (needs_successor && state_.bounds->stop_blocks_opposite && intents.along(order->direction()) != Quantity{}) return {};
+    if (!order || wanted.size >= order->leaves()) continue;
+    const bool is_blocked = state_.bounds->stop_blocks_opposite && intents.along(order->direction()) != Quantity{};
+    if ((is_blocked && wanted.size != Quantity{}) || has_yielded_in_vain(*order)) return {};
   }
   std::erase_if(members, [&](const Member& member) {
     return !has_exit(member) || std::ranges::any_of(book_.orders, [&](const StopOrder& order) { return opposes(member, order); });
@@ -158,6 +182,7 @@ std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const 
 
 void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   return_refused(lane, members);
+  hold_back_opposing(members);
   if (book_.orders.empty()) return;
   const bool is_open = can_trade_now(state_, moment_.now), queues = queues_exits(state_, moment_);
   if (is_open) cancel_conflicts(members);

@@ -18,6 +18,8 @@ bool can_trade_now(const NettingBook::State& state, Time now);
 bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment);
 // The same, and it has refused no exit in this closure. It requires `state.protection`.
 bool queues_exits(const NettingBook::State& state, const Moment& moment);
+// Whether a regular session's price has crossed the stop. A daily bar is stamped with the midnight after its close.
+bool was_crossed_in_session(const NettingBook::State& state, const SourceStop& stop);
 
 // One per decision. It requires `state.protection`.
 class StopGate {
@@ -38,6 +40,8 @@ class StopGate {
                    const std::function<Quantity(const Member&)>& part);
   void return_refused(BatchKind lane, std::vector<Member>& members);
   void cancel_conflicts(const std::vector<Member>& members);
+  void hold_back_opposing(std::vector<Member>& members) const;
+  bool has_yielded_in_vain(const StopOrder& order) const;
   std::vector<Member> exits_to_queue(std::vector<Member> members) const;
   bool exceeds_position(const Member& member) const;
   bool is_beyond_level(const Member& member) const;

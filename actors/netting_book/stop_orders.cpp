@@ -68,7 +68,8 @@ std::optional<Time> watched_trigger_time(const NettingBook::State& state, const 
   if (stop.retry_at && stop.failures == 1) return std::min(*stop.retry_at, *stop.crossed_at + stop_renewal_ns);
   const StopOrder* order = open_stop_order(*state.protection, stop.source);
   if (!order || order->leaves() < held_under(state, stop)) return now;
-  if (queues_exits(state, moment)) return stop.noticed_at ? std::optional(*stop.noticed_at + order_stall_ns) : std::nullopt;
+  if (queues_exits(state, moment) && was_crossed_in_session(state, stop))
+    return stop.noticed_at ? std::optional(*stop.noticed_at + order_stall_ns) : std::nullopt;
   const bool clock_set_back = now < order->batch.formed_at;
   const Time from = clock_set_back ? *stop.crossed_at : std::max(*stop.crossed_at, order->batch.formed_at);
   return time_after_open(from, order_stall_ns, std::span(&state.closure, 1));
@@ -110,8 +111,10 @@ class StopUpkeep {
 
   bool may_send(const SourceStop& stop) {
     if (stop.retry_at || (stop.crossed_at && stop.was_placed)) return false;
-    if (may_hide_split(state_)) return false;  // the old level could trigger at once
-    if (state_.bounds && state_.bounds->stop_blocks_opposite && intents_.along(stop.terms.direction) != Quantity{}) return false;
+    if (may_hide_split(state_)) return false;                                               // the old level could trigger at once
+    const bool goes_first = stop.was_placed && takes_orders_while_closed(state_, moment_);  // the gate holds waiting intents back
+    const Quantity opposing = (goes_first ? open_intents(state_, false) : intents_).along(stop.terms.direction);
+    if (state_.bounds && state_.bounds->stop_blocks_opposite && opposing != Quantity{}) return false;
     if (state_.open.empty() || takes_orders_while_closed(state_, moment_)) return true;
     const Time since = std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now));
     const bool clock_set_back = moment_.now < since;

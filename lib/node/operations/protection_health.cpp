@@ -64,9 +64,11 @@ void add_protection(ShardReading& reading, Symbol account, const MarketView& mar
   std::erase_if(protection.margins, [](const MarginRow& row) { return row.status == MarginStatus::sufficient; });
   if (protection.instructions.stops.empty()) return;
   protection.positions = position_stops(reading, account, marks);
-  for (const PositionStop& row : protection.positions)
-    if (row.watched != Quantity{} && row.watched >= treasury.markets.at(row.product).terms.lot)
-      condition.guarded.insert(row.product);
+  for (const PositionStop& row : protection.positions) {
+    const bool is_watched = row.watched != Quantity{} && row.watched >= treasury.markets.at(row.product).terms.lot;
+    const bool is_crossed = row.distance && *row.distance <= Ratio{};  // and the resting stop has not filled
+    if (is_watched || is_crossed) condition.guarded.insert(row.product);
+  }
   reading.for_each<NettingBook>([&](Symbol product, const NettingBook::State& book) {
     if (const char* reason = why_exit_needs_node(book)) condition.exits_needing_node.emplace(ProductId(product), reason);
   });

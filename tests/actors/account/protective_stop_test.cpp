@@ -38,6 +38,7 @@ struct QueueingBroker : LongWithStop {
   }
 
   void begin_night() {
+    wait(1);
     close_market(3'600);
     holds_orders = true;
   }
@@ -190,10 +191,10 @@ TEST_CASE_METHOD(QueueingBroker, "A stop yields to an exit that the broker queue
 
 TEST_CASE_METHOD(QueueingBroker, "A short's stop yields to a queued exit") {
   signal("a", -1);
-  REQUIRE(resting() == "buy 100 at 105");
+  REQUIRE(resting() == "buy 98 at 105");
   begin_night();
   signal("a", 0);
-  CHECK(queued() + resting() == "100");
+  CHECK(queued() + resting() == "98");
 }
 
 TEST_CASE_METHOD(QueueingBroker, "Under rules 8, a stop holds back an exit until the open") {
@@ -232,10 +233,6 @@ TEST_CASE_METHOD(QueueingBroker, "In a closed market, no stop yields to an order
     begin_night();
     signal("c", 1);
     CHECK(needs_node().empty());
-    SECTION("and an owner's exit") {
-      submit(WithdrawFunds{pool.key(), InvestorId("a1"), Money::whole(1'950), true});
-      CHECK(needs_node() == "it waits behind a protective stop or another order");
-    }
   }
   SECTION("an opposite exit") {
     signal("c", -1);
@@ -248,19 +245,73 @@ TEST_CASE_METHOD(QueueingBroker, "In a closed market, no stop yields to an order
   CHECK(stops().size() == 1);
 }
 
+TEST_CASE_METHOD(QueueingBroker, "An entry waits until the stop that yielded to a queued exit rests again") {
+  join("c1", 50);
+  begin_night();
+  const bool is_first = GENERATE(true, false);
+  if (is_first) signal("c", 1);
+  input(FlattenPositions{pool.key(), OperatorId("ada"), "test", {}, {SubscriptionId("a2")}});
+  if (!is_first) signal("c", 1);
+  wait(60);
+  CHECK(queued() + ", " + resting() + needs_node() == "-30, sell 70 at 95");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A stop that yields to a queued exit and is then refused needs a node") {
+  begin_night();
+  rejects_stops = GENERATE("no", "STOPS_UNSUPPORTED: hard to borrow");
+  submit(WithdrawFunds{pool.key(), InvestorId("a1"), Money::whole(1'950), true});
+  wait(60);
+  CHECK(queued() + resting() == "-20");
+  CHECK(needs_node() == "a protective stop no longer rests at the broker");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A stop yields three times in one closure to an exit that keeps ending unfilled") {
+  begin_night();
+  const bool is_rejected = GENERATE(true, false);
+  if (is_rejected) rejects_orders = "BROKER_UNAVAILABLE: halted";
+  signal("a", 0);
+  for (int round = 0; round < 20; ++round, wait(30))
+    for (const ClientOrderId& id : rig.venue.open_orders())
+      if (rig.venue.orders().at(id).command.type == OrderType::market) submit(rig.venue.cancel(id, rig.now));
+  CHECK(rig.all<OrderCancelCommanded>().size() == 3);
+  CHECK(resting() == "sell 100 at 95");
+  CHECK(needs_node() == "it waits behind a protective stop or another order");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A refused exit needs no node once the position is closed") {
+  begin_night();
+  rejects_orders = "no";
+  signal("a", 0);
+  wait(60);
+  REQUIRE_FALSE(needs_node().empty());
+  price("94");
+  wait(60);
+  CHECK(at_broker().text() + needs_node() == "0");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A price after hours leaves a resting stop to the broker") {
+  begin_night();
+  price("94", 0);
+  wait(600);
+  CHECK(queued() + ", " + resting() + needs_node() == "0, sell 100 at 95");
+}
+
 TEST_CASE_METHOD(QueueingBroker, "If a stop has not filled by the close, its exit is queued, or else needs a node at the open") {
   const bool queues = GENERATE(true, false);
+  const bool is_daily_bar = GENERATE(true, false);
   signal("a", -1);
+  const Time midnight{(rig.now.ns / ns_per_day + 1) * ns_per_day};
+  rig.advance(midnight - rig.now - 300 * ns_per_s);
+  const MarkCaptured close{product, Price::whole(110), "test", is_daily_bar ? midnight : rig.now, {}};
   begin_night();
   if (!queues) submit(InstrumentReported{product, {}, {}, {}, {}, {}, {}, false, "closed", rig.now});
   move_market(Price::whole(110), 0);
-  const MarkCaptured close{product, Price::whole(110), "test", rig.now, {}};
   wait(600);
   submit(close);
   wait(14);
-  CHECK(resting() == "buy 100 at 105");
+  CHECK(resting() == "buy 98 at 105");
   wait(2);
-  CHECK(queued() == (queues ? "100" : "0"));
+  CHECK(queued() == (queues ? "98" : "0"));
   CHECK(needs_node() == (queues ? "" : "the price is beyond a protective stop that has not closed the position"));
 }
 

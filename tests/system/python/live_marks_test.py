@@ -132,15 +132,25 @@ class LiveMarks(DailyAccount):
 
     def test_a_short_is_closed_at_market_if_its_resting_stop_does_not_fill(self):
         self.command("protection", "stop", "ann", "--multiple", "0.15")  # between today's close and the next open
-        self.command("risk", "set", "markAgeMsMax=864000000")
         self.signal("ann", "short")
         self.until(self.broker.resting_stops)
+        self.command("risk", "set", "markAgeMsMax=864000000")
         self.go_to(1, 0)
         self.await_problems()
         with mock.patch.object(MockBroker, "_trigger_price", return_value=None):
             self.go_to(1, 15)
             self.until(lambda: self.broker.positions["SPY"] == 0)
         self.assertEqual(self.broker.open_orders(), [])
+
+    def test_a_price_in_doubt_is_critical_if_it_is_beyond_a_resting_stop(self):
+        self.command("protection", "stop", "ann", "--multiple", 1)
+        self.signal("ann", "short")
+        self.until(self.broker.resting_stops)
+        with mock.patch.object(Connection, "on_quote", return_value={"price": "170", "time": "2024-01-29T16:00:01Z"}):
+            self.go_to(0, 16)
+            self.until(lambda: [(problem["code"], problem["severity"]) for problem in self.stack.request("health")[
+                "accounts"][0]["hosted"]["problems"]].count(("PRICE_UNCONFIRMED", "critical")))
+        self.assertEqual(len(self.broker.resting_stops()), 1)
 
     def test_entries_and_valuations_use_a_quote_while_the_market_is_open_and_the_close_while_it_is_closed(self):
         self.signal("ann", "long")
