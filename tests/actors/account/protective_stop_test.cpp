@@ -429,6 +429,18 @@ TEST_CASE_METHOD(LongWithStop, "The node exits if a crossed stop does not fill, 
   CHECK(at_broker().text() + resting() == "0");
 }
 
+TEST_CASE_METHOD(LongWithStop, "A crossed stop keeps its 15 seconds if the clock is set back") {
+  wait(7'200);
+  price("94", 0);
+  rig.now = rig.now + -3'600 * ns_per_s;
+  submit(ShardStarted{"node", "test", rig.now, 0, newest_rules, true, 3'600 * ns_per_s});
+  CHECK(rig.state<NettingBook>(product.text()).protection->stops.at(0).crossed_at == rig.now);
+  wait(14);
+  CHECK(at_broker().text() == "100");
+  wait(2);
+  CHECK(at_broker().text() + resting() == "0");
+}
+
 TEST_CASE_METHOD(LongWithStop, "A price from before the entry triggers no stop") {
   wait(60);
   submit(MarkCaptured{product, Price::whole(90), "test", rig.now + -ns_per_day, {}});

@@ -53,9 +53,7 @@ TEST_CASE("The daily loss survives a wrong date that was accepted") {
   SECTION("ahead") {
     account.jump(365, ClockVerdict::unanswered);
     CHECK(daily_loss(account.state()) == Money{});
-    const auto events = account.set_back(365);
-    CHECK(std::get<AlertTriggered>(events.at(events.size() - 2)).rule == RuleId("CLOCK_SET_BACK"));
-    CHECK(std::ranges::count(std::get<ClockSetBack>(events.back()).products, ProductId("BTC")) == 1);
+    CHECK(std::get<AlertTriggered>(account.set_back(365).back()).rule == RuleId("CLOCK_SET_BACK"));
     account.jump(0, ClockVerdict::corrected);
   }
   SECTION("behind") {
