@@ -89,7 +89,7 @@ struct Signal {
     std::vector<StopInstruction> stops{};
     std::vector<StopInstruction> previous_stops{};
     std::uint64_t stop_levels = 0;
-    std::optional<SignalPriced> priced{};            // for the signal that follows
+    std::optional<SignalPriced> priced{};            // for the signal with its key, in the same journal entry
     std::vector<PositionsConverted> conversions{};  // the last splits and spin-offs, without their rows
   };
 
