@@ -35,7 +35,7 @@ export class OrderSender {
 
   private async post(order: NewOrder): Promise<string> {
     if (Date.now() > Date.parse(order.deadline)) throw new AdapterError("unavailable", "the order's deadline has passed");
-    const kind = order.reduce_only && !order.protective ? "exit" : "entry";
+    const kind = order.reduce_only ? "exit" : "entry";
     const placed = await this.client.trade(kind, (trading) =>
       trading.orders.postOrder({ createOrderRequest: toOrderRequest(order) }),
     );

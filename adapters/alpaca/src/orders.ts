@@ -37,7 +37,7 @@ export function toOrder(order: trading.Order): Order {
   const filled = plain(order.filledQty ?? "0");
   const status = required(order.status, "status");
   const complete = order.qty && compare(filled, order.qty) >= 0;
-  // The host sent it as GTC, and sends the rest again at the next open.
+  // If the host sent it as GTC, it sends the rest again at the next open.
   const missedSession = status === "expired" && order.type === "market" && order.timeInForce === "day";
   return {
     order_id: required(order.id, "id"),
@@ -47,7 +47,7 @@ export function toOrder(order: trading.Order): Order {
     // An order that somebody placed for a dollar amount has no quantity.
     quantity: plain(order.qty ?? filled),
     filled_quantity: filled,
-    status: missedSession ? "canceled" : (endings[status] ?? (complete ? "filled" : "open")),
+    status: endings[status] ?? (complete ? "filled" : "open"),
     cancel_pending: status === "pending_cancel" || undefined,
     reason: status === "replaced" ? "the order was replaced outside Tallystick" : undefined,
     ...(missedSession && { cause: "market_closed", reason: "the market closed before the order was filled" }),

@@ -1,4 +1,4 @@
-// Alpaca's limit on requests to the trading API. Exits and cancels are always sent, and everything else leaves room for them.
+// Alpaca's limit on requests to the trading API. Exits, stops and cancels are always sent, and everything else leaves room for them.
 import { errors } from "@alpacahq/alpaca-trade-api";
 import { AdapterError } from "../../kit/protocol.js";
 

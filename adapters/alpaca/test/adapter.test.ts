@@ -119,6 +119,7 @@ test("queries and entries leave a cancel and an exit for every position", async 
   await assert.rejects(entry(), /wash trade/); // it still reaches Alpaca
   await exhaust(() => entry().catch((error) => assert.ifError(error.code === "rejected" ? null : error)));
   for (const stop of stops) await adapter.cancel(stop);
+  await adapter.cancel({ symbol: "A", order_id: await adapter.place(order({ ...stopTerms, symbol: "A" })) });
   for (const symbol of symbols) await adapter.place(order({ symbol, side: "sell", reduce_only: true }));
   assert.equal(mock.traffic({}).rate_limited, 0);
   mock.traffic({ spend: 200 });
@@ -161,7 +162,7 @@ test("a stock that is hard to borrow gets day orders, and no stop until it is ea
   assert.equal(toOrderRequest(order({ symbol: "BTC/USD" })).timeInForce, "gtc");
 });
 
-test("a market order that expires at the close is to be sent again, and a limit order is not", async () => {
+test("a market order that expires names the close as its cause, and a limit order does not", async () => {
   const { adapter, mock, order } = await start();
   const ends = [];
   for (const placed of [order(), order({ type: "limit", limit_price: "99", time_in_force: "day" })]) {
@@ -171,7 +172,7 @@ test("a market order that expires at the close is to be sent again, and a limit 
     ends.push([ended?.status, ended?.cause]);
   }
   assert.deepEqual(ends, [
-    ["canceled", "market_closed"],
+    ["expired", "market_closed"],
     ["expired", undefined],
   ]);
 });

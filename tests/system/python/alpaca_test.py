@@ -11,6 +11,7 @@ import re
 import shlex
 import shutil
 import subprocess
+from contextlib import closing
 from decimal import Decimal
 from unittest import mock
 
@@ -19,6 +20,7 @@ from adapter_support import MockProcess, adapter_main, compiled
 from broker_rig import BrokerTest
 from stop_cases import StopTest
 from support import ROOT, ProgramTest, contents
+from tallystick.rehearsal.processes import ControlClient
 
 
 class Alpaca(BrokerTest):
@@ -124,6 +126,26 @@ class Alpaca(BrokerTest):
         self.mock("fee", kind="REG", amount="0.25")
         self.assert_reconciled()
         self.assertEqual(self.equity(), {"ann": 60000, "bob": Decimal("39999.75")})
+
+    def test_a_market_entry_that_expires_at_the_close_is_retried_unless_it_was_a_day_order(self):
+        self.begin()
+        self.do("subscription release bob 20000")
+        entry = {"type": "market", "ticks": 0, "limit_ticks": 0, "patience_ms": 0, "gives_up": False, "time_in_force": "day"}
+        terms = {"risk_fraction": "0.02", "leverage_max": "1", "stop_required": True, "active": True}
+        with closing(ControlClient(self.folder / "data/node.sock")) as node:  # the command line has no market day order
+            node.request("submit", producer="test", message={
+                "message": "AddSubscription", "key": "day", "subscription": "day", "investor": "bob", "source": "day",
+                "product": "SPY", "capital": "20000", "terms": terms, "entry": entry})
+
+        def expire_entry(name):
+            self.signal(name, "long")
+            [order] = self.eventually(lambda: [order for order in self.mock("books")["orders"] if order["status"] == "open"])
+            self.mock("expire", client_id=order["client_id"])
+        expire_entry("day")
+        self.eventually(lambda: "ORDER_EXPIRED" in json.dumps(self.read("subscription mismatches")))
+        expire_entry("ann")
+        self.assertEqual(self.fill_next(), ("buy", "120"))
+        self.eventually(lambda: [row["position"] for row in self.read("subscription list")] == ["120", "0", "0"])
 
     def test_a_reversal_is_two_orders(self):
         self.begin()

@@ -92,7 +92,9 @@ class StopTest(AccountTest):
 
     def await_stop(self, *earlier):
         """Returns the only open order, once it is a new stop for the whole position and the journal has its acceptance."""
-        self.eventually(lambda: [order for order in self.open_orders() if "stop_price" in order and order not in earlier])
+        known = {order["client_id"] for order in earlier}
+        self.eventually(lambda: [order for order in self.open_orders()
+                                 if "stop_price" in order and order["client_id"] not in known])
         [stop] = self.open_orders()
         self.wait(lambda: stop["client_id"] in json.dumps(self.events("order.accepted")))
         self.assertEqual(Decimal(stop["quantity"]), abs(sum(self.positions().values())))
