@@ -278,7 +278,7 @@ class MockBroker:
         if order.status != "open":
             raise BrokerError("rejected", "the order is not open")
         if order.cancel_is_pending:
-            if order.cancel_sender is sender:
+            if order.cancel_sender == sender:
                 self.cancelled_twice.append(order)
             raise BrokerError("rejected", "order pending cancel")
         loss, self.loses_next_cancel = self.loses_next_cancel, ""

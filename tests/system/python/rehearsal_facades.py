@@ -67,6 +67,7 @@ class Facade:
     @contextmanager
     def serve(self, broker, directory):
         self.broker, self.log = broker, directory / "adapter.log"
+        self.pid_file = directory.resolve() / "adapter.pid"  # HTTP does not show which process sent a cancel
         keys = directory / "keys.yaml"
         keys.write_text(json.dumps({"keyId": "mockKeyId", "apiKey": "mockApiKey", "secret": "mockSecret"}))
         keys.chmod(0o600)
@@ -76,7 +77,8 @@ class Facade:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             code = compiled(self.adapter)
             try:
-                yield {"command": ["env", f"TALLY_CLOCK_FILE={broker.clock.file}",  # the host does not pass it on
+                yield {"command": ["sh", "-c", 'echo $$ > "$0" && exec "$@"', str(self.pid_file),
+                                   "env", f"TALLY_CLOCK_FILE={broker.clock.file}",  # the host does not pass it on
                                    "node", "--import", str(code.parent / "kit/shifted_clock.js"), str(code / "src/main.js")],
                        "keyFile": str(keys), "settings": self.settings(f"http://127.0.0.1:{server.server_port}")}
             finally:
@@ -212,7 +214,7 @@ class AlpacaFacade(Facade):
                                                  for_day=params["time_in_force"] == "day"))
 
     def cancel(self, params, order_id):
-        self.broker.cancel(self.find(order_id), sender=object())  # HTTP does not show which process sent it
+        self.broker.cancel(self.find(order_id), self.pid_file.read_text())
 
     def order(self, params, order_id):
         return self.wire_order(self.find(order_id, params.get("client_order_id")))
@@ -301,7 +303,7 @@ class BinanceFacade(Facade):
         return self.wire_order(self.broker.place(params["newClientOrderId"], self.product(params), quantity, deadline))
 
     def cancel(self, params):
-        self.broker.cancel(self.find(params["orderId"]), sender=object())
+        self.broker.cancel(self.find(params["orderId"]), self.pid_file.read_text())
         return self.order(params)
 
     def order(self, params):

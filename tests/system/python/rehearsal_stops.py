@@ -32,19 +32,21 @@ PRODUCT = "AAA"
 OWNERS = ["ann", "bob", "cy"]  # of the source `desk`. Dee follows `contra`, and Eve follows `holder`, which has no stop
 EPISODES = ["all_off", "trigger_during_cancel", "partial_fill", "opposite_sources", "withdrawal", "split", "dividend_after_fill",
             "expiry", "failover", "restored_backup", "restored_after_partial_fill", "slow_cancel", "lost_cancel", "rate_limit",
-            "day_only", "gap_through_converted_stop", "queued_exit"]
+            "day_only", "gap_through_converted_stop", "queued_exit", "many_stops"]
 EPISODES_PER_SEED = 3
+BASKET = [f"STOCK{number}" for number in range(20)]  # only `many_stops` has these products
 
 
 class EpisodePlan(FlatPlan):
-    def __init__(self):
+    def __init__(self, products):
         super().__init__()
         self.bar_length, self.timeframe, self.start = MINUTE, "1m", from_iso("2024-03-05T10:00:00Z")
         self.end = self.start + 600 * MINUTE
-        self.products = {PRODUCT: self.products[PRODUCT]}
-        self.bars = {PRODUCT: [flat_bar(opens, Decimal(100)) for opens in range(self.start - 5 * MINUTE, self.end, MINUTE)]}
+        self.products = dict.fromkeys(products, self.products[PRODUCT])
+        self.bars = {product: [flat_bar(opens, Decimal(100)) for opens in range(self.start - 5 * MINUTE, self.end, MINUTE)]
+                     for product in products}
         self.strategies, self.has_quotes = [], True
-        self.profile = {"account": {}, "tradepicker": {"maxOpenPositions": 9}, "limits": {
+        self.profile = {"account": {}, "tradepicker": {"maxOpenPositions": 30}, "limits": {
             **dict.fromkeys(["positionMax", "orderQuantityMax", "orderNotionalMax", "grossNotionalMax", "dailyLossMax"], 10**9),
             "leverageMax": 5, "drawdownMax": 0.9}}
 
@@ -89,8 +91,7 @@ class Episodes:
         for name, source in {**dict.fromkeys(OWNERS, "desk"), "dee": "contra", "eve": "holder"}.items():
             capital = str(random.randint(9000, 60000) if source == "desk" else 12000)
             self.submit("DepositFunds", investor=name, amount=capital)
-            self.submit("AddSubscription", subscription=name, investor=name, source=source, product=PRODUCT, capital=capital,
-                        terms={"risk_fraction": "1", "leverage_max": "0.9", "stop_required": False, "active": True})
+            self.subscribe(name, name, source, PRODUCT, capital)
         self.next_bar()
         self.until("the start", lambda: True)
 
@@ -99,14 +100,18 @@ class Episodes:
         submit_with_money(self.stack, command)
         return command
 
+    def subscribe(self, name, investor, source, product, capital):
+        self.submit("AddSubscription", subscription=name, investor=investor, source=source, product=product, capital=capital,
+                    terms={"risk_fraction": "1", "leverage_max": "0.9", "stop_required": False, "active": True})
+
     def signal(self, source, direction, ratio="0.05"):
         return self.submit("SendSignal", source=source, product=PRODUCT, direction=direction, stop_loss_ratio=ratio)
 
     def wait(self, duration, with_bars=True):
         self.stack.settle()
         self.broker.advance_to(self.broker.clock.now() + duration)
-        if with_bars:
-            self.broker.publish(PRODUCT)
+        for product in self.broker.markets if with_bars else []:
+            self.broker.publish(product)
         self.stack.settle()
 
     def within(self, limit, goal, is_reached, step=2 * SECOND, with_bars=True):
@@ -391,6 +396,21 @@ class Episodes:
             self.broker.spend_requests(unused - self.random.randint(0, 3))
         self.exit_within(MINUTE + SLOW_CANCEL + REACTION_TIME)
 
+    def many_stops(self):
+        """The account is flattened at the start of a minute, whose 200 requests must suffice for the slow cancels and exits."""
+        with self.broker.ruled(requests_per_minute=0):
+            self.submit("DepositFunds", investor="fay", amount=str(2000 * len(BASKET)))
+            for product in BASKET:
+                self.subscribe(f"fay-{product}", "fay", "desk", product, "2000")
+                self.submit("SendSignal", source="desk", product=product, direction=1, stop_loss_ratio="0.05")
+                self.wait(SECOND // 4)  # within the limit of orders for each second
+            self.until("the stops to rest", lambda: len(self.broker.resting_stops()) == len(BASKET))
+            self.next_bar()
+        with self.broker.ruled(requests_per_minute=200, cancel_time=SLOW_CANCEL):
+            self.submit("FlattenPositions", by="ada", reason="drill", scope={"kind": "investor", "name": "fay"})
+            self.within(SLOW_CANCEL + REACTION_TIME, "the exits", lambda: not any(self.broker.positions.values()))
+        self.until("the books to be flat", lambda: not any(self.seen.positions.values()))
+
     def day_only(self):
         """The stock becomes hard to borrow. The exit needs a day order, and a renewed stop is refused and therefore watched."""
         self.enter()
@@ -441,15 +461,25 @@ class Episodes:
 
 def run_episodes(seed, names=None):
     """Returns whether the seed passed, and its report. Any six consecutive seeds include every episode."""
+    if not names:
+        cycle = EPISODES[:-1]  # its length is prime, so that the combinations vary
+        names = [cycle[(seed * EPISODES_PER_SEED + i) % len(cycle)] for i in range(EPISODES_PER_SEED)]
+        names += ["many_stops"] * (seed % 6 == 0)
+    accounts = [([name for name in names if name != "many_stops"], [PRODUCT]),
+                ([name for name in names if name == "many_stops"], [PRODUCT, *BASKET])]
+    failure = next(filter(None, (play(seed, *account) for account in accounts if account[0])), "")
+    return not failure, failure or f"seed {seed}: passed ({', '.join(names)})"
+
+
+def play(seed, names, products):
+    """Plays the episodes in one account. Returns the report of a failure, or nothing."""
     random, programs = Random(seed), TALLY.resolve().parent
-    repeat = f"tests/system/python/rehearse.py --seed {seed} --stops {' '.join(names or [])}".strip()
-    names = names or [EPISODES[(seed * EPISODES_PER_SEED + i) % len(EPISODES)] for i in range(EPISODES_PER_SEED)]
     rules = BrokerRules(late_orders=random.choice(["deadline", "unique_id"]), stop_blocks_opposite=random.random() < 0.5,
                         adjusts_stops=random.random() < 0.5, refuses_reversals=random.random() < 0.5)
     rules = replace(with_drawn_cancels(rules, random), converts_buy_stops=random.random() < 0.5)
     adapter = MockAdapter(rules.with_noise(seed) if random.random() < 0.5 else rules,
                           FEATURES - {"events"} if random.random() < 0.3 else FEATURES)
-    directory, plan, name = Path(tempfile.mkdtemp(prefix=f"tally-stops-{seed}-")), EpisodePlan(), "the start"
+    directory, plan, name = Path(tempfile.mkdtemp(prefix=f"tally-stops-{seed}-")), EpisodePlan(products), "the start"
     broker = EpisodeBroker(plan, ShiftedClock(directory / "clock", plan.start + 10 * SECOND), adapter.rules)
     try:
         with ExitStack() as cleanup:
@@ -468,7 +498,6 @@ def run_episodes(seed, names=None):
         require(assigned, sum(fill.quantity for fill in broker.fills if not fill.order.client_id), "the assigned quantity")
         require(list(check_final_books(live, live, broker)), [], "the violations")
     except RehearsalError as error:
-        return False, (f"seed {seed}: FAILED in {name}: {error}\n  Journals and logs: {directory}, {adapter}\n"
-                       f"  To repeat: {repeat}")
+        return (f"seed {seed}: FAILED in {name}: {error}\n  Journals and logs: {directory}, {adapter}\n"
+                f"  To repeat: tests/system/python/rehearse.py --seed {seed} --stops {' '.join(names)}")
     shutil.rmtree(directory)
-    return True, f"seed {seed}: passed ({', '.join(names)})"
