@@ -277,5 +277,7 @@ constexpr bool tolerates_slow_cancels(std::uint16_t rules) { return rules >= 9; 
 constexpr bool trades_with_known_breaks(std::uint16_t rules) { return rules >= 9; }
 // A stop ratio that is out of range denies only the entry: a flat signal ignores it, and a reversal still exits.
 constexpr bool exits_despite_bad_ratio(std::uint16_t rules) { return rules >= 9; }
+// A warning reports that the broker takes no more stops in a product in which one has rested.
+constexpr bool warns_of_lost_stop(std::uint16_t rules) { return rules >= 9; }
 
 }  // namespace tally

@@ -293,13 +293,15 @@ OrderCancelCommanded cancel_command(const ClientOrderId& id, const Order& order,
   return {id, order.batch.product, AccountId(moment.self), moment.now};
 }
 
-std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, std::uint16_t rules, const Moment& moment) {
+std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, std::uint16_t rules,
+                                           const Moment& moment) {
   const std::uint32_t cancels_before_alert = tolerates_slow_cancels(rules) ? 5 : 3;
   if (order.cancels != cancels_before_alert) return std::nullopt;
   return AlertTriggered{
       rule::cancel_without_effect, Severity::critical, std::string(id.text()),
       worded(moment.rules, legacy::cancel_without_effect,
-             "The order is still open after {} cancel requests. The cancel is repeated until the order is closed.", order.cancels),
+             "The order is still open after {} cancel requests. The cancel is repeated until the order is closed.",
+             order.cancels),
       moment.now};
 }
 

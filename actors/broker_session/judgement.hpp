@@ -31,7 +31,8 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
 
 OrderCancelCommanded cancel_command(const ClientOrderId& id, const Order& order, const Moment& moment);
 // The alert that is due if the cancel is repeated now.
-std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, std::uint16_t rules, const Moment& moment);
+std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, std::uint16_t rules,
+                                           const Moment& moment);
 // Of the change that it waits for.
 OrderChangeCommanded change_command(const ClientOrderId& id, const Order& order, const Moment& moment);
 // Whether the venue has not been told of it, and may be.

@@ -203,7 +203,17 @@ void trigger_by_fill(const NettingBook::State& state, const StopOrder& order, co
 
 void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, const Moment& moment, Output& out) {
   const SourceStop* stop = stop_left_bare(state, rejected.batch);
-  if (!stop || rejected.cause == OrderCause::stops_unsupported) return;
+  if (!stop) return;
+  if (rejected.cause == OrderCause::stops_unsupported) {
+    // It is normal at a broker without stops. But if one has rested before, the operator relies on it.
+    const bool has_rested = std::ranges::any_of(state.protection->ended, &StopOrder::accepted);
+    if (warns_of_lost_stop(moment.rules) && has_rested && !stop->refused)
+      out(AlertTriggered{stop_refused, Severity::warning, stop_subject(*state.protection, stop->source),
+                         "The broker takes no stop in this product any more: " + rejected.reason +
+                             ". Keep the node running, because only the node watches the level.",
+                         moment.now});
+    return;
+  }
   const StopOrder& order = *find_stop_order(*state.protection, rejected.batch);
   const bool is_closure = rejected.cause == OrderCause::market_closed;
   const bool is_temporary = is_closure || is_brief_obstacle(order_obstacle::code_of(rejected.cause));

@@ -405,7 +405,8 @@ TEST_CASE_METHOD(LongWithStop, "A stop that does not rest causes no sale until i
   rejects_stops = is_supported ? "outside the price band" : "STOPS_UNSUPPORTED: none here";
   submit(rig.venue.expire(stops().at(0).order, rig.now));
   wait(120);
-  CHECK(pool.alerts("STOP_REFUSED") == (is_supported ? 1 : 0));
+  CHECK(pool.alerts("STOP_REFUSED") == 1);
+  CHECK(rig.all<AlertTriggered>().back().severity == (is_supported ? Severity::critical : Severity::warning));
   CHECK(rows().at(0).unrested_since.has_value() == is_supported);
   submit(MarketHoursReported{product, {rig.now, rig.now + ns_per_day}, rig.now});  // a daily bar ends after the close
   price("95.01");

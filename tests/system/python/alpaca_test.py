@@ -213,7 +213,8 @@ class AlpacaStops(StopTest):
         self.send("long")
         self.fill_market_order()
         self.wait(lambda: "the node watches the level" in self.run_tally("status", "--data", "data").stdout)
-        self.assertNotIn("STOP_REFUSED", json.dumps(self.events("system.alert")))
+        refusals = [alert["severity"] for alert in self.events("system.alert") if alert.get("rule") == "STOP_REFUSED"]
+        self.assertEqual(refusals, ["warning"])
         self.mock("hard_to_borrow", symbol="SPY", hard=False)
         self.await_stop()
 
