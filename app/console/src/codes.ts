@@ -30,7 +30,7 @@ export const problem_rows: Record<string, ProblemRow> = {
   STRATEGY_PAUSED: { label: "Strategy paused", screen: "strategies", remedy: "Fix the cause, or close the strategy’s positions.", obstacle: "Some entries and exits of this account may be delayed.", critical_obstacle: "Some entries and exits of this account may be delayed." },
   STRATEGY_STALLED: { label: "Strategy stalled", screen: "strategies", remedy: "Restore the strategy’s prices, or close its positions.", obstacle: "Some entries of this account may be delayed.", critical_obstacle: "Some entries and exits of this account may be delayed." },
   STRATEGY_MISSING: { label: "Strategy missing", screen: "strategies", remedy: "Deploy it again under that name, or close its positions.", obstacle: "Some exits of this account may be delayed.", critical_obstacle: "Some exits of this account may be delayed." },
-  STRATEGY_WARMING_UP: { label: "Warming up", screen: "strategies", remedy: "", obstacle: "Some entries of this account may be delayed.", critical_obstacle: "Some entries and exits of this account may be delayed." },
+  STRATEGY_WARMING_UP: { label: "Warming up", screen: "strategies", remedy: "", obstacle: "Some entries of this account may be delayed.", critical_obstacle: "Some entries of this account may be delayed." },
   SUBSCRIPTION_IDLE: { label: "Subscription idle", screen: "investors", remedy: "", obstacle: "Some entries of this account may be delayed.", critical_obstacle: "Some entries of this account may be delayed." },
   STATUS_UNKNOWN: { label: "Status unknown", screen: "alerts", remedy: "", obstacle: "Some entries and exits of this account may be delayed.", critical_obstacle: "Some entries and exits of this account may be delayed." },
   NO_LEADER: { label: "No leader", screen: "alerts", remedy: "", obstacle: "Some entries and exits of this account may be delayed.", critical_obstacle: "Some entries and exits of this account may be delayed." },
@@ -80,6 +80,6 @@ export const problem_rows: Record<string, ProblemRow> = {
   NO_NOTIFIER: { label: "No notifier", screen: "alerts", remedy: "", obstacle: "", critical_obstacle: "" },
   USERS_UNREADABLE: { label: "Users unreadable", screen: "people", remedy: "", obstacle: "", critical_obstacle: "" },
   TOKEN_EXPIRING: { label: "Token expiring", screen: "people", remedy: "", obstacle: "", critical_obstacle: "" },
-  PROVIDER_WITHOUT_TOKEN: { label: "Provider without token", screen: "people", remedy: "", obstacle: "", critical_obstacle: "" },
+  PROVIDER_WITHOUT_TOKEN: { label: "Provider without token", screen: "people", remedy: "", obstacle: "", critical_obstacle: "Some exits of this account may be delayed." },
   CONFIG_FILE_DIFFERS: { label: "File differs", screen: "alerts", remedy: "", obstacle: "", critical_obstacle: "" },
 };
