@@ -22,6 +22,18 @@ std::string text_with_remedy(const HealthProblem& problem) {
   return problem.text + (problem.text.ends_with('.') ? " " : ". ") + problem.remedy;
 }
 
+// Keeps the first rows of each code. The last of them tells how many are left out.
+template <class Row, class Key>
+void bound_each_code(std::vector<Row>& rows, Key Row::*code) {
+  std::map<Key, std::size_t> totals, kept;
+  for (const Row& row : rows) ++totals[row.*code];
+  for (Row& row : rows)
+    if (++kept[row.*code] == rows_per_code_max && totals[row.*code] > rows_per_code_max)
+      row.text += " (and " + std::to_string(totals[row.*code] - rows_per_code_max) + " more)";
+  kept.clear();
+  std::erase_if(rows, [&](const Row& row) { return ++kept[row.*code] > rows_per_code_max; });
+}
+
 }  // namespace
 
 void ProblemTracker::note_start(Time now) { settling_ = Settling{now, now}; }
@@ -44,9 +56,7 @@ bool ProblemTracker::is_settling(const HostedHealth& health, Time now) {
 }
 
 std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time now) {
-  std::ranges::stable_partition(health.problems, &HealthProblem::is_critical);  // so that the bound drops none of those
-  std::map<std::string, std::size_t> counts;
-  std::erase_if(health.problems, [&](const HealthProblem& problem) { return ++counts[problem.code] > rows_per_code_max; });
+  std::ranges::stable_partition(health.problems, &HealthProblem::is_critical);  // so that the bounds drop none of those
   std::vector<AlertTriggered> alerts;
   const auto before = std::exchange(tracked_, {});
   const bool settling = is_settling(health, now);
@@ -85,6 +95,8 @@ std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time no
         alert && (tracked.alerted || tracked.warned) && !tracked_.contains(key))
       alerts.push_back({alert->recovery, Severity::info, key.second, std::string(alert->recovery_text), now});
   std::ranges::stable_partition(health.problems, &HealthProblem::is_critical);
+  bound_each_code(health.problems, &HealthProblem::code);
+  bound_each_code(alerts, &AlertTriggered::rule);
   return alerts;
 }
 

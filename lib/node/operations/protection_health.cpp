@@ -98,8 +98,8 @@ void add_protection_health(const AccountCondition& condition, const MarketView& 
       ++health.more_stops;
     if (!row.unrested_since) continue;
     const std::string subject = fmt::format("{} {}", row.source.text(), row.product.text());
-    if (!unrested.insert(subject).second || unrested.size() > rows_per_code_max) continue;
-    health.alert_causes.push_back({std::string(text_of(Code::STOP_REFUSED)), subject});
+    if (!unrested.insert(subject).second) continue;
+    if (unrested.size() <= rows_per_code_max) health.alert_causes.push_back({std::string(text_of(Code::STOP_REFUSED)), subject});
     if (open_ns(row.product, *row.unrested_since) < unrested_tolerated_ns) continue;
     health.problems.push_back(problem_of(
         Code::STOP_NOT_RESTING,

@@ -178,6 +178,22 @@ TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   CHECK(alerts_at(110, 1'000).size() == 20);
 }
 
+TEST_CASE("A problem beyond the listed ones raises its alert, and displaces none into a false recovery") {
+  ProblemTracker tracker;
+  HostedHealth health;
+  const auto alerts_with = [&](int first, int hour) {
+    health.problems.clear();
+    for (int i = first; i < 30; ++i) health.problems.push_back(problem_of(Code::ENTRY_MISSED, "Missed.", std::to_string(i)));
+    return tracker.update(health, moment(0, hour));
+  };
+  CHECK(alerts_with(5, 0).back().text.ends_with("(and 5 more)"));
+  const std::vector<AlertTriggered> later = alerts_with(4, 1);
+  REQUIRE(later.size() == 1);
+  CHECK(later[0].subject == "4");
+  CHECK(health.problems.back().text == "Missed. (and 6 more)");
+  CHECK(alerts_with(5, 2).at(0).rule == Code::ENTRY_RESOLVED);
+}
+
 TEST_CASE("A warning that becomes critical raises its alert again, but only once") {
   ProblemTracker tracker;
   std::vector<Severity> raised;
