@@ -297,6 +297,11 @@ std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order&
                                            const Moment& moment) {
   const std::uint32_t cancels_before_alert = tolerates_slow_cancels(rules) ? 5 : 3;
   if (order.cancels != cancels_before_alert) return std::nullopt;
+  if (tolerates_slow_cancels(rules))
+    return AlertTriggered{rule::cancel_without_effect, Severity::critical, std::string(id.text()),
+                          "The broker has not confirmed the cancel of this order in " + std::string(order.batch.product.text()) +
+                              ", so it may still be open. The node keeps trying, and an exit may wait for it.",
+                          moment.now};
   return AlertTriggered{
       rule::cancel_without_effect, Severity::critical, std::string(id.text()),
       worded(moment.rules, legacy::cancel_without_effect,
