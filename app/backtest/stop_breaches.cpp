@@ -36,8 +36,8 @@ std::string text_of(const StopBreaches& breaches) {
          percent(worst.adverse_move) + " against a stop ratio of " + percent(worst.stop_ratio) +
          (worst.exit_reason == "stop"
               ? ". Its protective stop closed it. A stop's level follows the signal's price, and a gap can pass it."
-              : ". stop_loss_ratio only sizes a position. A stop-loss under 'exits' closes it, but only after a bar has closed. "
-                "A stop under 'protection' acts within the bar.");
+              : ". stop_loss_ratio only sizes a position. A stop-loss under 'exits' acts only after a bar has closed, so it "
+                "loses more than the ratio too. A stop under 'protection' acts within the bar.");
 }
 
 }  // namespace tally::backtest

@@ -25,8 +25,9 @@ def continuous(minutes, closes):
     return [(START + timedelta(minutes=minutes * i), close) for i, close in enumerate(closes)]
 
 
-def sessions(days):
-    return [(START + timedelta(days=day, minutes=minute), 100) for day in range(days) for minute in range(570, 960, 15)]
+def sessions(days, hours_behind_utc=0):
+    return [(START + timedelta(days=day, hours=hours_behind_utc, minutes=minute), 100)
+            for day in range(days) for minute in range(570, 960, 15)]
 
 
 def random_walk(seed):
@@ -45,7 +46,7 @@ OUTCOMES = {
                          [(26, "buy"), (51, "sell")]),
     # The ATR is about 1.25 at the entry of 126, so the stop trails by 3 %. The entry rule stays true.
     "Chandelier exit": ("{anchor: 1d}", ["long: close > 125"], continuous(1440, RISE_AND_FALL), [(27, "buy"), (66, "sell")]),
-    "Flat before the close": ("{anchor: 15m}", ["long: close > 0"], sessions(2),
+    "Flat before the close": ("{anchor: 15m}", ["long: close > 0"], sessions(2, 5),
                               [(1, "buy"), (25, "sell"), (27, "buy"), (51, "sell")]),
     "Mean reversion": ("{anchor: 1d}", [], continuous(1440, [100, 101] * 12 + [95, 96, 97, 102, 102]),
                        [(25, "buy"), (28, "sell")]),
@@ -61,9 +62,11 @@ OUTCOMES = {
 
 class Recipes(Account):
     def prepare(self, timeframes, settings, bars):
+        zones = [line for line in settings if line.startswith("zone:")]
+        timeframes = ", ".join([timeframes[:-1], *zones]) + "}"
         top = [line for line in settings if line.startswith(("calendar:", "rate_limit:"))]
         self.write("s.yaml", f"strategy: s\nuniverse: [main]\ntimeframes: {timeframes}\n" + "".join(f"{line}\n" for line in top)
-                   + "rules:\n  main:\n" + "".join(f"    {line}\n" for line in settings if line not in top))
+                   + "rules:\n  main:\n" + "".join(f"    {line}\n" for line in settings if line not in top + zones))
         self.write_bars("bars.csv", bars)
 
     def write_bars(self, name, bars):
