@@ -52,9 +52,11 @@ std::string stop_status_text(const StopHealth& row) {
   const std::string position = row.subscription + ": " + row.quantity + ' ' + row.product;
   const std::string note = row.note.empty() ? "" : " (" + row.note + ')';
   if (row.level.empty()) return position + ", no stop" + note;
-  return position + ", stop at " + row.level +
-         (row.distance.empty() ? "" : ", " + ratio_as_percent(Ratio::parse(row.distance)) + " away") + ", loss " + row.loss +
-         ", " + row.resting + " resting at the broker, " + row.watched + " watched by the node" + note;
+  const Ratio distance = row.distance.empty() ? Ratio{} : Ratio::parse(row.distance);
+  const std::string from_price =
+      distance < Ratio{} ? ", crossed by " + ratio_as_percent(-distance) : ", " + ratio_as_percent(distance) + " away";
+  return position + ", stop at " + row.level + (row.distance.empty() ? "" : from_price) + ", loss " + row.loss + ", " +
+         row.resting + " resting at the broker, " + row.watched + " watched by the node" + note;
 }
 
 void print_protection_status(const HostedHealth& hosted) {

@@ -81,12 +81,12 @@ std::vector<HealthProblem> DeliveryWatch::problems(Symbol account) const {
     const std::string target = is_switch                 ? "the dead man's switch"
                                : row.destination.empty() ? "any destination"
                                                          : "'" + row.destination + "'";
-    problems.push_back(
-        problem_of(is_switch ? ProblemCode(Code::SWITCH_FAILING) : ProblemCode(Code::ALERTS_UNDELIVERED),
-                   fmt::format("The notifier of {} cannot reach {}: {}.", row.account, target, row.failure), "",
-                   fmt::format("Check the network and the notifier's log on that machine. `tally notify setup` there tests "
-                               "{} and asks for a missing secret.",
-                               target)));
+    problems.push_back(problem_of(
+        is_switch ? ProblemCode(Code::SWITCH_FAILING) : ProblemCode(Code::ALERTS_UNDELIVERED),
+        fmt::format("The notifier of {} cannot reach {}: {}.", row.account, target, row.failure), "",
+        fmt::format("Check the URL, the network and the notifier's log on that machine. `tally notify setup` there tests "
+                    "{} and asks for a missing secret.",
+                    target)));
   }
   return problems;
 }

@@ -122,7 +122,8 @@ void add_drift_problems(ShardReading& reading, Symbol account, Time now, Account
     }
     condition.problems.push_back(problem_of(
         Code::DRIFT_OPEN,
-        "The broker's position in " + name + " differs from the books, so entries are denied and exits may wait.", name, remedy));
+        "The broker's position in " + name + " differs from the books, so its entries are denied and its exits may wait.", name,
+        remedy));
   }
 }
 
