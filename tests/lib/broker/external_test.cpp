@@ -3,6 +3,7 @@
 
 #include "node/broker/external/cancel_schedule.hpp"
 #include "node/broker/external/report_translation.hpp"
+#include "node/broker/external/state_schedule.hpp"
 #include "tests/lib/broker/desk_at_home.hpp"
 
 using namespace tally;
@@ -162,4 +163,20 @@ TEST_CASE("A cancel without a response waits like an accepted one, but not for a
   CHECK_FALSE(schedule.is_due(sent + 14 * ns_per_s));
   CHECK(schedule.is_due(sent + 15 * ns_per_s));
   CHECK(schedule.is_due(sent + -3'600 * ns_per_s));
+}
+
+TEST_CASE("After a failed attempt, a reconciliation leaves the rate limit to the orders until they pause") {
+  const auto at = [](std::int64_t seconds) { return Time{(100 + seconds) * ns_per_s}; };
+  StateSchedule states;
+  REQUIRE(states.is_due(at(0), 1));
+  states.take_attempt(at(0), false);
+  for (std::uint64_t second = 1; second < 15; ++second)
+    CHECK_FALSE(states.is_due(at(static_cast<std::int64_t>(second)), 1 + second));
+  CHECK(states.is_due(at(15), 16));  // orders that never pause must not prevent it
+  states.take_attempt(at(15), false);
+  CHECK_FALSE(states.is_due(at(17), 16));
+  CHECK(states.is_due(at(18), 16));
+  CHECK(states.is_due(at(-50), 17));  // the clock was set back
+  states.take_attempt(at(18), true);
+  CHECK(states.is_due(at(18), 18));
 }
