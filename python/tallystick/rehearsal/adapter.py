@@ -25,7 +25,8 @@ ERROR_CODES = {"rate_limited": "rate_limited", "outage": "unknown", "lost": "unk
                "halted": "unavailable", "insufficient_funds": "rejected", "order_too_large": "rejected",
                "day_only": "rejected"}
 BARS_PER_PAGE = 1000
-ROWS_PER_PAGE = 3
+ROWS_PER_PAGE = 3  # few, so that paging is exercised
+ROWS_PER_REQUEST = 100  # the page of a real broker, which counts once toward its rate limit
 UNSENT_LINES_MAX = 10_000
 
 
@@ -152,7 +153,8 @@ class Connection:
                 if not hasattr(self, "on_" + name):
                     raise BrokerError("unsupported", f"there is no method {name}")
                 if name != "initialize":
-                    self.broker.admit(name)
+                    row = int(params.get("cursor") or 0) if name in ("fills", "facts") else 0
+                    self.broker.admit(name, counts=row % ROWS_PER_REQUEST < ROWS_PER_PAGE)
                 response = {"result": getattr(self, "on_" + name)(params)}
             except BrokerError as error:
                 response = {"error": {"code": ERROR_CODES[error.kind], "message": str(error)}}

@@ -178,10 +178,10 @@ class MockBroker:
         self._timers: list[tuple[int, Callable[[], object]]] = []
         self._facts_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
         self._payments_due: list[tuple[int, Decimal]] = []
-        self._rate_second = self._rate_minute = 0
+        self._rate_second = self._rate_minute = self._limited_until = 0
         self._rate_counts: Counter[str] = Counter()
 
-    def admit(self, method: str) -> None:
+    def admit(self, method: str, counts: bool = True) -> None:
         category = method if method in REQUESTS_PER_SECOND else "query"
         self.requests += 1
         if self.failure:
@@ -192,7 +192,7 @@ class MockBroker:
         self._rate_counts[category] += 1
         if self._rate_counts[category] > REQUESTS_PER_SECOND[category]:
             raise BrokerError("rate_limited", "429 Too Many Requests")
-        if method not in ("history", "quote"):
+        if counts and method not in ("history", "quote"):
             self.spend_requests(1)
 
     def spend_requests(self, count: int) -> None:
@@ -201,6 +201,7 @@ class MockBroker:
             self._rate_minute, self.requests_in_minute = minute, 0
         self.requests_in_minute += count
         if 0 < self.rules.requests_per_minute < self.requests_in_minute:
+            self._limited_until = self.clock.now() + MINUTE - elapsed
             raise BrokerError("rate_limited", "429 Too Many Requests", MINUTE - elapsed)
 
     def place(self, client_id: str, product: str, quantity: Decimal, deadline: int | None = None,
@@ -266,10 +267,14 @@ class MockBroker:
         return not self.halt and bool(self.markets[product].trading_bar(self.clock.now()))
 
     @property
+    def is_rate_limited(self) -> bool:
+        return self.clock.now() < self._limited_until
+
+    @property
     def is_busy(self) -> bool:
         return bool(self._timers)
 
-    def cancel(self, order: Order, sender: object) -> None:
+    def cancel(self, order: Order, sender: object = "") -> None:
         """`sender` identifies an adapter process, which knows only its own requests."""
         if order.stop and self.before_stop_cancel:
             action, self.before_stop_cancel = self.before_stop_cancel, None

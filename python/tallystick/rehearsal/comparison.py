@@ -163,7 +163,8 @@ class Comparison:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")
         if any(trade.intent in self._sliced for trade in got):
-            prices = Decimal(actual["price"]), Decimal(expected["price"])
+            # Each slice sizes the rest again, and never enlarges it.
+            prices = [Decimal(intent["price"]) for intent in (expected, *(self.live.intents[trade.intent] for trade in got))]
             least *= min(prices) / max(prices)
             causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
         rounding = self.plan.products[product].lot * (2 if investor in self._other_capital else 1) + (most - least) / 10

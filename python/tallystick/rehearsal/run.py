@@ -210,7 +210,8 @@ class Run:
             if seen.alarms:
                 self.stack.last_alarm_at = seen.time
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
-            if len(self.broker.fills) > fills:  # an order in many slices may take longer than the reaction time
+            # An order in many slices may take longer than the reaction time, and more requests than a minute allows.
+            if len(self.broker.fills) > fills or self.broker.is_rate_limited:
                 first_seen = {}
             with self.broker.lock:
                 first_seen = {violation: first_seen.get(violation, seen.time)
@@ -223,7 +224,7 @@ class Run:
                     self.report.add(since, violation)
             self._attend(seen)
             recovering = self._recovered_by is not None and ((not overdue and not seen.has_caught_up) or self._operator.is_busy)
-            is_busy = first_seen or recovering or self.broker.is_busy or self._awaits_entry(seen)
+            is_busy = first_seen or recovering or self.broker.is_busy or self.broker.is_rate_limited or self._awaits_entry(seen)
             if not is_busy and journal_end == self.stack.journal_end():
                 return
 

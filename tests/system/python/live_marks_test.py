@@ -121,10 +121,10 @@ class LiveMarks(DailyAccount):
             self.broker.advance_to(self.broker.clock.now() + 20 * SECOND)
             return [(row["code"], row["severity"]) for row in self.stack.request("health")["accounts"][0]["hosted"]["problems"]]
 
-        def admit(broker, method, admit=MockBroker.admit):
+        def admit(broker, method, counts, admit=MockBroker.admit):
             if method == "quote":
                 raise BrokerError("outage", "no market data")
-            admit(broker, method)
+            admit(broker, method, counts)
 
         with mock.patch.object(MockBroker, "admit", admit):
             self.until(lambda: problems_after_a_pause() == [("PRICES_STALE", "critical")])
