@@ -151,6 +151,8 @@ class Comparison:
             return "the position was already different"
         if wanted_entry * got_entry <= 0:
             return ""
+        # A stop may have closed the entry within the same bar.
+        wanted, got = ([trade for trade in trades if "#stop-" not in trade.intent] for trades in (wanted, got))
         expected, actual = self.backtest.intents[wanted[-1].intent], self.live.intents[got[-1].intent]
         size, causes = abs(wanted_entry), []
         least = most = size  # a fixed cap follows neither the capital nor the price

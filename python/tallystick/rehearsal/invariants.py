@@ -57,10 +57,14 @@ class Observation:
         awaits_bar = not stack.broker.plan.has_quotes and any(row["rule"] == "MARK_STALE" for row in self.mismatches.values())
         delayed = [row["subject"].rpartition(" ")[2] for row in self.problems if row["code"] in DELAYS]
         awaits_open = not any(stack.broker.markets[product].is_open(self.time) for product in delayed)
+        crossed_at_night = {row["product"] for row in hosted.get("stops", []) if Decimal(row["distance"] or 1) <= 0
+                            and not stack.broker.markets[row["product"]].is_open(self.time)}
+        needs_node = {row["subject"] for row in self.problems if row["code"] == "EXIT_NEEDS_NODE"}
         # A strategy that lacks history is warming up in the backtest too, and the comparison judges a missed entry. The other
         # problems must not delay any other exit.
         self.expected = {"STRATEGY_WARMING_UP", "ENTRY_MISSED",
                          *(["TRADING_HALTED"] if stack.is_halted or self.has_drawdown_halt else []),
+                         *(["EXIT_NEEDS_NODE"] if needs_node <= crossed_at_night else []),
                          *(DELAYS if awaits_open else ["ENTRY_DELAYED"] if awaits_bar else []),
                          *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", "STOP_NOT_RESTING", *DELAYS]
                            if stack.broker.unknown_order else [])}
