@@ -4,6 +4,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/netting_book/stop_folds.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 
