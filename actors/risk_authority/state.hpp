@@ -175,7 +175,7 @@ struct KnownBreaks {
 };
 BOOST_DESCRIBE_STRUCT(KnownBreaks, (), (cash, products))
 
-// What is needed to tell known breaks from new ones after a start (arming.hpp).
+// The state that distinguishes known breaks from new ones after a start (arming.hpp).
 struct RiskBreaks {
   std::uint64_t generation = 0;  // of the journal
   Money missing_cash{};          // as in the last CashCheck

@@ -1,4 +1,4 @@
-// What a subscription does about the stop distance of its open position: it closes nothing, and raises one alert.
+// The alert for a price beyond the stop distance of a subscription's open position. It closes nothing.
 // The source may be about to exit at the same price, so the node decides whether that needs a warning (stop_distance_watch.hpp).
 #include <algorithm>
 

@@ -22,7 +22,7 @@ struct TransitionSignal {
   const SignalRow* repeats = nullptr;  // set for a duplicate, which is not sent
 };
 
-// What a source has sent for a product.
+// A source's earlier signals for a product.
 struct AlertHistory {
   std::span<const SignalRow> signals;        // newest first
   std::vector<IdempotencyKey> duplicates{};  // the keys that they would have had

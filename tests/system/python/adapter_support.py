@@ -14,7 +14,7 @@ from pathlib import Path
 
 from support import ROOT, main
 
-# Of every mock, unless its `start` says otherwise. A cancel takes longer than the pause after one that has failed.
+# Defaults for every mock, which its `start` may override. A cancel takes longer than the retry pause after a failed one.
 MISBEHAVIOUR = {"list_lag_ms": "100", "cancel_lag_ms": "2500", "mishaps": True}
 
 
