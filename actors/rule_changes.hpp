@@ -279,5 +279,17 @@ constexpr bool trades_with_known_breaks(std::uint16_t rules) { return rules >= 9
 constexpr bool exits_despite_bad_ratio(std::uint16_t rules) { return rules >= 9; }
 // A warning reports that the broker takes no more stops in a product in which one has rested.
 constexpr bool warns_of_lost_stop(std::uint16_t rules) { return rules >= 9; }
+// Every deposit and payout is pending until there is evidence, and a doubt about cash holds back only its amount.
+constexpr bool lists_pending_transfers(std::uint16_t rules) { return rules >= 9; }
+// A deposit that may have been credited already is denied, unless it is marked as another payment.
+constexpr bool denies_duplicate_deposits(std::uint16_t rules) { return rules >= 9; }
+// A reserve covers only the days that the broker can still post.
+constexpr bool reserves_recent_days(std::uint16_t rules) { return rules >= 9; }
+// The account pays a closed investor's later money by itself, and a small balance raises no alarm.
+constexpr bool pays_leavers(std::uint16_t rules) { return rules >= 9; }
+// A withdrawal's sales wait for a closed market to open.
+constexpr bool sells_at_next_open(std::uint16_t rules) { return rules >= 9; }
+// An alert reports a withdrawal that paid less than was requested.
+constexpr bool reports_reduced_payouts(std::uint16_t rules) { return rules >= 9; }
 
 }  // namespace tally
