@@ -219,7 +219,7 @@ class OpeningReader {
     if (const std::string upper = boost::to_upper_copy(row.currency); row.currency != "GBp" && is_cash_asset(upper))
       row.currency = upper;
     row.product = product();
-    row.cash = balance("cash", row.currency.empty() ? account_.currency : row.currency, row.product.empty()).value_or(Money{});
+    row.cash = balance("cash", row.currency.empty() ? account_.currency : row.currency, true).value_or(Money{});
     row.quantity = number<Quantity>("quantity").value_or(Quantity{});
     if (!says_nothing(text("subscription"))) row.subscription = SubscriptionId(text("subscription"));
     row.high_water_mark = balance("high_water_mark", account_.currency, false);

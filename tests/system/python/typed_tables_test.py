@@ -15,12 +15,12 @@ class TypedTables(Fund):
     def test_full_names_common_headers_and_extra_columns_are_read(self):
         result = json.loads(self.import_table(
             "Name,Cash (USD),Ticker,Shares,Avg Price,Cost Basis,Purchase Date,Email\n"
-            'Ann Lee,"$1,000.50",spy,10,$120,1200,03/06/2024,a@example.org\nAnn Lee,n/a,SPY,10,1900,,25/06/2024,\n'
+            'Ann Lee,"$1,000.50",spy,10,$120,1200,03/06/2024,a@example.org\nAnn Lee,-,SPY,10,1900,,25/06/2024,\n'
             "Bjørn O'Neil,500 USD,-,-,n/a,,n/a,\n", "--json"))
         self.assertEqual(self.equity(), {"ann-lee": 5000.5, "bjorn-o-neil": 500})
         self.assertRegex(json.dumps(result["investors"][0]), "2024-06-03|1717372800")
         self.assertRegex(" ".join(result["questions"]),
-                         "19,000.00, far from .* 'Email' is ignored line 3: cash: 'n/a' is read as none$")
+                         "19,000.00, far from .* 'Email' is ignored$")
         self.assertIn("Bjørn O'Neil", self.run_line("statement bjorn-o-neil --period all"))
 
     def test_doubtful_cells_are_refused(self):
@@ -28,6 +28,7 @@ class TypedTables(Fund):
         for text, cause in (("investor,cash\nann,35.000", "may mean 35 or 35000"),
                             ("investor,cash\nann,€500", "seem to be in USD"),
                             ("investor,cash\nann,n/a", "is not an amount"),
+                            *((lot("cash", "2024-01-02", word), "is not an amount") for word in ("n/a", "#N/A", "NaN", "null")),
                             ('name,cash\nAnn Lee,1\n"Lee, Ann",1', "looks like 'Ann Lee'"),
                             (lot("csah", "2024-01-02", 5), "looks like 'cash'"), (lot("cash", "01/02/2024", 5), "--time"),
                             (lot("total_cost", "2024-01-02", 5), "the cost per unit gives 1200")):
