@@ -291,5 +291,9 @@ constexpr bool pays_leavers(std::uint16_t rules) { return rules >= 9; }
 constexpr bool sells_at_next_open(std::uint16_t rules) { return rules >= 9; }
 // An alert reports a withdrawal that paid less than was requested.
 constexpr bool reports_reduced_payouts(std::uint16_t rules) { return rules >= 9; }
+// A dividend that the broker has announced stays unpaid until it is posted, and the broker may revise or cancel it.
+constexpr bool awaits_announced_dividends(std::uint16_t rules) { return rules >= 9; }
+// The broker's fee for a transfer is charged to that transfer's investor, or else becomes a drift.
+constexpr bool assigns_transfer_fees(std::uint16_t rules) { return rules >= 9; }
 
 }  // namespace tally

@@ -10,6 +10,7 @@
 #include "actors/epoch.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/delayed_fees.hpp"
+#include "actors/treasury/fact_announcements.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/instructions.hpp"
@@ -130,6 +131,7 @@ void reach_fact(const TreasuryState& state, const DeadlineReached& reached, Trea
   if (!due) return;
   if (*due > draft.now()) return draft.set_deadline(reached.name, *due);
   if (is_scheduled) return void(book_scheduled(state, number, draft));
+  if (is_announced_dividend(record.fact, state.rules)) return await_dividend_posting(state, number, reached, draft);
   FactChange payment{number, record, record};
   payment.after.paid = true;
   book_change(state, payment, draft);

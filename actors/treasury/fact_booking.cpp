@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/fact_announcements.hpp"
+#include "actors/treasury/fact_transfer_fees.hpp"
 #include "actors/treasury/postings.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "market/boundary/possible.hpp"
@@ -118,7 +121,12 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
   const ProductId product = quantity != Quantity{} && !fact.into.empty() ? fact.into : fact.product;
   draft(FactMismatched{change.key.empty() ? change.after.key : change.key, product, quantity, amount,
                        cash_currency(draft.base(), fact), fact_title(fact), fact.effective_at});
-  if (has_mismatch(after))
+  if (has_mismatch(after) && is_transfer_fee(fact, draft.moment().rules))
+    draft.alert(Code::FACT_MISMATCH, Severity::warning, "transfer fee",
+                "The broker's transfer fee of " + (-amount).text() + " on " + local_date_text(draft.base(), fact.effective_at) +
+                    " matches no single investor's deposit or withdrawal. Assign it to that investor as a drift (see `tally "
+                    "drift list`).");
+  else if (has_mismatch(after))
     draft.alert(Code::FACT_MISMATCH, Severity::critical, fact.product.text(),
                 "The books and the broker disagree: " + mismatch_text(change.after, after) +
                     ". The difference is a drift (see `tally drift list`).");
@@ -168,8 +176,10 @@ void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFa
     if (index == state.account_index.end()) continue;
     if (amount < Money{} && (!fact.currency.empty() || equity_of(state, index->second) < -amount))
       draft.may_cause_shortfall = true;
+    // The account pays a closed investor by itself, and a debt has its own alert.
+    const bool is_routine = pays_leavers(state.rules) && state.leavers.contains(investor);
     if (number != 0 && amount != Money{} && has_left(state, index->second))
-      draft.alert(Code::FORMER_INVESTOR, Severity::warning, investor.text(),
+      draft.alert(Code::FORMER_INVESTOR, is_routine ? Severity::info : Severity::warning, investor.text(),
                   std::string(investor.text()) + " has withdrawn everything, and now " +
                       (amount > Money{} ? "receives " : "owes ") + abs(amount).text() + " from the " + fact_title(fact) + ".");
   }
@@ -218,7 +228,8 @@ std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange 
   }
   if (!is_period_cost(record.fact)) record.period.reset();  // it only brought a past mark
   record.status = FactStatus::booked;
-  record.paid = !is_cash_fact(record.fact.kind) || !record.fact.pay_at || *record.fact.pay_at <= draft.now();
+  record.paid = !is_cash_fact(record.fact.kind) || !record.fact.pay_at ||
+                (*record.fact.pay_at <= draft.now() && !is_announced_dividend(record.fact, state.rules));
   return book_change(state, change, draft);
 }
 

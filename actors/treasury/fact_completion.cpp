@@ -6,6 +6,8 @@
 #include "actors/accounting/exchange_terms.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/cost_shares.hpp"
+#include "actors/treasury/fact_announcements.hpp"
+#include "actors/treasury/fact_transfer_fees.hpp"
 #include "actors/treasury/fact_validation.hpp"
 #include "actors/treasury/lending.hpp"
 #include "messages/codes.hpp"
@@ -41,6 +43,7 @@ void move_to_currency(const TreasuryState& state, const std::string& currency, s
 
 std::vector<FactHolder> account_holders(const TreasuryState& state, const FactRecord& record) {
   const AccountFact& fact = record.fact;
+  if (!fact.investor && is_transfer_fee(fact, state.rules)) return {};
   const auto bearer = fact.investor || record.period || fact.kind != FactKind::account_charge ? fact.investor : state.charges_to;
   std::vector<FactHolder> holders;
   if (bearer && (fact.currency.empty() || state.account_index.contains(*bearer))) {
@@ -213,6 +216,10 @@ std::uint64_t taxed_dividend(const TreasuryState& state, const AccountFact& tax)
     const Time ex_date = record.fact.effective_at;
     if (record.fact.kind != FactKind::dividend || record.status == FactStatus::scheduled || record.status == FactStatus::reversed)
       continue;
+    // The next dividend may go ex before this tax's dividend is paid.
+    const bool is_untaxed =
+        is_announced_dividend(record.fact, state.rules) && (record.paid || *record.fact.pay_at > tax.effective_at + ns_per_day);
+    if (is_untaxed && !tax.period_from) continue;
     const bool fits = tax.period_from ? std::abs(ex_date - *tax.period_from) < ns_per_day : ex_date <= tax.effective_at;
     if (fits && (newest == 0 || ex_date >= newest_at)) std::tie(newest, newest_at) = std::pair(number, ex_date);
   }

@@ -8,6 +8,8 @@
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/command_gate.hpp"
+#include "actors/treasury/fact_announcements.hpp"
+#include "actors/treasury/fact_transfer_fees.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/venue_operator.hpp"
@@ -136,7 +138,9 @@ std::optional<FactRefusal> amend_fact(const TreasuryState& state, FactChange cha
   if (record.fact.reference.empty()) record.fact.reference = report.reference;
   record.status = FactStatus::confirmed;
   const bool has_arrived = report.broker_amount && (!change.denies_mismatch || !record.fact.pay_at);
-  record.paid = record.paid || has_arrived || (record.fact.pay_at && *record.fact.pay_at <= draft.now());
+  const bool is_due =
+      record.fact.pay_at && *record.fact.pay_at <= draft.now() && !is_announced_dividend(record.fact, state.rules);
+  record.paid = record.paid || has_arrived || is_due;
   return book_change(state, change, draft);
 }
 
@@ -219,7 +223,23 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
 std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFact& command, std::uint64_t digest,
                                        TreasuryDraft& draft) {
   AccountFact fact = *command.fact;
-  if (auto refused = validate_fact(state, fact)) return refused;
+  const bool announces = command.from_broker && is_announced_dividend(fact, state.rules);
+  const bool cancels = announces && fact.per_unit == Money{};
+  if (auto refused = cancels ? std::nullopt : validate_fact(state, fact)) return refused;
+  if (command.from_broker && is_transfer_fee(fact, state.rules)) {
+    const TransferFeeOwner owner = reported_fee_owner(state, fact);
+    if (owner.has_paid) return std::nullopt;
+    fact.investor = owner.investor;
+  }
+  FactChange change{0, std::nullopt, {command.key, fact}, command.key, command.by, digest, !command.from_broker};
+  if (command.from_broker)
+    change.number = announces ? dividend_of_announcement(state, fact) : announcement_of_posting(state, fact);
+  if (change.number != 0) {
+    change.before = change.after = state.facts.records.at(change.number);
+    return revise_announcement(state, std::move(change), fact, draft);
+  }
+  if (announces) return cancels ? std::nullopt : book_new_fact(state, command, std::move(change), draft);
+
   std::optional<FactAmendment> amendment;
   if (const std::uint64_t number = same_fact(state.facts, fact); number != 0 && !state.facts.accrued.spans.contains(number))
     amendment = {number, fact};
@@ -230,7 +250,6 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
   if (!amendment && fact.kind == FactKind::cash_in_lieu)
     return FactRefusal{Code::UNKNOWN_FACT, "the " + fact_title(fact) + " belongs to no booked split. Book the split first"};
 
-  FactChange change{0, std::nullopt, {command.key, fact}, command.key, command.by, digest, !command.from_broker};
   if (!amendment) return book_new_fact(state, command, std::move(change), draft);
   change.number = amendment->number;
   change.before = change.after = state.facts.records.at(amendment->number);

@@ -217,6 +217,8 @@ export interface Fact {
   per_unit?: string;
   tax?: string;
   pay_time?: string;
+  announcement?: string;
+  transfer?: string;
   period_start?: string;
   fill_id?: string;
   order_id?: string;

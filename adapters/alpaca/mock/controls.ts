@@ -32,6 +32,22 @@ export function createMock() {
     else market.actions.reverseSplits.push({ ...split, oldCusip: "000000000", newCusip: "000000001" });
   }
 
+  /** Replaces the announcement for this ex-date. The rate 0 removes it. */
+  function announceDividend(terms: { symbol: string; rate: string; ex_date: string; pay_date?: string }): void {
+    const { actions } = server.broker.market;
+    const [symbol, rate, exDate, paid] = [
+      terms.symbol,
+      Number(terms.rate),
+      new Date(terms.ex_date),
+      new Date(terms.pay_date ?? today()),
+    ];
+    actions.cashDividends = actions.cashDividends.filter(
+      (row) => row.symbol !== symbol || row.exDate.getTime() !== exDate.getTime(),
+    );
+    const fixed = { id: uuid(++serial), cusip: "000000000", foreign: false, special: false };
+    if (rate > 0) actions.cashDividends.push({ ...fixed, symbol, rate, exDate, payableDate: paid, processDate: paid });
+  }
+
   const controls = {
     ...server.controls(),
     post: (activity: Omit<MockActivity, "id" | "date">) => post(activity),
@@ -68,21 +84,12 @@ export function createMock() {
       streams.update("replaced", wireOrder(old));
     },
 
+    announce_dividend: announceDividend,
+
     /** Pays a dividend today on the `quantity` that was held on the ex-date. */
     dividend(terms: { symbol: string; rate: string; quantity: string; ex_date: string; tax?: string }) {
       const { symbol, rate, quantity, tax } = terms;
-      const paid = new Date(today());
-      server.broker.market.actions.cashDividends.push({
-        id: uuid(++serial),
-        symbol,
-        cusip: "000000000",
-        rate: Number(rate),
-        exDate: new Date(terms.ex_date),
-        payableDate: paid,
-        processDate: paid,
-        foreign: false,
-        special: false,
-      });
+      announceDividend(terms);
       if (tax) post({ activityType: "DIVNRA", symbol, netAmount: negate(tax) });
       const netAmount = multiply(rate, quantity);
       post({ activityType: "DIV", activitySubType: "CDIV", symbol, qty: quantity, perShareAmount: rate, netAmount });

@@ -5,18 +5,22 @@ import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Fact, isoTime, type Page } from "../../kit/protocol.js";
 import { dayMs, newYorkTime, utcDate } from "./calendar.js";
 import { type Client, required } from "./client.js";
+import { DividendAnnouncements } from "./dividends.js";
 import { allocateFee, feeBases } from "./fees.js";
 import { greatestDivisor } from "./history.js";
 import { type Activity, activityId, activityPage, fillPage } from "./orders.js";
 
-const transfers = ["CSD", "CSW", "TRANS", "JNLC", "ACATC"];
+const transfers = ["CSD", "CSW", "TRANS", "JNL", "JNLC", "ACATC"];
 const dividends = ["DIV", "DIVCGL", "DIVCGS", "DIVROC", "DIVTXEX", "CGD"];
 const taxes = ["DIVNRA", "DIVFT", "DIVTW", "DIVWH"];
 const fees = ["FEE", "DIVFEE", "PTC", "PTR"];
 const interest = ["INT", "INTNRA", "INTTW"];
+const transferWords = /\b(wires?|ach|swift|deposits?|withdrawals?|transfers?|funding)\b/i;
 
 /** An activity may be posted this long after its date, and a corporate action may be dated this far from its activity. */
 const slackMs = 7 * dayMs;
+/** From an ex-date to its pay date. */
+const payDelayMaxMs = 120 * dayMs;
 const rememberedMax = 10_000;
 /** Translating an activity can take requests of its own. */
 const translationsPerPage = 10;
@@ -29,6 +33,19 @@ const descriptionOf = (activity: Activity): string => (typeof activity.descripti
 
 /** Taxes come last, because each refers to a dividend that Alpaca may list after it. */
 const rankOf = (activity: Activity): string => `${Number(taxes.includes(activity.activityType ?? ""))} ${activity.id}`;
+
+/** The amount of the only transfer on the fee's date, or else zero. */
+function transferBeside(fee: Activity, activities: Activity[]): string {
+  const direction =
+    Number(/incoming|inbound|deposit/i.test(descriptionOf(fee))) - Number(/outgoing|outbound|withdraw/i.test(descriptionOf(fee)));
+  const [amount, other] = activities
+    .filter((row) => transfers.includes(row.activityType ?? "") && utcDate(dateOf(row)) === utcDate(dateOf(fee)))
+    .map((row) => plain(row.netAmount ?? "0"))
+    .filter((amount) => sign(amount) !== -direction);
+  return amount && !other ? amount : "0";
+}
+
+const splitsIn = (page: marketData.CorporateActions) => [...(page.forwardSplits ?? []), ...(page.reverseSplits ?? [])];
 
 /** 1.5 for 1 becomes 3 for 2. */
 export function wholeRatio(newRate: number, oldRate: number): Pick<Fact, "new_shares" | "old_shares"> {
@@ -44,6 +61,7 @@ function toSplitFact({ id, symbol, exDate, newRate, oldRate }: marketData.Forwar
 export class Facts {
   /** By activity id. It only saves requests. */
   private readonly translated = new Map<string, Fact[]>();
+  private readonly announcements = new DividendAnnouncements();
   private refusalLogged = false;
 
   constructor(
@@ -56,7 +74,7 @@ export class Facts {
     const filter = { category: "non_trade_activity", after: new Date(since - slackMs) } as const;
     const activities = await allPages((pageToken) => activityPage(this.client, { ...filter, pageToken }));
     const remaining = activities.filter((activity) => rankOf(activity) > cursor).sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
-    const facts = new Map((cursor ? [] : await this.announcedSplits(since)).map((fact) => [fact.id, fact]));
+    const facts = new Map((cursor ? [] : await this.announced(since)).map((fact) => [fact.id, fact]));
     let translations = 0;
     for (const activity of remaining) {
       const posted = activity.createdAt?.getTime() ?? dateOf(activity).getTime() + 2 * dayMs;
@@ -64,7 +82,7 @@ export class Facts {
       if (posted < since || (activity.status ?? "executed") !== "executed") continue;
       const id = activityId(activity);
       const known = this.translated.get(id);
-      const found = known ?? (await this.translate(activity));
+      const found = known ?? (await this.translate(activity, activities));
       if (this.translated.size >= rememberedMax) this.translated.clear();
       if (found) this.translated.set(id, found);
       for (const fact of found ?? []) facts.set(fact.id, fact);
@@ -74,7 +92,7 @@ export class Facts {
   }
 
   /** Returns nothing if the activity cannot be translated yet. */
-  private async translate(activity: Activity): Promise<Fact[] | undefined> {
+  private async translate(activity: Activity, activities: Activity[]): Promise<Fact[] | undefined> {
     const type: string = required(activity.activityType, "activity_type");
     const symbol = this.symbols.find((symbol) => symbol === activity.symbol);
     const amount = plain(activity.netAmount ?? "0");
@@ -83,8 +101,10 @@ export class Facts {
       [dividends, taxes, fees, interest].some((types) => types.includes(type)) && activity.activitySubType !== "SDIV";
     const quantity = symbol && !isCash && activity.qty && sign(activity.qty) !== 0 ? plain(activity.qty) : undefined;
     if (symbol && type === "SPLIT") return this.split(activity, symbol, common);
-    if (transfers.includes(type) || (sign(amount) === 0 && !quantity)) return [];
+    if ((transfers.includes(type) && !quantity) || (sign(amount) === 0 && !quantity)) return [];
     if (interest.includes(type)) return [{ ...common, kind: "interest", symbol: undefined }];
+    if (fees.includes(type) && !activity.symbol && !activity.orderId && transferWords.test(descriptionOf(activity)))
+      return [{ ...common, kind: "fee", transfer: transferBeside(activity, activities) }];
     if (fees.includes(type)) return this.fee(activity, { ...common, kind: "fee" });
     if (symbol && taxes.includes(type)) return [{ ...common, kind: "withholding_tax" }];
     if (symbol && isCash) return [{ ...common, kind: "dividend", ...(await this.dividendTerms(activity, symbol)) }];
@@ -130,7 +150,8 @@ export class Facts {
   // A split is listed as a removal and an addition of shares, without its ratio. Both rows give the same fact.
   private async split(activity: Activity, symbol: string, row: Omit<Fact, "kind"> & { amount: string }) {
     const date = dateOf(activity);
-    const split = (await this.splits([symbol], date, slackMs)).find((split) => isNear(split.exDate, date));
+    const pages = await this.corporateActions(symbol, "forward_split,reverse_split", date, slackMs);
+    const split = pages.flatMap(splitsIn).find((split) => isNear(split.exDate, date));
     if (!split) {
       console.error(`Alpaca has not published the ratio of the split of ${symbol}. Book it with \`tally fact split\``);
       return undefined;
@@ -139,15 +160,25 @@ export class Facts {
     return sign(row.amount) === 0 ? [fact] : [fact, { ...row, kind: "cash_in_lieu" } satisfies Fact];
   }
 
-  /** An account without a position gets no activity for a split, but its strategies would take the new price for a crash. */
-  private async announcedSplits(since: number): Promise<Fact[]> {
+  private async announced(since: number): Promise<Fact[]> {
     const now = Date.now();
-    const announced = await this.splits(this.symbols, new Date(now), now - since + slackMs).catch((error) => {
-      if (!(error instanceof AdapterError && error.code === "rejected")) throw error;
-      if (!this.refusalLogged) console.error(`only the splits of held stocks are booked: ${error.message}`);
-      this.refusalLogged = true;
-      return [];
-    });
+    const types = "forward_split,reverse_split,cash_dividend";
+    const last = now + payDelayMaxMs;
+    const pages = await this.corporateActions(this.symbols.join(), types, new Date(last), last - since + slackMs).catch(
+      (error) => {
+        if (!(error instanceof AdapterError && error.code === "rejected")) throw error;
+        if (!this.refusalLogged) console.error(`splits and dividends are booked only when Alpaca posts them: ${error.message}`);
+        this.refusalLogged = true;
+      },
+    );
+    if (!pages) return [];
+    const listed = pages.flatMap((page) => page.cashDividends ?? []);
+    return [...(await this.announcedSplits(pages, since, now)), ...this.announcements.facts(listed, since, now)];
+  }
+
+  /** An account without a position gets no activity for a split, but its strategies would take the new price for a crash. */
+  private async announcedSplits(pages: marketData.CorporateActions[], since: number, now: number): Promise<Fact[]> {
+    const announced = pages.flatMap(splitsIn);
     const effective = announced.map(toSplitFact).filter(({ time }) => since <= Date.parse(time) && Date.parse(time) <= now);
     // Alpaca adjusts a position at some time before the open. Until then, only the activity shows that it has.
     const isEarly = (fact: Fact) => now < newYorkTime(fact.time.slice(0, 10), "09:30");
@@ -155,15 +186,10 @@ export class Facts {
     return effective.filter((fact) => !(isEarly(fact) && held.some(({ symbol }) => symbol === fact.symbol)));
   }
 
-  private async splits(symbols: string[], date: Date, lookBackMs: number) {
-    const pages = await this.corporateActions(symbols.join(), "forward_split,reverse_split", date, lookBackMs);
-    return pages.flatMap((page) => [...(page.forwardSplits ?? []), ...(page.reverseSplits ?? [])]);
-  }
-
   private corporateActions(symbols: string, types: string, date: Date, lookBackMs: number) {
     const range = { start: new Date(date.getTime() - lookBackMs), end: new Date(date.getTime() + slackMs) };
     return allPages<marketData.CorporateActions>(async (pageToken) => {
-      const request = { symbols, types, ...range, pageToken };
+      const request = { symbols, types, ...range, limit: 1000, pageToken };
       const page = await this.client.send((sdk) => sdk.marketData.corporateActions.corporateActions(request));
       return { rows: [page.corporateActions], next: page.nextPageToken ?? undefined };
     });

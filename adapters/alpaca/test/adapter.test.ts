@@ -236,10 +236,44 @@ test("a dividend takes effect on its ex-date, and precedes its tax", async () =>
   const { adapter, mock } = await start();
   const ex_date = newYorkDate(Date.now() - 20 * dayMs);
   mock.dividend({ symbol: "AAPL", rate: "0.26", quantity: "100", ex_date, tax: "3.9" });
-  const [dividend, tax] = await allFacts(adapter, { since });
+  const [, dividend, tax] = await allFacts(adapter, { since });
   assert.deepEqual([dividend?.kind, dividend?.amount, dividend?.per_unit], ["dividend", "26", "0.26"]);
   assert.equal(dividend?.time, isoTime(newYorkTime(ex_date)));
   assert.deepEqual([tax?.kind, tax?.amount, tax?.time], ["withholding_tax", "-3.9", dividend?.pay_time]);
+});
+
+test("a dividend is announced from its ex-date on, and each revision has a new id", async (context) => {
+  const { adapter, mock } = await start();
+  const clock = stopClock(context, newYorkTime("2025-07-01", "23:58"));
+  async function announce(rate: string) {
+    clock.now += minuteMs;
+    mock.announce_dividend({ symbol: "AAPL", rate, ex_date: "2025-07-02", pay_date: "2025-08-20" });
+    return allFacts(adapter, { since: isoTime(clock.now - 3 * dayMs) });
+  }
+  assert.deepEqual(await announce("1.5"), []);
+  const ids = new Set<string | undefined>();
+  for (const rate of ["1.5", "1.5", "1.6", "0", "0", "1.5"]) {
+    const [fact, other] = await announce(rate);
+    assert.deepEqual(
+      [fact?.announcement, fact?.per_unit, fact?.amount, other],
+      ["AAPL:2025-07-02:1", rate, undefined, undefined],
+    );
+    ids.add(fact?.id);
+    clock.now += 5 * dayMs;
+  }
+  assert.equal(ids.size, 4);
+  clock.now = newYorkTime("2025-08-25");
+  assert.deepEqual(await announce("1.5"), []);
+});
+
+test("a wire fee names its transfer, unless there are several", async () => {
+  const { adapter, mock } = await start();
+  mock.post({ activityType: "CSD", netAmount: "700" });
+  mock.post({ activityType: "CSW", netAmount: "-500" });
+  for (const description of ["Outgoing wire fee", "Deposit fee", "Wire fee", "Depositary fee"])
+    mock.post({ activityType: "FEE", netAmount: "-25", description });
+  const transfers = (await allFacts(adapter, { since })).map((fact) => fact.transfer);
+  assert.deepEqual(transfers, ["-500", "700", "0", undefined]);
 });
 
 test("the two rows of a split are one fact with a whole ratio", async () => {
@@ -374,8 +408,8 @@ test("history is adjusted for splits only on request", async () => {
 test("facts come in pages, and no tax precedes a dividend", async () => {
   const { adapter, mock } = await start();
   for (let i = 0; i < 12; i++) mock.dividend({ symbol: "AAPL", rate: "1", quantity: "1", ex_date: "2025-07-02", tax: "0.1" });
-  assert.equal((await adapter.facts({ since })).rows.length, 10);
-  const kinds = (await allFacts(adapter, { since })).map((fact) => fact.kind);
+  assert.equal((await adapter.facts({ since })).rows.filter((fact) => fact.amount).length, 10);
+  const kinds = (await allFacts(adapter, { since })).filter((fact) => fact.amount).map((fact) => fact.kind);
   assert.deepEqual(kinds, [...Array(12).fill("dividend"), ...Array(12).fill("withholding_tax")]);
 });
 

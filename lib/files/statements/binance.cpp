@@ -181,9 +181,14 @@ void read_binance_transactions(const ExportSource& source, const std::vector<Rag
       add_binance_transfer(row, false, statement);
     } else if (is_coin && (operation.ends_with("rewards") || is("distribution airdrop* referral* commission* cashback*"))) {
       add_binance_transfer(row, true, statement);
+    } else if (!is_coin && is("deposit* withdraw* fiat*") && (operation.ends_with("fee") || operation.ends_with("fees"))) {
+      add_binance_fact(row, FactKind::account_charge, statement);
+      statement.facts.back().transfer_direction = is("deposit* fiatdeposit*") ? 1 : is("withdraw* fiatwithdraw*") ? -1 : 0;
     } else if (is("deposit withdraw* fiat* transfer*") || operation.ends_with("subscription") ||
                operation.ends_with("redemption")) {
       ++statement.notes["of deposits, withdrawals and transfers skipped"];
+      if (is("deposit withdraw* fiatdeposit* fiatwithdraw*"))
+        statement.cash_transfers.push_back({{}, row.text("coin asset"), row.amount("change amount").value, binance_time_of(row)});
     } else {
       statement.unread.push_back(
           {row.line(), written + " of " + row.text("change amount") + ' ' + row.text("coin asset"), is_coin});

@@ -92,7 +92,15 @@ struct ImportedFact {
   std::string description{};  // starts with its date
   std::string section{};      // an account may have a section's rows of one day or month as one sum
   std::optional<TradeHint> trade{};
-  bool owner_unknown = false;  // its kind is a guess, so it is never booked
+  bool owner_unknown = false;               // its kind is a guess, so it is never booked
+  std::optional<int> transfer_direction{};  // of a fee for a deposit (1), a withdrawal (-1) or either (0)
+};
+
+// A deposit (positive) or a withdrawal of cash, without its fee.
+struct ImportedCashTransfer {
+  std::string account, currency;
+  Money amount;
+  Time at;
 };
 
 // A position or cash balance at the start or the end of the period.
@@ -165,6 +173,7 @@ struct BrokerStatement {
   bool fifo = false;                    // the broker's P&L is FIFO. Otherwise it can be compared only when a position is flat
   bool spot = false;                    // no position can be short
   std::vector<std::string> accepted{};  // small differences, with their sizes
+  std::vector<ImportedCashTransfer> cash_transfers{};  // in any order. They only identify the owners of their fees
 
   // Lists the difference as accepted if it is as small as a fee that the broker adjusted later.
   bool accepts(const std::string& subject, Money difference, Money turnover);

@@ -5,6 +5,7 @@
 #include "files/statements/export_rows.hpp"
 #include "files/tables/column_names.hpp"
 #include "files/tables/number_text.hpp"
+#include "files/time_text.hpp"
 
 namespace tally {
 namespace {
@@ -72,6 +73,28 @@ void add_coinbase_trade(const ExportRow& row, ImportedTerms terms, bool buy, Bro
     add_other_coin(row, terms, words[5], words[4], *terms.paid + (buy ? abs(fee.value) : -abs(fee.value)), statement);
 }
 
+// The subtotal and the total differ by the fee. The bank sent the larger one, or received the smaller one.
+void add_coinbase_transfer_fee(const ExportRow& row, const ImportedTerms& terms, bool is_deposit, BrokerStatement& statement) {
+  const Money fee = abs(row.amount_if("fees*").value_or(Written<Money>{}).value);
+  if (fee == Money{}) return;
+  const Time at = row.time("timestamp");
+  const Money subtotal = terms.paid.value_or(abs(row.amount("quantitytransacted").value));
+  const Money total = abs(row.amount_if("total*").value_or(Written<Money>{subtotal}).value);
+  statement.cash_transfers.push_back(
+      {{}, terms.currency, is_deposit ? std::max(subtotal, total) : -std::min(subtotal, total), at});
+  ImportedFact added{{.kind = FactKind::account_charge,
+                      .effective_at = at,
+                      .currency = terms.currency,
+                      .broker_amount = -fee,
+                      .reference = terms.id},
+                     row.line(),
+                     {},
+                     {}};
+  added.description = iso_time(at) + " transfer fee";
+  added.transfer_direction = is_deposit ? 1 : -1;
+  statement.facts.push_back(std::move(added));
+}
+
 void add_coinbase_row(const ExportRow& row, const std::string& header_currency, BrokerStatement& statement) {
   const std::string written_type = row.required("transactiontype"), type = name_key(written_type);
   ImportedTerms terms{
@@ -85,6 +108,8 @@ void add_coinbase_row(const ExportRow& row, const std::string& header_currency, 
   if (terms.key.symbol == terms.currency || terms.quantity.value == Quantity{} ||
       is_coinbase_type(type, "retailstakingtransfer retailunstakingtransfer vault*")) {
     ++statement.notes["of type " + written_type + " skipped"];
+    if (type.ends_with("deposit") || type.ends_with("withdrawal"))
+      add_coinbase_transfer_fee(row, terms, type.ends_with("deposit"), statement);
   } else if (type == "convert") {
     add_coinbase_conversion(row, terms, statement);
   } else if (type.ends_with("buy") || type.ends_with("sell") || type == "cardspend") {

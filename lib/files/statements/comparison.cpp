@@ -232,7 +232,7 @@ class StatementComparer {
 
   void complete_missing(const ImportedFact& imported, ComparedFact& row) const {
     AccountFact& fact = row.fact;
-    if (row.is_bookable()) find_row_owners(imported, books_, row);
+    if (row.is_bookable()) find_row_owners(imported, statement_, books_, row);
     if (row.status != FactComparison::missing) return;
     if (fact.kind == FactKind::broker_fee && !imported.trade) date_like_dividend(fact);
     if (is_distribution(fact.kind) && would_pay_twice(fact, imported.ex_date_unknown)) {
@@ -364,7 +364,7 @@ class StatementComparer {
       if (books_.currency_of(fact) != currency) continue;
       if (row.status == FactComparison::superseded)
         sum -= std::ranges::find(books_.facts, row.number, &RegisteredFact::number)->broker_cash;
-      if (row.status == FactComparison::missing)
+      if (row.status == FactComparison::missing || row.status == FactComparison::unknown_owner)
         sum += fact.broker_amount.value_or(Money{}) - fact.broker_tax.value_or(Money{}) - fact.broker_fee.value_or(Money{});
     }
     return sum;

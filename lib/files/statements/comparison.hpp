@@ -4,6 +4,7 @@
 #pragma once
 
 #include "files/statements/broker_statement.hpp"
+#include "market/lots/transfer_fee.hpp"
 #include "messages/configuration.hpp"
 
 namespace tally {
@@ -56,6 +57,7 @@ struct ComparedBooks {
   std::map<ProductId, TradeTotals> trades;
   std::vector<RegisteredFact> facts;  // of all time
   std::map<ProductId, ComparedHistory> histories{};
+  std::vector<BookedTransfer> transfers{};  // of all time, unless they were reversed
 
   std::string currency_of(const AccountFact& fact) const;  // never empty
 };

@@ -64,10 +64,24 @@ struct CashEntry {
   bool is_payout() const { return !cancelled && meaning.part == CashPart::amount; }
 };
 
+bool is_fee_among_transfers(const std::string& description) {
+  return description.starts_with("WIRE FEE") || description.starts_with("WITHDRAWAL FEE") ||
+         description.starts_with("DEPOSIT FEE");
+}
+
+void note_cash_transfer(const IbkrCashRow& cash, BrokerStatement& statement) try {
+  const ExportRow& row = cash.row;
+  const Time day = row.source().start_of_day(row.source().day_of_time(ibkr_time(row)));
+  statement.cash_transfers.push_back({ibkr_account(row), ibkr_currency(row), row.amount(cash.amount_columns()).value, day});
+} catch (const InputError&) {  // the row is not booked, so it need not be complete
+  ++statement.notes["of deposits and withdrawals without a date or an amount"];
+}
+
 std::optional<CashEntry> cash_entry(const IbkrCashRow& cash, BrokerStatement& statement) {
   const ExportRow& row = cash.row;
   const std::string description = upper_case_text(row.text("description"));
-  if (cash.type.starts_with("deposits")) {
+  if (cash.type.starts_with("deposits") && !is_fee_among_transfers(description)) {
+    note_cash_transfer(cash, statement);
     ++statement.notes["of deposits and withdrawals skipped"];
     return std::nullopt;
   }

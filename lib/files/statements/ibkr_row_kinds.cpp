@@ -74,11 +74,27 @@ void describe_cash_interest(const std::string& description, bool is_tax, Importe
   added.owner_unknown = !added.symbol.empty() || (!debit && !credit && !plain);
 }
 
+// Whole words count, because a depositary and a newswire charge fees too.
+std::optional<int> described_transfer_direction(const std::string& description) {
+  std::string words = ' ' + description + ' ';
+  std::ranges::replace_if(
+      words, [](char c) { return c < 'A' || c > 'Z'; }, ' ');
+  if (mentions_any(words, {" WITHDRAW", " DISBURSEMENT"})) return -1;
+  if (mentions_any(words, {" DEPOSIT ", " DEPOSITS "})) return 1;
+  if (!mentions_any(words, {" WIRE ", " WIRES ", " FEDWIRE ", " ACH ", " SEPA ", " SWIFT ", " EFT ", " CHECK ", " TRANSFER "}) ||
+      mentions_any(words, {" NEWS "}))
+    return std::nullopt;
+  return mentions_any(words, {" OUTGOING ", " OUTBOUND "}) ? -1 : mentions_any(words, {" INCOMING ", " INBOUND "}) ? 1 : 0;
+}
+
 void describe_fee(const ExportRow& row, const std::string& description, ImportedFact& added) {
   const bool of_holders =
       !row.text("symbol isin").empty() || mentions_any(description, {"PER SHARE", "ADR FEE", "GDR FEE", "DIVIDEND"});
   added.fact.kind = of_holders ? FactKind::broker_fee : FactKind::account_charge;
-  if (!of_holders) added.symbol.clear();
+  if (!of_holders) {
+    added.symbol.clear();
+    added.transfer_direction = described_transfer_direction(description);
+  }
   if (mentions_any(description, {"PER SHARE - FEE"})) added.section = "dividend " + added.symbol;
 }
 
@@ -89,7 +105,8 @@ std::optional<ImportedFact> ibkr_row_fact(const IbkrCashRow& cash, const std::st
   const std::string description = upper_case_text(row.text("description"));
   const bool is_tax = mentions_any(cash.type, {"withholding"}), is_interest = is_tax || mentions_any(cash.type, {"interest"});
   const bool is_commission = cash.type == "commissionadjustments", is_borrowing = mentions_any(description, {"BORROW FEE"});
-  if (!is_interest && !is_commission && !is_borrowing && !mentions_any(cash.type, {"fees", "salestax"})) return std::nullopt;
+  if (!is_interest && !is_commission && !is_borrowing && !mentions_any(cash.type, {"fees", "salestax", "deposits"}))
+    return std::nullopt;
   ImportedFact added{
       {.effective_at = paid_at, .currency = ibkr_currency(row), .broker_amount = amount, .reference = row.text("transactionid")},
       row.line(),

@@ -1,6 +1,7 @@
 #include "files/statements/row_owners.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 #include "files/time_text.hpp"
 
@@ -74,18 +75,70 @@ PartWeights hinted_fills(const TradeHint& hint, const ComparedBooks& books, Comp
   return weights;
 }
 
+// The statement's transfers that are nearest in time to their fee.
+std::vector<Money> transfers_beside(const ImportedFact& fee, const BrokerStatement& statement) {
+  std::map<std::int64_t, std::vector<Money>> by_distance;
+  for (const ImportedCashTransfer& transfer : statement.cash_transfers) {
+    const std::int64_t distance = std::abs(transfer.at - paid_time_of(fee.fact));
+    if (transfer.account == fee.account && sign(transfer.amount) != -*fee.transfer_direction && distance <= fact_dates_apart_max)
+      by_distance[distance].push_back(transfer.currency == fee.fact.currency ? transfer.amount
+                                                                             : Money{});  // zero matches nothing
+  }
+  return by_distance.empty() ? std::vector<Money>() : by_distance.begin()->second;
+}
+
+// The reference keeps equal fees apart. It comes from the file, so it is left out if a shell would interpret it.
+std::string charge_command(const AccountFact& fee, const ComparedBooks& books) {
+  const auto is_word = [](const std::string& text) {
+    return !text.empty() && std::ranges::all_of(text, [](unsigned char c) {
+      return std::isalnum(c) != 0 || c == ':' || c == '-' || c == '_' || c == '.';
+    });
+  };
+  return "tally fact charge " + (-*fee.broker_amount).text() + " --date " + exact_iso_time(paid_time_of(fee)) +
+         (fee.currency != books.currency && is_word(fee.currency) ? " --currency " + fee.currency : "") +
+         (is_word(fee.reference) ? " --reference " + fee.reference : "") + " --investor INVESTOR";
+}
+
+void find_fee_investor(const ImportedFact& imported, const BrokerStatement& statement, const ComparedBooks& books,
+                       ComparedFact& row) {
+  const TransferFee fee{*row.fact.broker_amount, paid_time_of(row.fact), *imported.transfer_direction,
+                        transfers_beside(imported, statement)};
+  // If nobody has ever withdrawn, no investor can have caused it, so it is an ordinary charge.
+  const auto is_withdrawal = [](const auto& transfer) { return transfer.amount < Money{}; };
+  if (*imported.transfer_direction < 0 && std::ranges::none_of(books.transfers, is_withdrawal) &&
+      std::ranges::none_of(statement.cash_transfers, is_withdrawal))
+    return;
+  const TransferFeeOwner owner =
+      books.currency_of(row.fact) == books.currency ? transfer_fee_owner(fee, books.transfers) : TransferFeeOwner{};
+  std::string names;
+  for (const InvestorId investor : owner.candidates) names += (names.empty() ? "" : " or ") + std::string(investor.text());
+  row.fact.investor = owner.investor;
+  if (owner.has_paid) {
+    row.status = FactComparison::booked;
+    row.note = "the booked transfer of " + names + " includes this fee";
+  } else if (owner.investor) {
+    row.note = "a fee for a transfer of " + names;
+  } else {
+    row.status = FactComparison::unknown_owner;
+    row.note = "name the investor whose transfer caused this fee" + (names.empty() ? "" : " (perhaps " + names + ')') + ": `" +
+               charge_command(row.fact, books) + '`';
+  }
+}
+
 }  // namespace
 
 bool has_row_parts(const ImportedFact& imported) {
   return imported.trade || (imported.fact.kind == FactKind::borrow_fee && imported.symbol.empty());
 }
 
-void find_row_owners(const ImportedFact& imported, const ComparedBooks& books, ComparedFact& row) {
+void find_row_owners(const ImportedFact& imported, const BrokerStatement& statement, const ComparedBooks& books,
+                     ComparedFact& row) {
   const auto refuse = [&](const std::string& why) {
     row.status = FactComparison::unknown_owner;
     row.note = why + " '" + imported.description + "'. Book its amount on that date with `tally fact`, then run this again";
   };
   if (imported.owner_unknown) return refuse("the statement does not show who owns");
+  if (imported.transfer_direction) return find_fee_investor(imported, statement, books, row);
   if (!has_row_parts(imported)) return;
   PartWeights weights = imported.trade ? hinted_fills(*imported.trade, books, row) : borrowed_products(row.fact, books);
   const std::string prefix = row.fact.reference + std::string(row_part_mark);

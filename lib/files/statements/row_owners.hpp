@@ -11,7 +11,8 @@ inline constexpr std::string_view row_part_mark = " part ";
 // Whether the row is booked in parts.
 bool has_row_parts(const ImportedFact& imported);
 
-// Gives a missing row the parts that the account lacks, or else the status `unknown_owner`.
-void find_row_owners(const ImportedFact& imported, const ComparedBooks& books, ComparedFact& row);
+// Gives a missing row its investor or the parts that the account lacks, or else the status `unknown_owner`.
+void find_row_owners(const ImportedFact& imported, const BrokerStatement& statement, const ComparedBooks& books,
+                     ComparedFact& row);
 
 }  // namespace tally

@@ -1,5 +1,7 @@
 #include "node/views/compared_books.hpp"
 
+#include <algorithm>
+
 #include "actors/accounting/drift_dates.hpp"
 #include "actors/venue_operator.hpp"
 #include "node/account/admission/ledger_summary.hpp"
@@ -93,6 +95,13 @@ LedgerVisitor history_recorder(ComparedBooks& books) {
   return {add, see};
 }
 
+void record_transfer(const InvestorLedgerUpdated& moved, Time at, std::vector<BookedTransfer>& transfers) {
+  if (moved.reason != LedgerReason::deposit && moved.reason != LedgerReason::withdrawal) return;
+  if (!moved.reverses) return transfers.push_back({moved.investor, moved.amount, at});
+  const auto reversed = std::ranges::find(transfers, BookedTransfer{moved.investor, -moved.amount, at});
+  if (reversed != transfers.end()) transfers.erase(reversed);
+}
+
 }  // namespace
 
 ComparedBooks books_for_period(const Journal& journal, Symbol account, const ComparedPeriod& period) {
@@ -110,6 +119,8 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
     for (const Event& event : entry.events) {
       if (!trades.take(event.body) && broker_time_of(event.body, entry, present) < period.to) then.fold(event.body);
       if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
+      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
+        record_transfer(*moved, broker_time_of(event.body, entry, present), books.transfers);
     }
   });
   trades.add_to(period, then, books);

@@ -12,12 +12,13 @@ namespace {
 
 Time march(const char* day) { return time_of_iso(std::string("2024-03-") + day + "T00:00:00Z"); }
 
-// The account has been short 1,000 of A and 3,000 of B since 1 March.
+// The account has been short 1,000 of A and 3,000 of B since 1 March. Bob has withdrawn 5,000.
 struct CashRowBooks {
   ComparedBooks books{"USD", one_cent, {}, {}, {}, {}, {}};
   std::vector<ComparedFact> rows;
 
   CashRowBooks() {
+    books.transfers = {{InvestorId("bob"), Money::whole(-5000), march("08")}};
     for (const auto& [name, price] : {std::pair{"A", 100}, {"B", 300}}) {
       books.products[ProductId(name)].multiplier = 1;
       books.histories[ProductId(name)] = {{{ExecutionId("e1"), march("01"), Quantity::whole(-10)}},
@@ -26,9 +27,10 @@ struct CashRowBooks {
     }
   }
 
-  std::string compare(const std::string& lines) {
+  std::string compare(const std::string& lines,
+                      const char* header = "CurrencyPrimary,Type,Date/Time,Description,Amount,TransactionID\n") {
     const TemporaryDirectory directory;
-    std::ofstream(directory.path() / "s.csv") << "CurrencyPrimary,Type,Date/Time,Description,Amount,TransactionID\n" << lines;
+    std::ofstream(directory.path() / "s.csv") << header << lines;
     rows = compare_statement(read_statement_or_fills(directory.path() / "s.csv"), books).facts;
     std::string text;
     for (const ComparedFact& row : rows)
@@ -91,4 +93,35 @@ TEST_CASE("A borrow fee is divided by the shorts' values, and an interrupted imp
     account.books.facts.push_back({account.rows[0].parts[0]});
   }
   CHECK(account.compare(row) == "booked");
+}
+
+TEST_CASE("A transfer's fee belongs to the only investor whose transfer fits") {
+  const auto [description, transfer, status, investor] = GENERATE(table<std::string, std::string, std::string, std::string>({
+      {"WITHDRAWAL FEE: WIRE", "-5000", "missing", "bob"},
+      {"WIRE FEE", "-300", "missing", "ann"},
+      {"DEPOSIT FEE", "", "missing", "cy"},
+      {"WITHDRAWAL FEE", "-4990", "booked", "bob"},
+      {"WITHDRAWAL FEE", "", "unknown_owner", ""},
+      {"WITHDRAWAL FEE", "-77", "unknown_owner", ""},
+      {"NEWSWIRE AND DEPOSITORY SERVICES", "-5000", "missing", ""},
+  }));
+  CashRowBooks account;
+  account.books.transfers.push_back({InvestorId("ann"), Money::whole(-300), march("12")});
+  account.books.transfers.push_back({InvestorId("cy"), Money::whole(5000), march("12")});
+  const std::string beside = transfer.empty() ? "" : "USD,Deposits/Withdrawals,20240312,DISBURSEMENT," + transfer + ",1\n";
+  REQUIRE(account.compare(beside + "USD,Other Fees,20240312," + description + ",-10,2\n") == status);
+  CHECK(account.rows[0].fact.investor.value_or(InvestorId{}).text() == investor);
+}
+
+TEST_CASE("Every format's withdrawal fee is read") {
+  const std::string text = GENERATE(
+      "CurrencyPrimary,Type,Date/Time,Description,Amount\nUSD,Deposits/Withdrawals,20240312,WIRE FEE,-10\n",
+      "Fees,Header,Subtitle,Currency,Date,Description,Amount\nFees,Data,Other Fees,USD,2024-03-12,Withdrawal Fee,-10\n",
+      "UTC_Time,Operation,Coin,Change\n2024-03-12 10:00:00,Fiat Withdraw,USD,-5000\n2024-03-12 10:00:00,Withdraw Fee,USD,-10\n",
+      "Timestamp,Transaction Type,Asset,Quantity Transacted,Price Currency,Subtotal,Total,Fees\n"
+      "2024-03-12T10:00:00Z,Withdrawal,USD,-5010,USD,5010,5000,10\n");
+  CashRowBooks account;
+  REQUIRE(account.compare(text, "") == "missing");
+  CHECK(account.rows[0].fact.investor == InvestorId("bob"));
+  CHECK(account.rows[0].fact.broker_amount == Money::whole(-10));
 }

@@ -100,7 +100,7 @@ class Alpaca(BrokerTest):
         finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("not ok", finished.stdout)
-        self.assertRegex(finished.stdout, r"(?m)^ok 30 ")
+        self.assertRegex(finished.stdout, r"(?m)^ok 32 ")
 
     def test_conformance(self):
         finished = subprocess.run(
@@ -126,6 +126,22 @@ class Alpaca(BrokerTest):
         self.mock("fee", kind="REG", amount="0.25")
         self.assert_reconciled()
         self.assertEqual(self.equity(), {"ann": 60000, "bob": Decimal("39999.75")})
+
+    def test_a_wire_fee_is_charged_to_its_investor(self):
+        self.begin()
+        self.do("investor deposit bob 5000")
+        self.mock("post", activityType="CSD", netAmount="5000")
+        self.mock("post", activityType="FEE", netAmount="-25", description="Wire fee")
+        self.assert_reconciled()
+        self.assertEqual(self.equity(), {"ann": 60000, "bob": 44975})
+
+        self.mock("post", activityType="FEE", netAmount="-10", description="Outgoing wire fee")
+        self.reconcile()
+        self.assertEqual(self.equity(), {"ann": 60000, "bob": 44975})
+        [drift] = self.read("drift list")
+        self.do(f"drift resolve {drift['drift']} --investor ann --reason wire")
+        self.assert_reconciled()
+        self.assertEqual(self.equity(), {"ann": 59990, "bob": 44975})
 
     def test_a_market_entry_that_expires_at_the_close_is_retried_unless_it_was_a_day_order(self):
         self.begin()

@@ -25,8 +25,8 @@ def flex(rows, first="20260301", last="20260331", cash=None):
 def year_of_rows():
     """Each with its owners' weights. Ann is long A, Bob is short B, and Cy holds the bond C."""
     ann, bob, cy, equal = (1, 0, 0), (0, 1, 0), (0, 0, 1), (1, 1, 1)
-    rows = [("20220402", "Other Fees", "WITHDRAWAL FEE", "-9", equal)] * 2 + [
-        ("20220404", "Other Fees", "WITHDRAWAL FEE", "-9", equal),
+    rows = [("20220402", "Other Fees", "SNAPSHOT FEE", "-9", equal)] * 2 + [
+        ("20220404", "Other Fees", "SNAPSHOT FEE", "-9", equal),
         ("20220410", "Commission Adjustments", "Refund (B, -100, 2022-03-02)", "0.37", bob),
         ("20220411", "Bond Interest Paid", "PURCHASE ACCRUED INT C", "-12.5", cy),
         ("20220615", "Dividends", DIVIDEND, "100", ann), ("20220615", "Withholding Tax", DIVIDEND + " - US TAX", "-15", ann),
@@ -102,6 +102,21 @@ class StatementYear(AccountTest):
             self.do(f"fact reverse {number} --reason wrong")
         self.assertEqual(self.equity(), {"ann": 99998, "bob": 100000})
         self.check_books()
+
+    def test_a_wire_fee_is_charged_to_its_investor_or_by_the_printed_command(self):
+        self.open_account()
+        self.play(1, SPY=100)
+        for command in "deposit ann 1000", "deposit bob 1000", "withdraw bob 100":
+            self.do(f"investor {command}")
+        self.play(9, SPY=100)
+        text = flex([("20260305", "Other Fees", f"{name} FEE", amount, ())
+                     for name, amount in (("WITHDRAWAL", -50), ("DEPOSIT", -7), ("DEPOSIT", -7), ("WIRE", 3))])
+        notes = [row["note"] for row in self.book(text, 6)["facts"] if row["status"] == "unknown_owner"]
+        self.assertEqual(self.equity(), {"ann": 1000, "bob": 850})
+        for note in notes:
+            self.do(note.split("`")[1].removeprefix("tally ").replace("INVESTOR", "ann"))
+        self.assertEqual(self.book(text)["booked"], 0)
+        self.assertEqual(self.equity(), {"ann": 989, "bob": 850})
 
     def test_rows_that_miss_the_ending_cash_are_booked_only_on_request(self):
         self.open_account()
