@@ -123,4 +123,13 @@ struct InvestorClosed {
 };
 BOOST_DESCRIBE_STRUCT(InvestorClosed, (), (key, investor, paid, remaining, at))
 
+// A closed investor's reserve has ended, or they have received late income. The investor repeats the closing under this key.
+struct LeaverPayoutDue {
+  static constexpr About about{570, 1, Layer::system, "pnl.payout", "investor key", all_fields, Speaker::shard, 9};
+  IdempotencyKey key;
+  InvestorId investor;
+  Money minimum_unit = one_cent;
+};
+BOOST_DESCRIBE_STRUCT(LeaverPayoutDue, (), (key, investor, minimum_unit))
+
 }  // namespace tally

@@ -83,7 +83,7 @@ using AnyMessage = std::variant<
     // solvency
     SetInvestorCeiling, CancelWithdrawal, ConfirmPrice, VenuePermissionsReported, InvestorCeilingSet, WithdrawalCancelled,
     PriceConfirmed, VenuePermissionsApplied, PayoutRequested, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached,
-    LossLimitClosed,
+    LossLimitClosed, ClosedMarketsNoted,
     // accounting
     BookFact, FactReported, ReverseFact, FactRecorded, CashAttributed, PositionsConverted, PositionsSettled, FactAllocated,
     FactMismatched, ConvertCash, ProductTermsApplied, LotsTransferred, LotsReceived,
@@ -112,7 +112,7 @@ using AnyMessage = std::variant<
     // configuration
     BundleContentStored, BundleRecorded,
     // venues
-    WriteOffShortfall, ReleaseReserve, ShortfallWrittenOff, ReserveReleased,
+    WriteOffShortfall, ReleaseReserve, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue,
     VenueConnected, BarQuoted, BarOpened, LiveModeSet, BrokerConnectionAssigned>;
 
 // The number of alternatives if M is none of them. The builtin avoids one template instance for each pair of types.

@@ -3,6 +3,7 @@
 
 #include "messages/order_cause.hpp"
 #include "messages/boxed.hpp"
+#include "messages/cash_range.hpp"
 #include "messages/risk.hpp"
 
 namespace tally {
@@ -558,8 +559,8 @@ BOOST_DESCRIBE_STRUCT(Remainder, (), (product, quantity, amount, fills_from, unh
 
 // A comparison is finished. The first clean one after a start arms openings.
 struct ReconciliationCompleted {
-  static constexpr About about{137, 4, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 8,
-                               {{{1, 3}, {6, 5}, {8, 6}}}};
+  static constexpr About about{137, 5, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 9,
+                               {{{1, 3}, {6, 5}, {8, 6}, {8, 8}}}};
   std::uint64_t request = 0;
   bool clean = false;
   std::uint64_t differences = 0;
@@ -568,7 +569,9 @@ struct ReconciliationCompleted {
   std::vector<Remainder> remainders{};
   bool cash_skipped = false;  // the broker reported its balance, but cash moved while the report was on its way
   Money unproven{};           // the most by which the books may overstate the cash, given the transfers in transit
+  Boxed<CashRange> range{};   // from rules 9 on, once a balance has been compared
 };
-BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash, unverified, remainders, cash_skipped, unproven))
+BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (),
+                      (request, clean, differences, cash, unverified, remainders, cash_skipped, unproven, range))
 
 }  // namespace tally

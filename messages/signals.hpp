@@ -116,11 +116,12 @@ BOOST_DESCRIBE_STRUCT(IntentReleased, (), (intent, product, quantity, rule, reas
 // Something newer waits for a subscription's working intent: what of it opens is not wanted any more, what closes runs on; the
 // book returns the intent (IntentsReturned) when nothing of it works, however it ended.
 struct IntentCancelRequested {
-  static constexpr About about{25, 2, Layer::intent, "strategy.intent", "intent", 2, Speaker::shard, 7, {{{1, 2}}}};
+  static constexpr About about{25, 3, Layer::intent, "strategy.intent", "intent", 2, Speaker::shard, 9, {{{1, 2}, {7, 3}}}};
   IntentId intent;
   ProductId product;
   std::optional<Time> withdrawal_at{};  // set if an immediate withdrawal is the cause
+  bool with_close = false;              // it is a sale for a withdrawal, which is cancelled too
 };
-BOOST_DESCRIBE_STRUCT(IntentCancelRequested, (), (intent, product, withdrawal_at))
+BOOST_DESCRIBE_STRUCT(IntentCancelRequested, (), (intent, product, withdrawal_at, with_close))
 
 }  // namespace tally

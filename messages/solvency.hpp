@@ -84,13 +84,14 @@ BOOST_DESCRIBE_STRUCT(InvestorCeilingSet, (), (key, by, investor, leverage_max, 
 
 // Followed by the withdrawal's WithdrawalSettled, with nothing paid.
 struct WithdrawalCancelled {
-  static constexpr About about{175, 1, Layer::ledger, "pnl.ledger", "investor key", all_fields, Speaker::shard, 6};
+  static constexpr About about{175, 2, Layer::ledger, "pnl.ledger", "investor key", 4, Speaker::shard, 9, {{{6, 4}}}};
   IdempotencyKey key;
   InvestorId investor;
   IdempotencyKey withdrawal;
   Time at;
+  std::vector<SubscriptionId> subscriptions{};  // those that were still to release cash, ascending
 };
-BOOST_DESCRIBE_STRUCT(WithdrawalCancelled, (), (key, investor, withdrawal, at))
+BOOST_DESCRIBE_STRUCT(WithdrawalCancelled, (), (key, investor, withdrawal, at, subscriptions))
 
 struct PriceConfirmed {
   static constexpr About about{176, 1, Layer::ledger, "system.reconciliation", "key", all_fields, Speaker::shard, 6};
@@ -147,6 +148,7 @@ enum class PayoutHoldAction : std::uint8_t { deny, wait, query_broker };
 BOOST_DESCRIBE_ENUM(PayoutHoldAction, deny, wait, query_broker)
 
 // Unless the withdrawal is denied, it waits, and the treasury clears it when the cause has gone.
+// With MARKET_CLOSED, a subscription reports that its sale waits for the open.
 struct PayoutHeld {
   static constexpr About about{180, 1, Layer::ledger, "pnl.payout", "investor key", all_fields, Speaker::shard, 6};
   IdempotencyKey key;
@@ -156,6 +158,15 @@ struct PayoutHeld {
   PayoutHoldAction action = PayoutHoldAction::wait;
 };
 BOOST_DESCRIBE_STRUCT(PayoutHeld, (), (key, investor, rule, reason, action))
+
+// The markets of these subscriptions are closed at a withdrawal's clearance, so any sale for it waits.
+struct ClosedMarketsNoted {
+  static constexpr About about{590, 1, Layer::risk, "pnl.payout", "investor key", all_fields, Speaker::shard, 9};
+  IdempotencyKey key;  // of the withdrawal
+  InvestorId investor;
+  std::vector<SubscriptionId> subscriptions;  // ascending
+};
+BOOST_DESCRIBE_STRUCT(ClosedMarketsNoted, (), (key, investor, subscriptions))
 
 // An investor's equity has become negative, or is no longer negative.
 struct ShortfallUpdated {

@@ -127,8 +127,8 @@ enum class TransferStatus : std::uint8_t {
   requested,  // waits for a second operator
   approved,   // a withdrawal is being collected; a change has been passed on, which is its last state
   collected,  // has left the investor's equity, and is a payable of the account
-  sent,
-  confirmed,
+  sent,       // a withdrawal has been ordered, or a recorded deposit is on its way
+  confirmed,  // posted, by an operator or by the broker's balance
   cancelled,
   expired,
   failed,  // was no longer valid when it was approved
@@ -137,9 +137,12 @@ enum class TransferStatus : std::uint8_t {
 BOOST_DESCRIBE_ENUM(TransferStatus, announced, requested, approved, collected, sent, confirmed, cancelled, expired, failed,
                     reversed)
 
+// The transfers that rules 8 would not have created are numbered from here, so that the others keep their numbers.
+inline constexpr std::uint64_t first_automatic_transfer = 1'000'001;
+
 // A deposit, a withdrawal, or a change that needs a second operator.
 struct Transfer {
-  std::uint64_t number = 0;  // the n-th of the account
+  std::uint64_t number = 0;  // unique in the account
   TransferKind kind = TransferKind::deposit;
   TransferStatus status = TransferStatus::announced;
   IdempotencyKey key;  // of the command that started it
@@ -155,6 +158,8 @@ struct Transfer {
   std::string note;  // of the last step
   GuardedCommand command;
 
+  bool is_automatic() const { return number >= first_automatic_transfer; }
+  bool is_recorded_deposit() const { return kind == TransferKind::deposit && requested_by.empty(); }  // and not announced
   bool awaits_approval() const { return !approval_reason.empty() && approved_by.empty(); }
   bool is_open() const {
     return status <= TransferStatus::sent && (status != TransferStatus::approved || kind == TransferKind::withdrawal);

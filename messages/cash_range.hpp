@@ -1,0 +1,46 @@
+// The result of comparing the broker's balance with the books and the pending transfers.
+//
+// A pending transfer may or may not have moved, so the expected balance is a range. Its low end is the books less the recorded
+// deposits. Its high end is the books plus the payouts and the announced deposits.
+#pragma once
+
+#include "messages/ledger.hpp"
+
+namespace tally {
+
+// An announced deposit is not in the books yet. The other two are.
+enum class PendingKind : std::uint8_t { deposit, announcement, payout };
+BOOST_DESCRIBE_ENUM(PendingKind, deposit, announcement, payout)
+
+struct PendingTransfer {
+  InvestorId investor;
+  IdempotencyKey key;  // of its booking
+  PendingKind kind = PendingKind::deposit;
+  Money amount;              // > 0
+  Time at;                   // its value date, or else when it was recorded
+  std::uint64_t number = 0;  // 0: it has none yet
+  bool moved = false;        // in the combination of transfers that comes closest to the balance
+  bool operator==(const PendingTransfer&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(PendingTransfer, (), (investor, key, kind, amount, at, number, moved))
+
+// In how many ways whole pending transfers explain the balance.
+enum class BalanceMatch : std::uint8_t { none, one, several };
+BOOST_DESCRIBE_ENUM(BalanceMatch, none, one, several)
+
+struct CashRange {
+  std::vector<PendingTransfer> pending{};
+  std::vector<PendingTransfer> posted{};     // by this comparison
+  std::vector<PendingTransfer> confirmed{};  // by an operator, since the balance last agreed
+  std::vector<PendingTransfer> suspects{};   // recently posted ones whose return would cause exactly the difference
+  BalanceMatch match = BalanceMatch::none;
+  Money residual{};      // the balance less the closest combination
+  Money suspense{};      // the most that may be lost. While positions differ, it includes the trades without a price
+  Money absent{};        // the part of the books' cash that the broker certainly lacks
+  Money accrued_fees{};  // that the broker has not charged yet
+  Time at{};
+  bool operator==(const CashRange&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(CashRange, (), (pending, posted, confirmed, suspects, match, residual, suspense, absent, accrued_fees, at))
+
+}  // namespace tally
