@@ -4,16 +4,36 @@
 #include <algorithm>
 #include <vector>
 
+#include "actors/key_fingerprints.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {
+
+// The key of a deposit or a confirmation states that it is another payment than the similar one. A field cannot state this,
+// because GuardedCommand stores DepositFunds without a version.
+inline constexpr std::string_view another_payment_key_prefix = "tally:another:";
+inline bool is_another_payment(const IdempotencyKey& key) { return key.text().starts_with(another_payment_key_prefix); }
+inline IdempotencyKey another_payment_key(const IdempotencyKey& key) {
+  if (is_another_payment(key)) return key;
+  return IdempotencyKey(std::string(another_payment_key_prefix) + std::to_string(fingerprint_of(key.text())));
+}
+
+inline constexpr const char* credited_by_confirmation_text =
+    "an announced deposit of about this amount has just been confirmed, so this payment seems to be credited already. If it is "
+    "another payment, repeat the command with --another";
+
+// Whether two amounts may be one payment before and after a bank's fee: up to 2 %, or a flat fee of up to 50 and 10 %.
+inline bool may_differ_by_fee(Money one, Money other) {
+  const Int128 larger = std::max(one, other).units();
+  return abs(one - other).units() <= std::max(larger / 50, std::min(larger / 10, Money::whole(50).units()));
+}
 
 struct RecentDeposit {
   Money amount;
   Time at;
   std::uint64_t transfers = 0;  // the number of the account's newest transfer at that time
 
-  // A bank may have taken up to 2 %.
+  // The rule before may_differ_by_fee().
   bool resembles(Money other) const { return abs(amount - other).units() <= other.units() / 50; }
   bool is_recent(Time now) const { return now - at < 3 * ns_per_day; }
   bool operator==(const RecentDeposit&) const = default;

@@ -8,6 +8,7 @@
 namespace tally {
 
 inline constexpr std::string_view loss_limit_key_prefix = "loss-limit-";
+inline constexpr std::string_view supplement_key_prefix = "tally:supplement:";
 
 // The API names the investor as the requester if one of their logins sent the command.
 inline bool is_own_withdrawal(const WithdrawFunds& command) { return command.by.text() == command.investor.text(); }
@@ -21,5 +22,8 @@ inline WithdrawFunds left_unattended(WithdrawFunds command) {
 }
 
 inline bool is_loss_limit_withdrawal(const IdempotencyKey& key) { return key.text().starts_with(loss_limit_key_prefix); }
+
+// A payout to a closed investor that the account has started by itself.
+inline bool is_supplementary_payout(const IdempotencyKey& key) { return key.text().starts_with(supplement_key_prefix); }
 
 }  // namespace tally

@@ -1,0 +1,69 @@
+#include "actors/transfer_match.hpp"
+
+#include <algorithm>
+
+#include "messages/assert.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t match_steps_max = 1U << 17;  // enough for every combination of 16 transfers
+
+// A transfer is lacking if its amount is not at the broker: a deposit that has not arrived, or a payout that has left.
+void set_lacking(PendingTransfer& transfer, bool is_lacking) {
+  transfer.moved = is_lacking == (transfer.kind == PendingKind::payout);
+}
+
+Money excess_if_moved(const std::vector<PendingTransfer>& transfers) {
+  Money excess = high_end(transfers);
+  for (const PendingTransfer& transfer : transfers)
+    if (transfer.moved == (transfer.kind == PendingKind::payout)) excess -= transfer.amount;
+  return excess;
+}
+
+}  // namespace
+
+Money pending_total(const std::vector<PendingTransfer>& transfers, PendingKind kind) {
+  Money total;
+  for (const PendingTransfer& transfer : transfers)
+    if (transfer.kind == kind) total += transfer.amount;
+  return total;
+}
+
+// A depth-first search for the lacking transfers, which add up to the distance below the high end.
+TransferMatch match_transfers(std::vector<PendingTransfer> transfers, Money excess, Money tolerance) {
+  std::ranges::stable_sort(transfers, std::greater{}, &PendingTransfer::amount);
+  std::vector<Money> sum_from(transfers.size() + 1);
+  for (std::size_t i = transfers.size(); i-- > 0;) sum_from[i] = sum_from[i + 1] + transfers[i].amount;
+
+  Money distance = high_end(transfers) - excess;  // less the transfers in `lacking`
+  Money closest = distance;
+  std::vector<std::size_t> lacking, best;
+  std::size_t matches = abs(distance) < tolerance ? 1 : 0, next = 0;
+  bool is_complete = false;
+  for (std::size_t steps = match_steps_max + 2 * transfers.size(); steps > 0 && matches < 2 && !is_complete; --steps) {
+    const Money reach = std::max(abs(closest), tolerance);
+    if (next < transfers.size() && distance > -tolerance && distance - sum_from[next] < reach) {
+      distance -= transfers[next].amount;
+      lacking.push_back(next++);
+      if (abs(distance) < tolerance) ++matches;
+      if (abs(distance) >= abs(closest)) continue;
+      closest = distance;
+      best = lacking;
+    } else if (lacking.empty()) {
+      is_complete = true;
+    } else {
+      distance += transfers[lacking.back()].amount;
+      next = lacking.back() + 1;
+      lacking.pop_back();
+    }
+  }
+
+  for (PendingTransfer& transfer : transfers) set_lacking(transfer, false);
+  for (const std::size_t i : best) set_lacking(transfers[i], true);
+  TALLY_ASSERT(excess_if_moved(transfers) - closest == excess);
+  const BalanceMatch match = matches == 0 ? BalanceMatch::none : is_complete ? BalanceMatch::one : BalanceMatch::several;
+  return {match, -closest, std::move(transfers)};
+}
+
+}  // namespace tally
