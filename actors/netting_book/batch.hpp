@@ -31,13 +31,14 @@ struct Member {
   std::uint64_t age = 0;       // the number of its exit in the book, which a retry keeps
   bool outdated = false;       // it has waited behind a stalled order, so its entry needs a new quote
   bool cash_bound = false;     // as in IntentCreated
+  bool cancels_close = false;  // as IntentCancelRequested::with_close
 
   Quantity wanted() const { return wish.close + wish.open; }
   bool stopped_opening() const { return stopped && wish.open != Quantity{}; }
 };
 BOOST_DESCRIBE_STRUCT(Member, (),
                       (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at, age, outdated,
-                       cash_bound))
+                       cash_bound, cancels_close))
 
 // The totals of an order's fills so far, or one member's part of them.
 struct FilledCost {

@@ -223,6 +223,7 @@ void NettingBook::evolve(State& state, const IntentCancelRequested& asked) {
     if (place == batch.members.size()) continue;
     Member& member = batch.members[place];
     member.cancel_asked = true;
+    member.cancels_close = asked.with_close;
     if (asked.withdrawal_at && may_replace_order(state, batch, member, *asked.withdrawal_at))
       batch.some_stopped = member.stopped = true;
   }

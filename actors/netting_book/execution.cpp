@@ -68,12 +68,12 @@ bool give_back_if_held(const State& state, const Batch& batch, const Moment& mom
   return true;
 }
 
-// Whether nobody on `side`, of whom each has `got` lots, wants the rest any more. Only openings can be cancelled.
+// Whether nobody on `side`, of whom each has `got` lots, wants the rest any more. An exit cannot be cancelled.
 bool all_want_it_cancelled(const Batch& batch, Side side, const auto& got) {
   for (std::size_t i = 0; i < batch.members.size(); ++i) {
     const Member& member = batch.members[i];
     const std::int64_t wanted = member.cancel_asked ? whole_lots(member.wish.close, batch.lot) : member.lots;
-    if (on_side(member, side) && got(i) < std::abs(wanted)) return false;
+    if (on_side(member, side) && !member.cancels_close && got(i) < std::abs(wanted)) return false;
   }
   return true;
 }

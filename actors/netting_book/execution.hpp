@@ -29,7 +29,7 @@ inline std::pair<RuleId, std::string> why_held_back(const NettingBook::State& st
   return why_held_back(state, newest_rules);
 }
 
-// Whether nobody wants the rest of the order any more. Only openings can be cancelled.
+// Whether nobody wants the rest of the order any more. An exit cannot be cancelled.
 bool all_want_it_cancelled(const Batch& ordered);
 // Whether the order may still open for somebody who was stopped: closings are filled first.
 bool opens_for_stopped(const Batch& ordered);

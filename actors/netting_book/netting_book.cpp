@@ -227,11 +227,11 @@ void answer(const State& state, const BatchId& batch, const IntentId& intent, Qu
   Returns(state, out)(batch, cancelled_rule(), std::move(reason), {{intent, left}});
 }
 
-bool cancel_waiting(const State& state, BatchKind kind, const IntentId& intent, const Moment& moment, Output& out) {
+bool cancel_waiting(const State& state, BatchKind kind, const IntentCancelRequested& request, const Moment& moment, Output& out) {
   for (const Member& member : lane_of(state, kind).waiting) {
-    if (member.wish.intent != intent) continue;
-    if (member.wish.open != Quantity{})
-      answer(state, no_batch(moment, kind), intent, member.wish.open,
+    if (member.wish.intent != request.intent) continue;
+    if (const Quantity cancelled = request.with_close ? member.wanted() : member.wish.open; cancelled != Quantity{})
+      answer(state, no_batch(moment, kind), request.intent, cancelled,
              worded(moment.rules, legacy::cancelled_before_order, "cancelled before an order was placed"), out);
     return true;
   }
@@ -451,7 +451,7 @@ void NettingBook::decide(const State& state, const OrderCanceled& canceled, cons
 
 void NettingBook::decide(const State& state, const IntentCancelRequested& asked, const Moment& moment, Out<Events>& out) {
   for (const BatchKind kind : {BatchKind::shared, BatchKind::withdrawal})
-    if (cancel_waiting(state, kind, asked.intent, moment, out)) return;
+    if (cancel_waiting(state, kind, asked, moment, out)) return;
   for (const Batch& batch : state.open)
     if (const std::size_t place = place_of(batch, asked.intent); place < batch.members.size())
       return cancel_in_batch(state, batch, place, moment, out);

@@ -5,6 +5,7 @@
 #include "actors/entry_obstacles.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/rule_changes.hpp"
+#include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -26,6 +27,18 @@ RetriedProduct& note_retries(RiskState& state, ProductId product, Time until) {
 void cancel_for_withdrawal(const RiskState& state, InvestorId investor, Out<RiskAuthority::Events>& out) {
   if (const auto found = state.withdrawing.find(investor); found != state.withdrawing.end())
     cancel_pending_entries(state, found->second, Code::WITHDRAWAL, {ScopeKind::investor, investor.symbol()}, out);
+}
+
+// A sale that the broker queues, or that waits behind a resting stop, is not refused. Its subscription learns of the wait here.
+void note_closed_markets(const RiskState& state, const PayoutCleared& cleared, Time now, Out<RiskAuthority::Events>& out) {
+  const auto is_market_closed = [&](ProductId product) {
+    const auto found = state.products.find(product);
+    return found != state.products.end() && is_closed(found->second.closure, now);
+  };
+  if (std::ranges::none_of(cleared.marks, is_market_closed, &ProductMark::product)) return;
+  auto subscriptions = subscriptions_in(state, {ScopeKind::investor, cleared.investor.symbol()});
+  std::erase_if(subscriptions, [&](SubscriptionId id) { return !is_market_closed(state.subscribers.at(id).product); });
+  out(ClosedMarketsNoted{cleared.key, cleared.investor, std::move(subscriptions)});
 }
 
 }  // namespace
@@ -56,8 +69,9 @@ void RiskAuthority::decide(const State& state, const ReconciliationCompleted& co
     unblock_entries(state, &RetriedProduct::awaits_reconciliation, out);
 }
 
-void RiskAuthority::decide(const State& state, const PayoutCleared& cleared, const Moment&, Out<Events>& out) {
+void RiskAuthority::decide(const State& state, const PayoutCleared& cleared, const Moment& moment, Out<Events>& out) {
   cancel_for_withdrawal(state, cleared.investor, out);
+  if (sells_at_next_open(moment.rules)) note_closed_markets(state, cleared, moment.now, out);
 }
 
 void RiskAuthority::decide(const State& state, const PayoutHeld& held, const Moment&, Out<Events>& out) {

@@ -56,7 +56,7 @@ struct RiskAuthority {
                         AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded, ClockChecked>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
-                        EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed, ClockSetBack>;
+                        EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed, ClockSetBack, ClosedMarketsNoted>;
   using State = RiskState;
   static State shown(State state);  // for people: as it is, without each old key
 
@@ -142,6 +142,7 @@ struct RiskAuthority {
   static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
   static void evolve(State&, const SignalReceived&);
   static void evolve(State&, const EntryDeferred&);
+  static void evolve(State&, const ClosedMarketsNoted&) {}
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const EntriesUnblocked&);
   static void evolve(State&, const EntriesCancelled&);

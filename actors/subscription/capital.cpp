@@ -70,6 +70,20 @@ Quantity sale_for_withdrawal(const State& state, Money short_by) {
 
 }  // namespace
 
+bool is_withdrawal_covered(const State& state, const Moment& moment) { return releasable(state, moment) == left_to_release(state); }
+
+void cancel_reduction(const State& state, const Moment& moment, Outlet& out) {
+  if (!works(state) || state.intent->reason != IntentReason::withdrawal || state.intent->cancelling) return;
+  out(IntentCancelRequested{intent_id(moment, state.intent->number), state.product, std::nullopt, true});
+}
+
+void resume_withdrawal(const State& state, const Moment& moment, Outlet& out) {
+  if (works(state)) return supersede_intent(state, moment, out);  // a signal came in between
+  if (unwanted(state) && closable(state, held(state))) return retry_exit(state, moment, out);
+  if (state.loss_exit) schedule_loss_payout(moment, out);
+  continue_withdrawal(state, moment, out);
+}
+
 WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outlet& out) {
   return release(state, releasable(state, moment), true, moment, out);
 }
@@ -204,6 +218,13 @@ void Subscription::decide(const State& state, const WithdrawalRequested& request
   }
   if (works(state)) return withdraw_intent(state, moment, out);
   continue_withdrawal(state, moment, out);
+}
+
+// An exit runs on. The proceeds of a sale that is filled before its cancel stay here.
+void Subscription::decide(const State& state, const WithdrawalCancelled&, const Moment& moment, Out<Events>& out) {
+  if (!unwanted(state)) cancel_reduction(state, moment, out);
+  if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);
+  if (closable(state, held(state))) retry_exit(state, moment, out);
 }
 
 }  // namespace tally

@@ -61,11 +61,15 @@ void convert(const State& state, Quantity quantity, const IdempotencyKey& cause,
 // A conversion is retried only as the first step of a pending entry. Otherwise the alert leaves that to a person.
 void after_conversion(const State& state, const IntentsReturned& returned, Quantity unfilled, const Moment& moment, Outlet& out) {
   const bool failed = unfilled != Quantity{};
+  bool waits = false;
   if (failed) {
     out(IntentReleased{intent_id(moment, state.conversion->number), returned.batch.product, unfilled, returned.rule,
                        returned.reason});
     const bool for_entry = state.stage == Subscription::Stage::converted && !works(state) && !state.withdrawal;
     if (for_entry && defer_entry(state, returned.rule, returned.reason, {}, moment, out, returned.cause)) return;
+    waits = defer_withdrawal(state, returned.rule, returned.reason, returned.cause, moment, out);
+  }
+  if (failed && !waits) {
     out(AlertTriggered{rules::conversion_failed, Severity::warning, std::string(moment.self.text()),
                        "a conversion of " + abs(unfilled).text() + ' ' + state.currency + " was not filled: " + returned.reason,
                        moment.now});
@@ -73,7 +77,7 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
   if (works(state) && state.withdrawal) supersede_intent(state, moment, out);  // a signal came in between
   if (works(state)) return;
   if (state.loss_exit) schedule_loss_payout(moment, out);
-  if (state.withdrawal && failed) finish_withdrawal(state, moment, out);
+  if (state.withdrawal && failed && !waits) finish_withdrawal(state, moment, out);
   if (state.withdrawal && !failed) continue_withdrawal(state, moment, out);
   if (failed && state.stage == Subscription::Stage::converted)
     emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key),

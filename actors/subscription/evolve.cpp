@@ -404,7 +404,20 @@ void Subscription::evolve(State& state, const AlertTriggered& alert) {
 }
 
 void Subscription::evolve(State& state, const DeadlineSet& set) {
-  if (set.name != wishes::loss_payout_deadline) ++state.flat_retries;
+  if (set.name == wishes::loss_payout_deadline) return;
+  if (!set.name.starts_with(wishes::open_deadline_prefix)) return void(++state.flat_retries);
+  TALLY_ASSERT(wishes::withdrawal_awaits_open(state));
+  ++state.withdrawal->waits;
+  const bool was_conversion = state.conversion && state.conversion->number == state.intents;
+  if (was_conversion && state.withdrawal->conversions > 0) --state.withdrawal->conversions;
+}
+
+void Subscription::evolve(State& state, const PayoutHeld&) { state.withdrawal->awaits_open = true; }
+
+void Subscription::evolve(State& state, const WithdrawalCancelled& cancelled) {
+  if (cancelled.investor != state.investor || !state.withdrawal || state.withdrawal->key != cancelled.withdrawal) return;
+  state.withdrawal.reset();
+  state.failures.erase(rules::reduction_unfilled);
 }
 
 void Subscription::evolve(State& state, const LossLimitReached& reached) {

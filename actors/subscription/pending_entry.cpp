@@ -226,8 +226,10 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
     if (enforce_loss_limit(state, moment, out)) return;
     if (!must_wait_for_exit(state)) return retry_entry(state, state.pending->target, moment, out);
     // The book then reports the end of the exit.
-    if (defer_entry(state, Code::EXIT_OPEN, {}, state.pending->target, moment, out)) supersede_intent(state, moment, out);
+    if (defer_entry(state, Code::EXIT_OPEN, {}, state.pending->target, moment, out) && works(state))
+      return supersede_intent(state, moment, out);
   }
+  if (withdrawal_awaits_open(state)) return resume_withdrawal(state, moment, out);
   if (state.flat_retries > 0) retry_exit(state, moment, out);
 }
 
@@ -257,6 +259,7 @@ void Subscription::evolve(State& state, const EntriesDue& due) {
 void Subscription::evolve(State& state, const EntryDeferred& deferred) {
   state.deferrals = deferred.number;
   if (is_for_exit(deferred)) {
+    if (wishes::withdrawal_awaits_open(state) && !unwanted(state)) return;  // only the withdrawal waits
     if (state.flat_retries == 0 && deferred.obstacle.text() == order_obstacle::market_closed)
       ++state.failures[rules::forced_flat_unfilled];  // see exit_awaits_open()
     if (state.flat_retries == 0)

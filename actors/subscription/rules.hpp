@@ -40,6 +40,9 @@ inline const RuleId withdrawal{Code::WITHDRAWAL};
 inline constexpr const char* withdrawal_text = "an immediate withdrawal cancelled the entry or closed the position";
 inline const RuleId drift_assigned{Code::DRIFT_ASSIGNED};
 
+// The reason of a withdrawal's hold with the rule MARKET_CLOSED.
+inline constexpr const char* awaits_open_text = "the sales for the withdrawal wait for the market to open";
+
 // A command that was denied.
 inline const RuleId key_reused{Code::KEY_REUSED};
 inline const RuleId subscription_taken{Code::SUBSCRIPTION_TAKEN};

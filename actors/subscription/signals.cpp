@@ -39,8 +39,34 @@ void alert_unfilled_exit(const State& state, bool market_closed, const Moment& m
 }
 
 // For a withdrawal, the book puts its rule before the reason.
-bool was_order_cancelled(const RuleId& why, std::string_view reason) {
-  return (why == given_back::order_unfilled ? reason.substr(0, reason.find(':')) : why.text()) == Code::ORDER_CANCELED;
+std::string_view rule_of_book(const RuleId& why, std::string_view reason) {
+  return why == given_back::order_unfilled ? reason.substr(0, reason.find(':')) : why.text();
+}
+
+bool was_order_cancelled(const RuleId& why, std::string_view reason) { return rule_of_book(why, reason) == Code::ORDER_CANCELED; }
+
+std::string open_deadline_name(const State& state) { return std::string(open_deadline_prefix) + std::to_string(state.intents); }
+
+// The obstacle for which the withdrawal waits; null if there is no withdrawal, or this is a refusal. The wait begins with a closed
+// market. It outlasts other temporary obstacles, because the broker is not connected yet after a start or a wake.
+const EntryObstacle* withdrawal_obstacle(const State& state, const RuleId& why, std::string_view reason, OrderCause cause,
+                                         const Moment& moment) {
+  if (!sells_at_next_open(moment.rules) || !state.withdrawal) return nullptr;
+  const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause);
+  if (!obstacle || obstacle->code == Code::INSUFFICIENT_FUNDS) return nullptr;
+  return obstacle->code == Code::MARKET_CLOSED || state.withdrawal->awaits_open ? obstacle : nullptr;
+}
+
+void report_wait_for_open(const State& state, Outlet& out) {
+  if (state.withdrawal->awaits_open) return;
+  out(PayoutHeld{state.withdrawal->key, state.investor, Code::MARKET_CLOSED, rules::awaits_open_text, PayoutHoldAction::wait});
+}
+
+// The subscription's own deadline is a fallback, so that a sale does not depend on the signal entity.
+void defer_sale(const State& state, const RuleId& cause, Time at, std::string deadline, const Moment& moment, Outlet& out) {
+  const Time fallback = at + Subscription::flat_retry_max_ns;
+  out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, {}, cause, {}, at, fallback, moment.now});
+  out(DeadlineSet{{Subscription::kind, moment.self}, std::move(deadline), fallback});
 }
 
 // Such a refusal raises no alert yet. A broker cancels open orders for a stock split, but only once.
@@ -60,7 +86,7 @@ void retry_flat_later(const State& state, const RuleId& why, std::string_view re
                             obstacle->code != Code::INSUFFICIENT_FUNDS && exit_awaits_open(state));
   if (!still_waits && cause != OrderCause::unassigned_trade)  // the book raises its own alert for that
     alert_unfilled_exit(state, obstacle && obstacle->code == Code::MARKET_CLOSED, moment, out);
-  const bool open_is_reported = obstacle && why == Code::NOT_TRADING;
+  const bool open_is_reported = obstacle && rule_of_book(why, sells_at_next_open(moment.rules) ? reason : "") == Code::NOT_TRADING;
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, obstacle->code, at, moment, out);
   if (retries_exits(moment.rules) && was_order_cancelled(why, retries_exits_quietly(moment.rules) ? reason : ""))
@@ -92,6 +118,7 @@ void go_flat(const State& state, const IdempotencyKey& cause, IntentReason reaso
   if (closes_already) closing = intent_id(moment, state.intent->number);
   if (closes_now) closing = intent_id(moment, state.intents + 1);
   if (!closes_already) supersede_intent(state, moment, out);
+  if (!closes_already && withdrawal_awaits_open(state)) cancel_reduction(state, moment, out);  // the exit replaces it
   out(SignalForcedFlatHandled{SubscriptionId(moment.self), cause, state.position, closing});
   if (closes_now) close_position(state, reason, moment, out);
 }
@@ -164,7 +191,7 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
   intent.price_at = state.price_at;
   intent.virtual_capital = virtual_capital(state, state.price);
   intent.signal = cause;
-  intent.report_end = stages_entries(state);
+  intent.report_end = stages_entries(state) || withdrawal_awaits_open(state);
   if (state.loss_exit) intent.by = state.loss_exit->by;
   else if (is_stopped_out(state) && cause == state.heard->key) intent.by = state.stop->stopped->by;
   return intent;
@@ -205,11 +232,19 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
   out(std::move(intent));
 }
 
-// The subscription's own deadline is a fallback, so that an exit does not depend on the signal entity.
 void defer_exit(const State& state, const RuleId& cause, Time at, const Moment& moment, Outlet& out) {
-  const Time fallback = at + Subscription::flat_retry_max_ns;
-  out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, {}, cause, {}, at, fallback, moment.now});
-  out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), fallback});
+  defer_sale(state, cause, at, flat_retry_name(state), moment, out);
+}
+
+bool defer_withdrawal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment,
+                      Outlet& out) {
+  const EntryObstacle* obstacle = withdrawal_obstacle(state, why, reason, cause, moment);
+  if (!obstacle) return false;
+  report_wait_for_open(state, out);
+  const std::uint32_t waits = state.withdrawal->waits;
+  const std::int64_t delay = rule_of_book(why, reason) == Code::NOT_TRADING ? obstacle->delay_ns(waits) : flat_retry_ns(waits);
+  defer_sale(state, obstacle->code, moment.now + delay, open_deadline_name(state), moment, out);
+  return true;
 }
 
 void retry_exit(const State& state, const Moment& moment, Outlet& out) {
@@ -235,8 +270,17 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
                                 : over.newer_signal || !by_market ? IntentReason::forced_flat
                                                                   : IntentReason::late_fill;
     if (!refused) return close_position(state, reason, moment, out);
-    if (state.withdrawal) finish_withdrawal(state, moment, out);  // which does not wait for a market that refuses
+    if (withdrawal_obstacle(state, why, text, cause, moment) && !is_withdrawal_covered(state, moment))
+      report_wait_for_open(state, out);
+    else if (state.withdrawal)
+      finish_withdrawal(state, moment, out);  // which does not wait for a market that refuses
     return retry_flat_later(state, why, text, cause, moment, out);
+  }
+  // A reversal has cancelled the sale. The withdrawal continues when the book reports the end of the new intent.
+  if (withdrawal_awaits_open(state) && over.reason == IntentReason::withdrawal && over.cancelling && !unsellable &&
+      unwanted(state) && closable(state, held(state))) {
+    if (!has_queued_entry(state, moment)) return close_position(state, IntentReason::signal, moment, out);
+    return open_position(state, {}, is_stale(*state.heard, moment), moment, out);
   }
   if (state.loss_exit) schedule_loss_payout(moment, out);
   WithdrawalStep step;
@@ -244,9 +288,10 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   const bool lots_held_back =
       retries_held_reductions(moment.rules) && why == rules::below_min_lot && !unsellable && abs(over.close) > state.lot;
   const bool refused = (why == given_back::order_unfilled || lots_held_back) && over.filled == Quantity{};
-  if (state.withdrawal && refused && state.flat_retries < Subscription::reduction_retries_max) {
+  const bool goes_on = state.withdrawal && !(refused && defer_withdrawal(state, why, text, cause, moment, out));
+  if (goes_on && refused && state.flat_retries < Subscription::reduction_retries_max) {
     retry_reduction_later(state, is_routine_refusal(state, why, text, cause, moment), moment, out);
-  } else if (state.withdrawal) {
+  } else if (goes_on) {
     step = refused ? finish_withdrawal(state, moment, out) : continue_withdrawal(state, moment, out);
     if (!step.finished) return;
   }
@@ -272,6 +317,8 @@ void Subscription::decide(const State& state, const SignalReceived& signal, cons
   if (state.loss_exit || (valued && enforce_loss_limit(state, moment, out))) return;
   // If only the exit of a reversal is left, a signal that may wait enters after it.
   if (works(state) && sign(state.intent->open) == signal.direction.value && (opens(*state.intent) || !signal.window)) return;
+  if (withdrawal_awaits_open(state) && unwanted(state) && state.position + outstanding(state) != Quantity{})
+    cancel_reduction(state, moment, out);  // the exit replaces it
   if (works(state)) return supersede_intent(state, moment, out);
   open_position(state, {}, is_late(signal, moment), moment, out);
 }
@@ -329,8 +376,15 @@ void Subscription::decide(const State& state, const DeadlineReached& deadline, c
     else continue_withdrawal(state, moment, out);
     return;
   }
+  if (withdrawal_awaits_open(state) && (deadline.name == open_deadline_name(state) || deadline.name == flat_retry_name(state)))
+    return resume_withdrawal(state, moment, out);
   if (deadline.name != flat_retry_name(state)) return;  // another intent came since
   retry_exit(state, moment, out);
+}
+
+// It follows the investor's WithdrawalRequested, so a withdrawal that is still open here needs a trade.
+void Subscription::decide(const State& state, const ClosedMarketsNoted& noted, const Moment&, Out<Events>& out) {
+  if (state.withdrawal && state.withdrawal->key == noted.key && held(state) != Quantity{}) report_wait_for_open(state, out);
 }
 
 void Subscription::decide(const State& state, const FlattenPositions& command, const Moment& moment, Out<Events>& out) {

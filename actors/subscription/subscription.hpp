@@ -9,7 +9,7 @@
 //   forced flat  direction 0 is always a success; it closes at once, closes late fills too, and holds until the next
 //                opening signal. It is never limited, denied or given up: where the market refuses, it tries again
 //   withdrawn    a withdrawal sells no more than its cash needs, however often the market refuses. What is refused is tried again,
-//                ever more slowly; then the withdrawal ends with what is free
+//                ever more slowly; then the withdrawal ends with what is free. A closed market is no refusal: the sale waits for the open
 //   warned once  a price beyond the stop distance of the open position alerts when it comes, signal or not, once a position
 //   closes first a signal for the other side closes what is held also where its opening is refused, denied or stopped
 //   nothing stale  a signal from before an entity was resumed opens nothing: it may have waited for that entity. Nor does one that
@@ -54,7 +54,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -62,11 +62,11 @@ struct Subscription {
                         DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
                         SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted, MarginUpdated,
-                        QuoteApplied, StopLevelSet, StopTriggered>;
+                        QuoteApplied, StopLevelSet, StopTriggered, WithdrawalCancelled, ClosedMarketsNoted>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
                         SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
-                        MissedEntryAccepted, PositionProtected>;
+                        MissedEntryAccepted, PositionProtected, PayoutHeld>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -139,6 +139,8 @@ struct Subscription {
     Money minimum_unit;
     std::uint32_t rounds = 0;              // reductions begun, without those that the market did not take whole
     std::uint32_t conversions = 0;
+    bool awaits_open = false;              // it has met a closed market, so no temporary obstacle ends it
+    std::uint32_t waits = 0;               // attempts since then, which do not count as refusals
   };
 
   // The pair that converts its foreign cash.
@@ -305,6 +307,8 @@ struct Subscription {
   static void decide(const State&, const EntriesCancelled&, const Moment&, Out<Events>&);
   static void decide(const State&, const StopLevelSet&, const Moment&, Out<Events>&) {}  // follow_up reports it to the book
   static void decide(const State&, const StopTriggered&, const Moment&, Out<Events>&);
+  static void decide(const State&, const WithdrawalCancelled&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ClosedMarketsNoted&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const SubscriptionUpdated&);
@@ -336,6 +340,7 @@ struct Subscription {
   static void evolve(State&, const QuoteApplied&);
   static void evolve(State&, const StopLevelSet&);
   static void evolve(State&, const StopTriggered&);
+  static void evolve(State&, const WithdrawalCancelled&);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -355,6 +360,7 @@ struct Subscription {
   static void evolve(State&, const MissedEntryAccepted&);
   static void evolve(State&, const LateEntryRequested&);
   static void evolve(State&, const PositionProtected&);
+  static void evolve(State&, const PayoutHeld&);
   static void evolve(State& state, const PendingEntryCancelled&) { state.cancelled.clear(); }
 
   static State shown(State state);   // for people: as it is, without each old key
@@ -368,7 +374,7 @@ BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
                       (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal, new_shares,
                        old_shares, withdrawn, paused))
-BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds, conversions))
+BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds, conversions, awaits_open, waits))
 BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
 BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))

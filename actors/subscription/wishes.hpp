@@ -195,6 +195,18 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
 // Ends it with what is free.
 WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outlet& out);
 
+inline constexpr std::string_view open_deadline_prefix = "open:";
+inline bool withdrawal_awaits_open(const State& state) { return state.withdrawal && state.withdrawal->awaits_open; }
+// Whether the free cash covers the rest of the withdrawal.
+bool is_withdrawal_covered(const State& state, const Moment& moment);
+// Schedules another attempt if this refusal of a sale or a conversion only means waiting for the open. Returns whether it did.
+bool defer_withdrawal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment,
+                      Outlet& out);
+// Takes back the open intent if it is a sale for a withdrawal.
+void cancel_reduction(const State& state, const Moment& moment, Outlet& out);
+// Makes the next attempt of a withdrawal that waits. An exit that waits for the same open goes first.
+void resume_withdrawal(const State& state, const Moment& moment, Outlet& out);
+
 inline constexpr const char* loss_payout_deadline = "loss-limit";
 
 // The market value of the position and the foreign balances below which the loss limit is reached; none if no limit is armed.
