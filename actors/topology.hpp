@@ -142,6 +142,9 @@ inline void if_fee_terms(const CommandApproved& approved, Keys& out) {
 inline void if_drift(const CommandApproved& approved, Keys& out) {
   if (approved.command.drift) out(out.shard());
 }
+inline void if_cash_compared(const ReconciliationCompleted& completed, Keys& out) {
+  if (completed.cash || completed.range) out(out.shard());
+}
 inline void if_fee(const CashAttributed& cash, Keys& out) {
   if (is_fee(cash.kind)) out(out.shard());
 }
@@ -309,6 +312,8 @@ using AccountTopology = Topology<
         // solvency
         decides<SetInvestorCeiling, Investor, keys::of_investor>,
         decides<CancelWithdrawal, Investor, keys::of_investor>,
+        decides<ClosedMarketsNoted, Subscription, keys::to_listed_subscriptions>,
+        decides<WithdrawalCancelled, Subscription, keys::to_listed_subscriptions>,
         decides<LossLimitReached, Investor, keys::of_investor>,
         decides<LossLimitClosed, Investor, keys::of_investor>,
         decides<PayoutRequested, Treasury, keys::of_account>,
@@ -389,6 +394,7 @@ using AccountTopology = Topology<
         decides<SubscriptionExited, Investor, keys::of_investor>,
         folds<InvestorClosingStarted, Treasury, keys::of_account>,
         decides<InvestorClosed, Treasury, keys::of_account>,
+        decides<LeaverPayoutDue, Investor, keys::of_investor>,
         decides<WriteOffShortfall, Treasury, keys::of_account>,
         decides<ShortfallWrittenOff, Investor, keys::of_investor>,
         decides<ReleaseReserve, Treasury, keys::of_account>,
@@ -408,7 +414,10 @@ using AccountTopology = Topology<
         decides<PayoutHeld, Transfers, keys::of_account>,
         decides<WithdrawalSettled, Transfers, keys::of_account>,
         decides<SubscriptionUpdated, Transfers, keys::of_account>,
-        folds<InvestorLedgerUpdated, Transfers, keys::of_account>,
+        decides<InvestorLedgerUpdated, Transfers, keys::of_account>,
+        decides<ReconciliationCompleted, Transfers, keys::if_cash_compared>,
+        folds<InvestorOpened, Transfers, keys::of_account>,
+        folds<InvestorOpened, Reconciliation, keys::of_account>,
         folds<DriftResolved, Transfers, keys::of_account>,
         folds<CashAttributed, Transfers, keys::if_fee>,
         decides<CommandApproved, Investor, keys::to_executing_investor>,

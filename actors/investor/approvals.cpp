@@ -4,6 +4,7 @@
 
 #include "actors/denial.hpp"
 #include "actors/investor/checks.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -55,8 +56,18 @@ void Investor::decide(const State& state, const BookingReversed& reversed, const
                             !reversed.rebooked_to.empty()});
 }
 
+// A withdrawal that was paid already completes a waiting one of the same amount.
 void Investor::decide(const State& state, const BooksAmended& amended, const Moment& moment, Out<Events>& out) {
   const LedgerReason reason = amended.kind == BookingKind::withdrawal ? LedgerReason::withdrawal : LedgerReason::deposit;
+  if (const auto& due = state.withdrawal;
+      lists_pending_transfers(moment.rules) && due && due->clearing && !amended.rebooked && due->asked == -amended.amount) {
+    out(InvestorLedgerUpdated{
+        due->key, amended.investor, {}, reason, amended.amount, moment.now, {}, amended.value_at.value_or(moment.now)});
+    out(WithdrawalSettled{due->key, amended.investor, due->asked, due->asked, due->immediate, moment.now});
+    if (const auto& next = state.queued)
+      out(PayoutRequested{next->key, amended.investor, next->asked, next->minimum_unit, next->immediate});
+    return;
+  }
   out(InvestorLedgerUpdated{
       amended.key, amended.investor, {}, reason, amended.amount, moment.now, {}, amended.value_at, amended.rebooked});
   if (amended.kind == BookingKind::deposit && !amended.rebooked)

@@ -100,9 +100,16 @@ Money unfunded_deliveries(const State& state) {
   return sum;
 }
 
+bool resembles_confirmed_deposit(const State& state, Money amount, const Moment& moment) {
+  return std::ranges::any_of(state.confirmed, [&](const RecentDeposit& deposit) {
+    return deposit.is_recent(moment.now) &&
+           (denies_duplicate_deposits(moment.rules) ? may_differ_by_fee(deposit.amount, amount) : deposit.resembles(amount));
+  });
+}
+
 void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& moment, Outlet& out) {
-  const auto matches = [&](const RecentDeposit& deposit) { return deposit.resembles(amount) && deposit.is_recent(moment.now); };
-  if (!warns_of_duplicate_deposits(moment.rules) || std::ranges::none_of(state.confirmed, matches)) return;
+  const bool warns = warns_of_duplicate_deposits(moment.rules) && !denies_duplicate_deposits(moment.rules);
+  if (!warns || !resembles_confirmed_deposit(state, amount, moment)) return;
   const std::string name(moment.self.text());
   out(AlertTriggered{
       Code::DEPOSIT_DUPLICATE, Severity::warning, name,

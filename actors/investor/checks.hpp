@@ -53,4 +53,6 @@ SubscriptionTerms ceiling_of_new(const State& state);
 SubscriptionUpdated next_version(const IdempotencyKey& key, SubscriptionId subscription, const Investor::Holding& held,
                                  const SubscriptionTerms& terms, const SubscriptionTerms& ceiling, const Moment& moment);
 
+bool resembles_confirmed_deposit(const State& state, Money amount, const Moment& moment);
+
 }  // namespace tally::investor_checks

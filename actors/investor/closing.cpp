@@ -2,13 +2,15 @@
 //
 //   CloseInvestor --> InvestorClosingStarted --every SubscriptionExited--> immediate withdrawal of everything --> InvestorClosed
 //
-// The investor's books remain, so later income is still theirs. Closing them again pays it out.
+// The investor's books remain, so later income is still theirs. The treasury then has the closing repeated.
 #include "actors/investor/closing.hpp"
 
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/small_balance.hpp"
+#include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
 #include "messages/codes.hpp"
 
@@ -56,20 +58,27 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
   repay_subscription_debts(state, closing.key, overdraft, moment, out);
   out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
   const std::string name(moment.self.text());
+  if (pays_leavers(moment.rules) && is_supplementary_payout(closing.key)) return;  // its transfer raises the alert
+  const bool is_routine = pays_leavers(moment.rules) && -remaining < small_balance_limit(closing.minimum_unit);
   const bool settled = abs(remaining) < closing.minimum_unit;
-  out(AlertTriggered{Code::INVESTOR_CLOSED, settled ? Severity::info : Severity::warning, name,
+  out(AlertTriggered{Code::INVESTOR_CLOSED, settled || is_routine ? Severity::info : Severity::warning, name,
                      "Investor " + name + " is closed, with a payout of " + recorded_money_text(*closing.paid) + '.' +
                          (settled ? "" : " An equity of " + recorded_money_text(remaining) + " remains (see `tally statement`)."),
                      moment.now});
+}
+
+void restart_closing(const Investor::State& state, const IdempotencyKey& key, Money unit, const Moment& moment,
+                     Out<Investor::Events>& out) {
+  InvestorClosingStarted again{key, {}, InvestorId(moment.self), {}, unit, moment.now};
+  for (const auto& [subscription, holding] : state.holdings) again.subscriptions.push_back(subscription);
+  out(std::move(again));
 }
 
 }  // namespace
 
 void exit_pooled_fractions(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
   if (!state.closing || !state.withdrawal || state.withdrawal->key != state.closing->key || !state.withdrawal->clearing) return;
-  InvestorClosingStarted again{state.closing->key, {}, InvestorId(moment.self), {}, state.closing->minimum_unit, moment.now};
-  for (const auto& [subscription, holding] : state.holdings) again.subscriptions.push_back(subscription);
-  out(std::move(again));
+  restart_closing(state, state.closing->key, state.closing->minimum_unit, moment, out);
 }
 
 void Investor::decide(const State& state, const CloseInvestor& command, const Moment& moment, Out<Events>& out) {
@@ -94,6 +103,10 @@ void Investor::decide(const State& state, const CloseInvestor& command, const Mo
     out(std::move(updated));
   }
   out(std::move(started));
+}
+
+void Investor::decide(const State& state, const LeaverPayoutDue& due, const Moment& moment, Out<Events>& out) {
+  if (!state.withdrawal && !state.closing) restart_closing(state, due.key, due.minimum_unit, moment, out);
 }
 
 // The risk limits leave free cash out, so they count the debt until the credit is in its subscription. The credit has been

@@ -3,6 +3,7 @@
 #include "actors/stake_changes.hpp"
 #include "actors/transfer_keys.hpp"
 #include "messages/assert.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -159,6 +160,7 @@ void Investor::evolve(State& state, const PayoutCleared& cleared) {
 void Investor::evolve(State& state, const PayoutHeld& held) {
   if (!state.withdrawal || state.withdrawal->key != held.key) return;
   if (held.action == PayoutHoldAction::deny) return state.withdrawal.reset();
+  if (held.rule == Code::MARKET_CLOSED) return void(state.withdrawal->awaits_open = true);
   state.withdrawal->waited = true;
   state.withdrawal->exhausted.clear();  // the cause of the hold may be why they could not release more
 }
@@ -188,6 +190,7 @@ void Investor::evolve(State& state, const PayoutRequested& request) {
   if (!state.withdrawal)
     state.withdrawal = Withdrawal{request.key, request.amount, request.minimum_unit, {}, {}, 0, request.immediate};
   state.withdrawal->clearing = true;
+  state.withdrawal->awaits_open = false;
   if (state.queued && state.queued->key == request.key) state.queued.reset();
 }
 

@@ -93,6 +93,9 @@ Investor::State Investor::shown(State state) {
 void Investor::decide(const State& state, const DepositFunds& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
+  if (denies_duplicate_deposits(moment.rules) &&
+      state.answered.look({{}, another_payment_key(ask.key)}, content_of(ask)) == KeyMatch::same)
+    return;  // a retry of a deposit that was accepted as another payment
   if (credits_existing_investor(state, ask, moment.rules))
     return deny(ask.key, {Code::INVESTOR_EXISTS, investor_exists_text(ask.investor)}, out);
   if (state.unallotted > amount_max - ask.amount)
@@ -100,6 +103,9 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
                 {Code::AMOUNT_TOO_LARGE, worded(moment.rules, legacy::unallotted_cash_too_large,
                                             "the investor's free cash would exceed 1,000,000,000,000,000")},
                 out);
+  if (denies_duplicate_deposits(moment.rules) && !is_another_payment(ask.key) &&
+      resembles_confirmed_deposit(state, ask.amount, moment))
+    return deny(ask.key, {Code::DEPOSIT_DUPLICATE, credited_by_confirmation_text}, out);
 
   out(InvestorLedgerUpdated{ask.key, ask.investor, {}, LedgerReason::deposit, ask.amount, moment.now});
   warn_of_duplicate_deposit(state, ask.amount, moment, out);
@@ -287,12 +293,14 @@ void Investor::decide(const State& state, const MarginUpdated& margin, const Mom
 void Investor::decide(const State& state, const CancelWithdrawal& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (!state.withdrawal) return deny(ask.key, {Code::NO_WITHDRAWAL, "the investor has no open withdrawal"}, out);
-  if (!state.withdrawal->clearing)
+  if (!state.withdrawal->clearing && !state.withdrawal->awaits_open)
     return deny(ask.key,
                 {Code::WITHDRAWAL_IN_PROGRESS, "the withdrawal is reducing positions. Only a payout that waits can be cancelled"},
                 out);
 
-  out(WithdrawalCancelled{ask.key, ask.investor, state.withdrawal->key, moment.now});
+  WithdrawalCancelled cancelled{ask.key, ask.investor, state.withdrawal->key, moment.now};
+  for (const auto& [subscription, amount] : state.withdrawal->awaited) cancelled.subscriptions.push_back(subscription);
+  out(std::move(cancelled));
   payout::settle(state, *state.withdrawal, {}, moment, out);
 }
 

@@ -40,13 +40,13 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
   using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
                         BalancesImported, CloseInvestor, SubscriptionExited, MarginUpdated, ShortfallWrittenOff,
-                        ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied>;
+                        ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied, LeaverPayoutDue>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
                         BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
                         InvestorOpened, InvestorClosingStarted, InvestorClosed,
@@ -129,6 +129,7 @@ struct Investor {
     bool immediate = true;
     bool clearing = false;  // waits for the treasury
     bool waited = false;    // was held at some time
+    bool awaits_open = false;  // a sale of the present request has met a closed market
   };
 
   // From CloseInvestor to InvestorClosed (closing.cpp).
@@ -180,6 +181,7 @@ struct Investor {
   static void decide(const State&, const LotsTransferred&, const Moment&, Out<Events>&);
   static void decide(const State&, const BalancesImported&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const CloseInvestor&, const Moment&, Out<Events>&);
+  static void decide(const State&, const LeaverPayoutDue&, const Moment&, Out<Events>&);
   static void decide(const State&, const SubscriptionExited&, const Moment&, Out<Events>&) {}  // follow_up starts the payout
   static void decide(const State&, const ShortfallWrittenOff&, const Moment&, Out<Events>&);
   static void decide(const State&, const AddGroup&, const Moment&, Out<Events>&);
@@ -240,7 +242,7 @@ BOOST_DESCRIBE_STRUCT(Investor::Holding, (),
 BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
 BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end, wait_end, same_open))
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
-                      (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited))
+                      (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited, awaits_open))
 BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,

@@ -28,21 +28,26 @@ BufferAdjusted from_buffer(const Investor::State& state, const IdempotencyKey& k
 // The amounts that the subscriptions must still release. `payable` is already free, and `equity` caps the total. A first request
 // for more than the equity closes everything, because the positions may fetch more than their marks.
 std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Investor::Withdrawal& due, Money payable,
-                                         Money equity, bool capped) {
+                                         Money equity, bool capped, const Moment& moment) {
   const Money most = whole_units(std::max(equity, Money{}), due.minimum_unit).whole;
   const Money missing = (capped ? std::min(due.asked, most) : due.asked) - payable;
   if (missing <= Money{} || due.requests >= Investor::withdrawal_requests_max) return {};
-  return plan_withdrawal(state, missing, due.minimum_unit);
+  // A charge or a reversed deposit may have overdrawn the free cash, which the releases refill first.
+  const Money overdraft = pays_leavers(moment.rules) ? -withdrawable(state, due.minimum_unit, equity, true) : Money{};
+  return plan_withdrawal(state, missing + whole_units(std::max(overdraft, Money{}), due.minimum_unit).whole, due.minimum_unit);
 }
 
 // A subscription that is asked for cash first repays a currency debt that its own equity would no longer cover.
-std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Investor::Withdrawal& due) {
+std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Investor::Withdrawal& due, const Moment& moment) {
   std::vector<WithdrawalRow> rows;
   if (due.requests >= Investor::withdrawal_requests_max) return rows;
   for (const auto& [subscription, holding] : state.holdings) {
     const Price mark = mark_of(state, holding.product);
-    if (!due.exhausted.contains(subscription) && must_repay_currency(holding.stake, mark, due.minimum_unit))
-      rows.push_back({subscription, due.minimum_unit, mark});
+    Money amount = due.minimum_unit;
+    if (pays_leavers(moment.rules) && state.closing)  // it may have kept cash for another subscription's debt
+      amount = std::max(amount, whole_units(equity(holding.stake, mark), due.minimum_unit).whole);
+    if (!due.exhausted.contains(subscription) && must_repay_currency(holding.stake, mark, amount))
+      rows.push_back({subscription, amount, mark});
   }
   return rows;
 }
@@ -94,6 +99,39 @@ void announce_untracked(const Investor::State& state, const Investor::Withdrawal
                      moment.now});
 }
 
+// The reason why a payout falls short although equity remains. Empty if the investor has no more.
+std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& due, Money paid, Money held_back) {
+  // The free cash, the buffer and each subscription may keep a fraction of the minimum unit.
+  const Money fractions = Money::from_units(due.minimum_unit.units() * static_cast<Int128>(state.holdings.size() + 2));
+  Money rest = virtual_capital(state) - paid;
+  std::string causes;
+  const auto explain = [&](Money amount, const char* cause) {
+    if (rest < fractions || amount <= Money{}) return;
+    causes.append(" ").append(cause);
+    rest -= amount;
+  };
+  explain(held_back, "A part of the equity is held back.");
+  explain(receivables(state), "A part of the equity is income that has not been paid yet.");
+  explain(currency_reserve(state), "A part of the equity must cover a debt in another currency.");
+  explain(rest, due.immediate ? "A position could not be sold, or its proceeds could not be released."
+                              : "The free cash has fallen since the request.");
+  return causes;
+}
+
+// A closing and a loss limit request no particular amount.
+void report_reduction(const Investor::State& state, const Investor::Withdrawal& due, Money paid, Money held_back,
+                      const Moment& moment, Out<Investor::Events>& out) {
+  const bool closes = state.closing && state.closing->key == due.key;
+  if (!reports_reduced_payouts(moment.rules) || paid == due.asked || closes || is_loss_limit_withdrawal(due.key)) return;
+  const std::string name(moment.self.text());
+  const std::string cause = shortage_cause(state, due, paid, held_back);
+  out(AlertTriggered{Code::WITHDRAWAL_REDUCED, cause.empty() ? Severity::info : Severity::warning, name,
+                     "A withdrawal by " + name + " paid " + recorded_money_text(paid) + " of the " +
+                         recorded_money_text(due.asked) + " requested." +
+                         (cause.empty() ? " No equity remains." : cause + " The rest needs a new withdrawal."),
+                     moment.now});
+}
+
 void start_queued(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
   if (state.queued) out(clearance_for(*state.queued, moment));
 }
@@ -127,7 +165,7 @@ void Investor::decide(const State& state, const CapitalReleased&, const Moment& 
   if (clears_payouts(moment.rules)) return out(payout::clearance_for(due, moment));
   const Money payable = std::max(Money{}, withdrawable(state, due.minimum_unit));
   if (sells_again_for_payout(moment.rules))
-    if (auto rows = payout::rows_to_raise(state, due, payable, virtual_capital(state), true); !rows.empty())
+    if (auto rows = payout::rows_to_raise(state, due, payable, virtual_capital(state), true, moment); !rows.empty())
       return out(payout::without_marks({due.key, InvestorId(moment.self), due.asked, std::move(rows), due.minimum_unit, {}}));
   payout::pay(state, due.key, due.asked, std::min(due.asked, payable), true, moment, out);
 }
@@ -144,16 +182,28 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   const bool first = due.requests == 0;
   std::vector<WithdrawalRow> rows;
   if (due.immediate)
-    rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{});
-  if (due.immediate && rows.empty() && covered < std::min(due.asked, payable)) rows = payout::rows_to_repay(state, due);
+    rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{}, moment);
+  // The other investors would otherwise bear the exchange rate risk of a leaver's shortfall.
+  const bool leaves_debt = pays_leavers(moment.rules) && state.closing && virtual_capital(state) < receivables(state);
+  if (due.immediate && rows.empty() && (leaves_debt || covered < std::min(due.asked, payable)))
+    rows = payout::rows_to_repay(state, due, moment);
   if (rows.empty() && cleared.sales_only) return out(payout::clearance_for(due, moment, true));
-  if (rows.empty()) return payout::settle(state, due, std::min(due.asked, covered), moment, out);
+  if (rows.empty()) {
+    const Money paid = std::min(due.asked, covered);
+    payout::report_reduction(state, due, paid, cleared.held_back, moment, out);
+    return payout::settle(state, due, paid, moment, out);
+  }
   WithdrawalRequested request{due.key, cleared.investor, due.asked, std::move(rows), due.minimum_unit, moment.now};
   request.rates = payout::rates_by_row(state, request.rows);
   out(first || due.waited ? std::move(request) : payout::without_marks(std::move(request)));
 }
 
 void Investor::decide(const State& state, const PayoutHeld& held, const Moment& moment, Out<Events>& out) {
+  if (held.rule == Code::MARKET_CLOSED && state.withdrawal && state.withdrawal->key == held.key) {
+    const Withdrawal& due = *state.withdrawal;
+    const WithdrawFunds open = left_unattended({due.key, held.investor, due.asked, due.immediate, due.minimum_unit});
+    return out(ApprovalRequested{open.key, open.by, {.withdrawal = open}, moment.now});
+  }
   if (held.action != PayoutHoldAction::deny) return;
   out(CommandDenied{held.key, held.rule, held.reason});
   if (!state.withdrawal) payout::start_queued(state, moment, out);

@@ -8,6 +8,7 @@
 //                          '-------------------------------------------------------------------'
 //
 // If the broker's cash has not been checked yet, the clearance covers only sales. The investor then requests the payment again.
+// A subscription whose sale waits for the open emits PayoutHeld, too. The withdrawal then becomes a transfer.
 #pragma once
 
 #include "actors/investor/investor.hpp"

@@ -1,4 +1,4 @@
-// Transfers that are in the books but may not be in the broker's balance yet, and the comparison that allows for them.
+// The transfers in transit of rules 6 to 8, and the comparison that allows for them. Later rules use pending_transfers.hpp.
 //
 // A transfer stops being in transit when a comparison shows that it has happened, or when its time is up. Cash that was already
 // missing is never explained by a later deposit.

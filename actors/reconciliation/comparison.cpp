@@ -2,10 +2,11 @@
 #include <algorithm>
 
 #include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/reconciliation/open_transfers.hpp"
+#include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/transfer_match.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 
@@ -92,32 +93,25 @@ void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& n
 
 // Compares the broker's balance with the books, to find unreported deposits, charges and income. If a trade arrived after the
 // request, the comparison waits for the next reconciliation.
-std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed<CashRange>& range, std::uint64_t& numbered_up,
+                                         Time now, Output& out) {
   if (has_moved(state)) return std::nullopt;
   compare_foreign_balances(state, numbered_up, now, out);
   const std::optional<CashDifference> difference = cash_difference(state);
   if (!difference) return std::nullopt;
-  const NumberedDrift* open = cash_drift_of(state, {}, {});
-  auto [found, before, transfers] = proves_cash(state.rules) ? least_favourable(state, *difference) : *difference;
-  const Money ignored = proves_cash(state.rules) ? cash_tolerance(state) : state.balance_rounding;
-  if (abs(found + before) < ignored)
-    found = -before;
-  else if (abs(found) < ignored)
-    found = {};
-  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
-  if (!detects_missing_cash(state.rules)) return std::nullopt;
+  if (!lists_pending_transfers(state.rules)) return legacy_cash_check(state, *difference, numbered_up, now, out);
 
-  const bool agrees = open && open->second.amount + found == Money{};
-  const Money unexplained = agrees ? Money{} : found + before;
-  CashCheck check = check_cash(state.transit, unexplained, cash_tolerance(state), state.transit_ms, now);
-  if (proves_cash(state.rules)) await_hidden_deposits(state, *difference, now, check);
-  if (check.missing > state.transit.missing)
-    out(AlertTriggered{Code::CASH_MISSING, Severity::critical, state.currency,
-                       "The broker's cash balance is " + recorded_money_text(check.missing) +
-                           " lower than the books, after allowing for deposits in transit. No withdrawal is paid until the "
-                           "difference is explained. See docs/operations.md#missing-cash",
-                       now});
-  return check;
+  const NumberedDrift* open = cash_drift_of(state, {}, {});
+  const Money before = open ? unexplained_in(open->second) : Money{};
+  BalanceResult result = compare_with_range(state.pending, difference->excess(), cash_tolerance(state));
+  Money found = result.difference() - before;
+  if (abs(found) < cash_tolerance(state) && result.difference() != Money{}) found = {};
+  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
+  // The balance does not show a movement that the broker has reported, so the two cancel out.
+  if (open && open->second.amount + found == Money{} && result.difference() != Money{})
+    result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state));
+  range = std::move(result.range);
+  return std::move(result.check);
 }
 
 // The cash of an unassigned trade is in the balance too, and goes to its owner with the position, at the assignment price. Until
@@ -136,24 +130,12 @@ void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered
             now));
 }
 
-// A balance that matches the books, apart from whole transfers, proves them. Otherwise any transfer that may be at the broker
-// can hide a deficit of its size. The balance must be comparable.
-Money unproven_cash(const ReconciliationState& state) {
-  const Money excess = cash_difference(state)->excess();
-  if (is_whole_transfers(state, excess)) return {};
-  Money unproven = state.transit.withdrawals - excess;
-  for (const auto& [number, amount] : state.open_transfers.deposits) unproven += amount;
-  for (const auto& [number, amount] : state.open_transfers.withdrawals) unproven += abs(amount);
-  return unproven < cash_tolerance(state) ? Money{} : unproven;
-}
-
-// How much the balance lacks while positions differ, after the trades whose price the broker has reported. The treasury has the
-// marks to allow for the other trades. Accrued fees and rounding are not carried meanwhile, so they are allowed for here.
-Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees, Time now) {
+// The balance less the books while positions differ, after the trades whose price the broker has reported. The treasury has the
+// marks to allow for the other trades.
+std::optional<Money> excess_beside_drifts(const ReconciliationState& state) {
   std::optional<Money> expected = expected_balance(state, {}, state.cash + state.remainder.total(), &ComparedPosition::reported);
-  if (!state.balance || !expected || has_moved(state)) return {};
+  if (!state.balance || !expected || has_moved(state)) return std::nullopt;
   if (const NumberedDrift* open = cash_drift_of(state, {}, {})) *expected -= unexplained_in(open->second);
-  for (const auto& [number, amount] : state.open_transfers.withdrawals) *expected += std::max(amount, Money{});
   for (const auto& [product, position] : state.positions) {
     const Quantity difference = position.reported - position.ours;
     if (difference == Quantity{} || !position.currency.empty()) continue;
@@ -162,10 +144,23 @@ Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees
     else if (const auto& origin = drift_of(state, DriftKind::position, product)->second.origin)
       *expected += origin->cash.value_or(Money{});
   }
-  const Money noise = Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) +
-                      std::clamp(accrued_fees, Money{}, boundary::amount_max);
-  if (const Money surplus = *state.balance - *expected; surplus >= noise) *expected += transfers_behind(state, surplus, now);
-  return *expected - *state.balance < noise ? Money{} : *expected - *state.balance;
+  return *state.balance - *expected;
+}
+
+// How much the balance lacks while positions differ. Accrued fees and rounding are not carried meanwhile, so they are allowed
+// for.
+Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees, Time now, Boxed<CashRange>& range) {
+  const std::optional<Money> excess = excess_beside_drifts(state);
+  if (!excess) return {};
+  const Money noise =
+      Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) + accrued_fees;
+  if (!lists_pending_transfers(state.rules)) return legacy_deficit_beside_drifts(state, *excess, noise, now);
+  const auto below = [&](Money end) { return end - *excess < noise ? Money{} : end - *excess; };
+  if (!range) range.emplace().pending = state.pending.list();
+  if (match_transfers(range->pending, *excess, noise).match == BalanceMatch::none)
+    range->suspense = below(high_end(range->pending));
+  range->absent = below({});
+  return below(low_end(range->pending));
 }
 
 // Whether the positions agree.
@@ -189,20 +184,27 @@ bool compare(const ReconciliationState& state, const VenueStateFolded& report, c
   }
   const bool positions_agree = differences == 0;
   std::optional<CashCheck> cash;
+  Boxed<CashRange> range;
   if (positions_agree || !defers_balance_check(state.rules))
-    cash = compare_balance(state, numbered_up, moment.now, out);
+    cash = compare_balance(state, range, numbered_up, moment.now, out);
   else
     set_balance_aside(state, numbered_up, moment.now, out);
-  if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
+  if ((cash ? cash->missing : last_missing_cash(state)) > Money{}) ++differences;
   std::vector<Remainder> due;
   if (books_remainders(state.rules)) due = due_remainders(state, cash && differences == 0);
   const bool skipped = proves_cash(state.rules) && state.balance && has_moved(state);
   Money unproven;
-  if (proves_cash(state.rules) && cash) unproven = unproven_cash(state);
-  if (proves_cash(state.rules) && !positions_agree)
-    unproven = deficit_beside_drifts(state, report.notes.value_or({}).accrued_fees, moment.now);
+  if (proves_cash(state.rules) && cash) unproven = range ? range->suspense : unproven_cash(state);
+  if (lists_pending_transfers(state.rules) && !range && state.pending.has_balance && !skipped)
+    range = CashRange{.pending = state.pending.list(), .confirmed = state.pending.confirmed};
+  const Money accrued_fees = std::clamp(report.notes.value_or({}).accrued_fees, Money{}, boundary::amount_max);
+  if (proves_cash(state.rules) && !positions_agree) unproven = deficit_beside_drifts(state, accrued_fees, moment.now, range);
+  if (range) {
+    range->accrued_fees = std::max(accrued_fees, state.remainder.fees);
+    range->at = moment.now;
+  }
   out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), report.unverified,
-                              std::move(due), skipped, unproven});
+                              std::move(due), skipped, unproven, std::move(range)});
   return positions_agree;
 }
 
@@ -218,6 +220,16 @@ std::optional<CashDifference> cash_difference(const ReconciliationState& state) 
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   const Money unbooked = *state.balance - *known;
   const Money before = open ? unexplained_in(open->second) : Money{};
+  if (lists_pending_transfers(state.rules)) {
+    // A known difference must not pass for a transfer, unless the balance is closer without it.
+    const auto beside = [&](Money earlier) {
+      return match_transfers(state.pending.list(), unbooked + before - earlier, cash_tolerance(state)).residual;
+    };
+    const Money earlier = open || state.pending.open.empty() ? before : state.pending.residual;
+    const Money found = beside(earlier), alone = earlier == Money{} ? found : beside({});
+    const Money residual = abs(alone) < abs(found) ? alone : found + earlier;
+    return CashDifference{residual - earlier, earlier, unbooked + before - residual};
+  }
   const Money transfers = open_transfers_of(state).explained(unbooked + before);
   return CashDifference{unbooked - transfers, before, transfers};
 }

@@ -4,11 +4,10 @@
 #include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
-#include "actors/reconciliation/open_transfers.hpp"
+#include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
-#include "actors/transfer_keys.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -75,7 +74,10 @@ void note_credit(ReconciliationState& state, Money amount) {
 void book_broker_cash(ReconciliationState& state, const std::string& currency, Money amount) {
   if (amount == Money{}) return;
   cash_in(state, currency) += amount;
-  if (currency.empty()) note_credit(state, amount);
+  if (currency.empty()) {
+    note_credit(state, amount);
+    state.pending.note_booked_cash(amount);
+  }
   note_cash_moved(state);
 }
 
@@ -127,27 +129,21 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
   state.investors.insert(moved.investor);
   if (moved.reason != LedgerReason::deposit && moved.reason != LedgerReason::withdrawal) return;
   state.cash += moved.amount;
-  note_credit(state, moved.amount);
-  if (moved.amount < Money{}) state.remainder.withdrawal = std::min(state.remainder.withdrawal.value_or(-moved.amount), -moved.amount);
-  const Money unsent = reconciling::untracked_withdrawals(state, moved.at);
-  const Time withdrawn_at = state.transit.withdrawn_at;
-  // An operator confirms a deposit when the broker shows it, so it is not in transit.
-  if (matches_transfers_to_cash(state.rules) && moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0)
-    state.transit.surplus -= std::min(state.transit.surplus, moved.amount);
-  else
-    note_transfer(state.transit, moved, state.transit_ms);
-  // A correction is no payment that has yet to leave, so it must not cast doubt on an equal deposit.
-  if (const Money added = reconciling::untracked_withdrawals(state, moved.at) - unsent;
-      matches_transfers_to_cash(state.rules) && added > Money{}) {
-    if (moved.reverses) state.transit.surplus += added;
-    if (moved.reverses || (moved.value_at && added == state.transit.deposits)) {
-      state.transit.withdrawals = unsent;
-      state.transit.withdrawn_at = withdrawn_at;
-    }
+  if (CashRemainder& carried = state.remainder;
+      lists_pending_transfers(state.rules) && !moved.reverses && moved.amount > Money{} && moved.amount <= carried.reward) {
+    carried.reward -= moved.amount;  // it arrived before it was recorded
+    carried.older_reward = std::min(carried.older_reward, carried.reward);
+  } else {
+    note_credit(state, moved.amount);
   }
-  reconciling::note_recent_flow(state, moved);
+  if (moved.amount < Money{}) state.remainder.withdrawal = std::min(state.remainder.withdrawal.value_or(-moved.amount), -moved.amount);
+  state.pending.note_flow(moved);
+  if (!lists_pending_transfers(state.rules)) reconciling::note_legacy_flow(state, moved);
   note_cash_moved(state);
 }
+
+// An opening balance is at the broker already.
+void Reconciliation::evolve(State& state, const InvestorOpened& opened) { state.pending.open.erase({opened.investor, opened.key}); }
 
 // The question died with the host that asked it.
 void Reconciliation::evolve(State& state, const ShardStarted& started) {
@@ -174,6 +170,11 @@ void Reconciliation::evolve(State& state, const VenueStateFolded& report) {
   if (!awaits(state, report)) return;
   state.folded_to = state.asked_at;
   state.balance = report.cash;
+  // No evidence will come for the transfers of a broker that reports no cash.
+  if (!state.pending.has_balance)
+    std::erase_if(state.pending.open, [&](const auto& line) {
+      return line.second.number == 0 && (state.asked_at - line.second.at) / ns_per_ms >= state.transit_ms;
+    });
   if (!report.unverified) state.sends_booked = false;
   for (auto& [product, position] : state.positions) position.reported = {};
   for (const VenuePosition& position : report.positions) state.positions[position.product].reported += position.quantity;
@@ -297,7 +298,10 @@ void Reconciliation::evolve(State& state, const FactMismatched& mismatch) {
 }
 
 void Reconciliation::evolve(State& state, const TransferUpdated& updated) {
-  reconciling::note_open_transfer(state, updated.transfer);
+  const std::size_t pending = state.pending.open.size();
+  state.pending.note_step(updated);
+  if (!lists_pending_transfers(state.rules)) return reconciling::note_open_transfer(state, updated.transfer);
+  if (state.pending.open.size() < pending) note_cash_moved(state);
 }
 
 void Reconciliation::evolve(State& state, const TransferPolicyApplied& applied) {
@@ -329,7 +333,13 @@ void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
   }
   if (resolved.resolution != DriftResolution::assigned) return;
   if (resolved.kind == DriftKind::cash) cash_in(state, resolved.cash_currency) += resolved.amount;
-  if (assigns_account_cash(resolved)) state.transit.surplus = {};
+  if (assigns_account_cash(resolved)) {
+    state.transit.surplus = {};
+    // An inexact surplus assumes that no payout has left. If one has, its amount is the rest of that surplus.
+    if (resolved.amount > Money{} && state.pending.residual > Money{} && state.pending.residual != state.pending.known)
+      for (auto& [id, transfer] : state.pending.open) transfer.moved = transfer.kind == PendingKind::payout;
+    state.pending.note_booked_cash(resolved.amount);
+  }
   if (resolved.kind != DriftKind::position) return;
   change_position(state, state.positions[resolved.product], resolved.quantity);
   cash_in(state, resolved.cash_currency) -= notional(resolved.price, resolved.quantity, multiplier_of(resolved));
@@ -339,8 +349,13 @@ void Reconciliation::evolve(State& state, const ReconciliationCompleted& complet
   state.request.reset();
   state.clean = completed.clean;
   if (completed.clean) state.clean_to = state.folded_to;
-  if (completed.cash) note_check(state.transit, *completed.cash);
-  if (completed.cash && matches_transfers_to_cash(state.rules)) reconciling::note_departed_withdrawals(state);
+  if (completed.cash) state.missing = completed.cash->missing;
+  if (completed.cash && !completed.range) reconciling::note_legacy_check(state, *completed.cash);
+  if (completed.cash && completed.range) {
+    state.pending.note_comparison(*completed.cash, *completed.range);
+    state.transit = {};
+    state.open_transfers = {};
+  }
   for (const Remainder& booked : completed.remainders) reconciling::drop_remainder(state, booked);
 }
 

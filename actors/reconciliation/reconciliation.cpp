@@ -26,6 +26,8 @@ void ask_after_booking(const ReconciliationState& state, const Moment& moment, O
   if (!joins) ask(state, booking_cause, moment, out);
 }
 
+bool is_unexplained_in_range(const ReconciliationState& state) { return abs(state.pending.residual) >= cash_tolerance(state); }
+
 bool in_doubt(const ReconciliationState& state) {
   return std::ranges::any_of(state.orders, [](const auto& order) { return order.second.in_doubt; });
 }
@@ -72,7 +74,7 @@ void Reconciliation::decide(const State& state, const ShardStarted&, const Momen
 
 void Reconciliation::decide(const State& state, const RequestReconciliation& request, const Moment& moment, Out<Events>& out) {
   if (reconciles_after_booking(state.rules) && request.cause == booking_cause) {
-    if (cash_drift_of(state, {}, {})) return ask_after_booking(state, moment, out);
+    if (cash_drift_of(state, {}, {}) || is_unexplained_in_range(state)) return ask_after_booking(state, moment, out);
     return set_deadline("booking", booking_wait_ms, moment, out);
   }
   const bool may_join = !reconciles_after_price_jump(state.rules) || request.cause != price_jump_cause;
@@ -182,7 +184,7 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
   const NumberedDrift* balance = cash_drift_of(state, {}, {});
   const bool may_explain =
       detects_missing_cash(state.rules) && currency.empty() && balance && unexplained_in(balance->second) != Money{};
-  if (fact.quantity != Quantity{} || may_explain) ask_at_once(state, what, moment, out);
+  if (fact.quantity != Quantity{} || may_explain || is_unexplained_in_range(state)) ask_at_once(state, what, moment, out);
 }
 
 void Reconciliation::decide(const State& state, const PayoutHeld&, const Moment& moment, Out<Events>& out) {
@@ -192,7 +194,8 @@ void Reconciliation::decide(const State& state, const PayoutHeld&, const Moment&
 // If a comparison has already shown this amount, it now counts twice until the next one.
 void Reconciliation::decide(const State& state, const CashAttributed& attributed, const Moment& moment, Out<Events>& out) {
   const NumberedDrift* balance = cash_drift_of(state, {}, attributed.currency);
-  if (attributed.broker_cash != Money{} && balance && unexplained_in(balance->second) != Money{})
+  const bool is_unexplained = (balance && unexplained_in(balance->second) != Money{}) || is_unexplained_in_range(state);
+  if (attributed.broker_cash != Money{} && is_unexplained)
     ask_at_once(state, booking_cause, moment, out);
 }
 

@@ -13,7 +13,7 @@
 //  - A balance agrees if it differs by less than the minimum unit, or the unit in which the broker shows it. That tolerance never
 //    accumulates. Rounding, accrued fees and small rewards count like open drifts, but need no operator (remainders.hpp).
 //  - A split, a delivery or a settlement changes our position, and the venue is asked whether it agrees.
-//  - Cash that is missing from that balance, beyond deposits in transit (cash_transit.hpp), fails the reconciliation.
+//  - Cash that is missing from that balance, beyond the pending transfers (pending_transfers.hpp), fails the reconciliation.
 //  - At every comparison, over the union of both sides' products: our position + open position drift = the venue's.
 //    The venue's truth wins; the drift is the account's own line until a fill explains it or an operator assigns it.
 //  - A report that is not complete is no flat venue: it is asked for again, with back-off, a bounded number of times,
@@ -33,6 +33,7 @@
 #include "actors/answered.hpp"
 #include "actors/entity.hpp"
 #include "actors/reconciliation/cash_transit.hpp"
+#include "actors/reconciliation/pending_transfers.hpp"
 #include "actors/transfers/in_transit.hpp"
 #include "messages/accounting.hpp"
 
@@ -182,16 +183,18 @@ struct ReconciliationState {
   Time clean_to{};                                                   // `folded_to` of the last clean comparison
   CashRemainder remainder{};
   boost::container::flat_map<std::string, OutsideFees> outside_fees{};  // by coin
+  PendingTransfers pending{};  // from rules 9 on, it replaces `transit` and `open_transfers`
+  Money missing{};             // as of the last comparison of the balance
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
                       (every_ms, overlap_ms, schedule_at, request_count, request, clean, asked_at, folded_to, drift_count,
                        positions, drifts, orders, subscriptions, investors, currency, minimum_unit, facts, rules,
                        answered, cash, balance, transit, transit_ms, foreign, open_transfers, second_approval,
-                       sends_booked, balance_rounding, record_began, clean_to, remainder, outside_fees))
+                       sends_booked, balance_rounding, record_began, clean_to, remainder, outside_fees, pending, missing))
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;
@@ -203,7 +206,7 @@ struct Reconciliation {
                         OrderCancelCommanded, OrderCancelRejected, OrderFilled, OrderRejected, OrderCanceled, FillCorrected,
                         ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld, CashAttributed, PositionsConverted,
                         PositionsSettled, FactMismatched, TransferUpdated, TransferPolicyApplied, CommandApproved,
-                        BrokerTermsReported, BookingReversed>;
+                        BrokerTermsReported, BookingReversed, InvestorOpened>;
   using Events = events<VenueStateRequested, DriftDetected, DriftResolved, ReconciliationCompleted, CommandDenied, AlertTriggered,
                         DeadlineSet, ApprovalRequested>;
   using State = ReconciliationState;
@@ -234,6 +237,7 @@ struct Reconciliation {
   static void evolve(State&, const ProductDefined&);
   static void evolve(State&, const SubscriptionUpdated&);
   static void evolve(State&, const InvestorLedgerUpdated&);
+  static void evolve(State&, const InvestorOpened&);
   static void evolve(State&, const ShardStarted&);
   static void evolve(State&, const DeadlineReached&);
   static void evolve(State&, const VenueStateFolded&);

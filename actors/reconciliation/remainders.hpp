@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/reconciliation/drifts.hpp"
+#include "actors/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::reconciling {
@@ -13,7 +14,7 @@ inline const RuleId fee_outside_books(Code::FEE_OUTSIDE_BOOKS);
 // The difference in the account's own cash balance (comparison.cpp).
 struct CashDifference {
   Money found;      // by this report
-  Money before;     // in the open drift
+  Money before;     // by the last one
   Money transfers;  // explained by open transfers
 
   Money excess() const { return found + before + transfers; }
@@ -23,6 +24,10 @@ bool has_moved(const ReconciliationState& state);
 
 // A smaller difference in the cash balance is ignored.
 inline Money cash_tolerance(const ReconciliationState& state) { return std::max(state.minimum_unit, state.balance_rounding); }
+
+inline Money last_missing_cash(const ReconciliationState& state) {
+  return lists_pending_transfers(state.rules) ? state.missing : state.transit.missing;
+}
 
 // `cash` is the change that the fill has made.
 void count_fill(ReconciliationState& state, ComparedPosition& position, const OrderFilled& fill, Money cash);

@@ -4,7 +4,7 @@
 #include "actors/capital.hpp"
 #include "actors/denial.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/reconciliation/open_transfers.hpp"
+#include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/reconciliation/shares.hpp"
 #include "actors/rule_changes.hpp"
@@ -102,6 +102,15 @@ std::string misfit_of_several(const ReconciliationState& state, const OpenDrift&
   return "";
 }
 
+std::string transfer_doubt(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+  if (!lists_pending_transfers(state.rules)) return withdrawal_doubt(state, drift);
+  if (drift.kind != DriftKind::cash || !drift.product.empty() || !drift.currency.empty() || !state.balance) return "";
+  const auto taker = state.subscriptions.find(command.subscription.value_or(SubscriptionId{}));
+  return assignment_obstacle(
+      state.pending, unexplained_in(drift),
+      taker == state.subscriptions.end() ? command.investor.value_or(InvestorId{}) : taker->second.investor);
+}
+
 DriftResolved acknowledged(const NumberedDrift& drift, const ResolveDrift& command, Time now) {
   DriftResolved resolved = ended(drift, DriftResolution::acknowledged, command.reason, now);
   resolved.key = command.key;
@@ -180,7 +189,7 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
     return deny(command.key, Code::DRIFT_UNKNOWN,
                 worded(state.rules, legacy::drift_not_open, "Drift {} is not open. It may already be resolved.", command.drift),
                 out);
-  if (std::string why = withdrawal_doubt(state, drift->second); !why.empty())
+  if (std::string why = transfer_doubt(state, drift->second, command); !why.empty())
     return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
   if (std::string why = (is_shared(command) ? misfit_of_several : misfit)(state, drift->second, command); !why.empty())
     return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
@@ -192,7 +201,7 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
   else
     out(assigned(state, *drift, command, moment.now));
   take_price_difference(state, drift->second, command, moment.now, out);
-  const bool explains_cash = state.transit.missing > Money{} && cash_drift_of(state, {}, {}) == &*drift;
+  const bool explains_cash = last_missing_cash(state) > Money{} && cash_drift_of(state, {}, {}) == &*drift;
   if ((drift->second.kind == DriftKind::position || explains_cash) && awaits_comparison(state, drift->first))
     ask(state, "drift assigned", moment, out);
 }

@@ -1,5 +1,5 @@
 // Open transfers that may be part of the broker's balance although they are not in the books: announced deposits, and withdrawals
-// that were collected but not yet confirmed.
+// that were collected but not yet confirmed. Only rules 6 to 8 use them.
 #pragma once
 
 #include <map>

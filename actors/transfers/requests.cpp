@@ -78,9 +78,8 @@ void request_change(const ApprovalRequested& request, TransferSteps& steps) {
 }
 
 const Transfer* withdrawal_in_collection(const TransfersState& state, InvestorId investor, const IdempotencyKey& key) {
-  for (const auto& [number, transfer] : state.open)
-    if (transfer.status == TransferStatus::approved && transfer.investor == investor && transfer.key == key) return &transfer;
-  return nullptr;
+  const Transfer* transfer = state.open_under(investor, key, TransferKind::withdrawal);
+  return transfer && transfer->status == TransferStatus::approved ? transfer : nullptr;
 }
 
 bool closes_its_investor(const TransfersState& state, InvestorId investor, const IdempotencyKey& key) {
@@ -90,7 +89,7 @@ bool closes_its_investor(const TransfersState& state, InvestorId investor, const
 
 // The withdrawal is under way already. Those that are left out here become a transfer when they are paid.
 void track_open_withdrawal(const TransfersState& state, const WithdrawFunds& withdrawal, TransferSteps& steps) {
-  if (state.policy.enabled || is_loss_limit_withdrawal(withdrawal.key) ||
+  if (state.policy.enabled || is_loss_limit_withdrawal(withdrawal.key) || is_supplementary_payout(withdrawal.key) ||
       closes_its_investor(state, withdrawal.investor, withdrawal.key) ||
       withdrawal_in_collection(state, withdrawal.investor, withdrawal.key))
     return;
@@ -127,6 +126,9 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
 // A loss limit or a closing withdraws without a request. Its money is collected at once, and needs any approval before it is
 // sent.
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
+  const bool lists_all = lists_pending_transfers(moment.rules);
+  if (lists_all && state.last_dated == std::pair{settled.investor, settled.key}) return;
+  const bool is_supplement = pays_leavers(moment.rules) && is_supplementary_payout(settled.key);
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
   const bool closes_investor = closes_its_investor(state, settled.investor, settled.key);
   const bool was_left =
@@ -135,20 +137,24 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   const bool unattended =
       tracks_unattended_withdrawals(moment.rules) && (requested ? was_left || is_own_withdrawal(*requested->command.withdrawal)
                                                                 : closes_investor || is_loss_limit_withdrawal(settled.key));
-  if (!requested && (!(state.policy.enabled || unattended) || settled.paid == Money{})) return;
+  const bool is_announced = requested || state.policy.enabled || unattended || is_supplement;
+  if (!requested && (!(is_announced || (lists_all && state.has_balance)) || settled.paid == Money{})) return;
   TransferSteps steps(state, moment, out);
   if (settled.paid == Money{}) return steps.close(*requested, TransferStatus::cancelled, "nothing was paid");
-  Transfer transfer = requested ? *requested : steps.create(TransferKind::withdrawal, settled.investor);
+  Transfer transfer =
+      requested ? *requested : steps.create(TransferKind::withdrawal, settled.investor, !is_announced || is_supplement);
   transfer.key = settled.key;
   transfer.amount = settled.paid;
   if (closes_investor) transfer.requested_by = state.closings.at(settled.investor).second;
   transfer.status = TransferStatus::collected;
   if (!requested || was_left) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
+  if (is_supplement) transfer.reference = "supplement to the final payout";
   steps.record(transfer);
+  if (!is_announced) return;
   if (transfer.awaits_approval())
     return steps.alert(Code::APPROVAL_NEEDED, Severity::warning, transfer,
                        "is collected and needs approval before it is sent: " + transfer.approval_reason);
-  steps.alert(Code::WITHDRAWAL_COLLECTED, unattended ? Severity::warning : Severity::info, transfer,
+  steps.alert(Code::WITHDRAWAL_COLLECTED, unattended || is_supplement ? Severity::warning : Severity::info, transfer,
               "is collected and can be sent");
 }
 
@@ -217,7 +223,10 @@ void Transfers::decide(const State& state, const BookingReversed& reversed, cons
     moved.investor = reversed.rebooked_to;  // it may still await its confirmation
     return steps.record(moved);
   }
-  if (transfer->status != (transfer->kind == TransferKind::deposit ? TransferStatus::confirmed : TransferStatus::collected))
+  const bool is_deposit = transfer->kind == TransferKind::deposit;
+  const bool is_unposted =
+      lists_pending_transfers(moment.rules) && transfer->status == TransferStatus::sent && (is_deposit || reversed.value_at);
+  if (!is_unposted && transfer->status != (is_deposit ? TransferStatus::confirmed : TransferStatus::collected))
     steps.alert(Code::REVERSAL_CONFLICT, Severity::critical, *transfer,
                 "changed while it was being reversed. Compare it with the broker's statement");
   steps.close(*transfer, TransferStatus::reversed, reversed.reason);

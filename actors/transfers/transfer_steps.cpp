@@ -55,9 +55,10 @@ bool TransferSteps::has_room(InvestorId investor) {
   return false;
 }
 
-Transfer TransferSteps::create(TransferKind kind, InvestorId investor) const {
+Transfer TransferSteps::create(TransferKind kind, InvestorId investor, bool is_automatic) {
   Transfer transfer;
   transfer.number = state_.transfers + 1;
+  if (is_automatic || transfer.is_automatic()) transfer.number = first_automatic_transfer + automatic_++;
   transfer.kind = kind;
   transfer.key = key_;
   transfer.investor = investor;

@@ -10,7 +10,7 @@ namespace tally {
 class TransferSteps {
  public:
   TransferSteps(const TransfersState& state, const Moment& moment, Out<Transfers::Events>& out)
-      : state_(state), moment_(moment), out_(out), step_(state.steps) {}
+      : state_(state), moment_(moment), out_(out), step_(state.steps), automatic_(state.automatic) {}
 
   // Names the command that causes the next step. Returns false if it is a retry, or is denied for its key or its missing
   // operator.
@@ -19,7 +19,7 @@ class TransferSteps {
   // Denies the command and returns false if the account or the investor has too many open transfers.
   bool has_room(InvestorId investor);
 
-  Transfer create(TransferKind kind, InvestorId investor) const;
+  Transfer create(TransferKind kind, InvestorId investor, bool is_automatic = false);
   void record(const Transfer& transfer);
   void close(Transfer transfer, TransferStatus status, std::string note);
   // Records it as requested if it has an approval reason. Otherwise it is released at once.
@@ -33,6 +33,7 @@ class TransferSteps {
   const Moment& moment_;
   Out<Transfers::Events>& out_;
   std::uint64_t step_;
+  std::uint64_t automatic_;
   IdempotencyKey key_;
   OperatorId by_;
   std::uint64_t digest_ = 0;

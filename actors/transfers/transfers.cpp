@@ -33,7 +33,9 @@ bool accepts_amount(Money amount, Money unit, TransferSteps& steps) {
 
 // Transfers end under the policy that they began with.
 bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, TransferSteps& steps) {
-  const auto moves_money = [](const auto& open) { return open.second.kind <= TransferKind::withdrawal; };
+  const auto moves_money = [](const auto& open) {
+    return open.second.kind <= TransferKind::withdrawal && (!open.second.is_automatic() || open.second.awaits_approval());
+  };
   if (policy.enabled || !state.policy.enabled || std::ranges::none_of(state.open, moves_money)) return true;
   steps.deny(Code::TRANSFERS_OPEN, "deposits or withdrawals are open. Confirm or cancel them first (see `tally transfer list`)");
   return false;
@@ -44,6 +46,28 @@ const Transfer* known_transfer(const TransfersState& state, std::uint64_t number
   if (transfer && (only.empty() || (transfer->investor == only && transfer->kind <= TransferKind::withdrawal))) return transfer;
   steps.deny(Code::TRANSFER_UNKNOWN, "there is no transfer " + std::to_string(number) + ". See `tally transfer list --all`");
   return nullptr;
+}
+
+// A recorded deposit is credited before it is confirmed.
+bool is_credited(const Transfer& deposit) {
+  return deposit.status == TransferStatus::confirmed || deposit.status == TransferStatus::sent;
+}
+
+bool accepts_confirmed_amount(const Transfer& transfer, const AdvanceTransfer& command, TransferSteps& steps) {
+  if (!command.amount || *command.amount == transfer.amount) return true;
+  const std::string amount = recorded_money_text(transfer.amount);
+  if (transfer.kind == TransferKind::withdrawal)
+    steps.deny(Code::AMOUNT_MISMATCH,
+               "the withdrawal is for " + amount + ". Book a bank charge with `tally fact charge --investor`");
+  else
+    steps.deny(Code::AMOUNT_MISMATCH,
+               "the deposit is credited with " + amount +
+                   ". If that was a mistake, reverse it with `tally undo`, and record it again" +
+                   (*command.amount > transfer.amount
+                        ? ""
+                        : ". If the bank took a fee, run `tally fact charge " + (transfer.amount - *command.amount).text() +
+                              " --investor " + std::string(transfer.investor.text()) + '`'));
+  return false;
 }
 
 void book_deposit(Transfer transfer, const DepositFunds& deposit, OperatorId by, const Moment& moment, TransferSteps& steps,
@@ -69,7 +93,7 @@ void approve_transfer(const TransfersState& state, Transfer transfer, const Adva
   if (transfer.command.policy && !accepts_policy(state, transfer.command.policy->policy, steps)) return;
   if (const auto& reversal = transfer.command.deposit) {
     const Transfer* deposit = state.find(transfer_of_deposit_key(reversal->key));
-    if (!deposit || deposit->status != TransferStatus::confirmed)
+    if (!deposit || !is_credited(*deposit))
       return steps.deny(Code::TRANSFER_STATE, "the deposit can no longer be reversed. Cancel this request");
     book_deposit(*deposit, *reversal, transfer.requested_by, moment, steps, out);
   }
@@ -91,9 +115,7 @@ void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, const
       transfer.requested_by.empty() && command.by == transfer.approved_by)
     return steps.deny(Code::SAME_OPERATOR, "no operator requested this withdrawal, and " + std::string(command.by.text()) +
                                                " approved it, so another operator must send it");
-  if (command.amount && *command.amount != transfer.amount)
-    return steps.deny(Code::AMOUNT_MISMATCH, "the withdrawal is for " + recorded_money_text(transfer.amount) +
-                                                 ". Book a bank charge with `tally fact charge --investor`");
+  if (!accepts_confirmed_amount(transfer, command, steps)) return;
   transfer.status = sends ? TransferStatus::sent : TransferStatus::confirmed;
   steps.record(transfer);
 }
@@ -102,7 +124,7 @@ void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, const
 void advance_deposit(const TransfersState& state, Transfer transfer, const AdvanceTransfer& command, const Moment& moment,
                      TransferSteps& steps, Out<Transfers::Events>& out) {
   const bool reverses = command.action == TransferAction::reverse;
-  if (transfer.status != (reverses ? TransferStatus::confirmed : TransferStatus::announced))
+  if (reverses ? !is_credited(transfer) : transfer.status != TransferStatus::announced)
     return steps.deny(Code::TRANSFER_STATE,
                       transfer_state_text(transfer) + (reverses ? ". Only a confirmed deposit can be reversed"
                                                                 : ". Only an announced deposit can be confirmed"));
@@ -111,7 +133,15 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
   if (!recorded) recorded = state.recorded_as(transfer);  // by the amount that arrived
-  const bool may_be_duplicate = recorded && !reverses && warns_of_duplicate_deposits(moment.rules);
+  const bool asks = denies_duplicate_deposits(moment.rules);
+  if (asks && !reverses && !is_another_payment(command.key) &&
+      (may_be_recorded(state, *state.find(transfer.number)) || may_be_recorded(state, transfer)))
+    return steps.deny(Code::DEPOSIT_DUPLICATE,
+                      "a deposit of about " + recorded_money_text(transfer.amount) + " by " +
+                          std::string(transfer.investor.text()) +
+                          " is recorded already. If it is the same payment, run `tally transfer cancel " +
+                          std::to_string(transfer.number) + "`. If it is another one, repeat the command with --another");
+  const bool may_be_duplicate = recorded && !reverses && !asks && warns_of_duplicate_deposits(moment.rules);
   // Under a policy, operators confirm what they see at the broker, and may record an equal payment beside it.
   if (may_be_duplicate && !state.policy.enabled)
     return steps.deny(Code::DEPOSIT_DUPLICATE,
@@ -182,13 +212,26 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
   const std::string action(shape::enumerator_name(command.action));
   const std::string amount = command.amount ? command.amount->text() : "-";
   if (!steps.begin({}, command.key, command.by, action + ' ' + std::to_string(command.transfer) + ' ' + amount)) return;
+  if (denies_duplicate_deposits(moment.rules) &&
+      state.answered.find(transfer_key_fingerprint({}, another_payment_key(command.key))))
+    return;  // a retry of a confirmation that was accepted as another payment
   const Transfer* known = known_transfer(state, command.transfer, {}, steps);
   if (!known) return;
   Transfer transfer = *known;
   transfer.note = command.note;
   if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps, out);
+  // The balance may have been faster than the operator, whose step is then only recorded.
+  const bool is_matched = state.matched.contains(transfer.number) && transfer.status == TransferStatus::confirmed;
+  if ((is_matched || (transfer.is_recorded_deposit() && transfer.is_open())) && command.action != TransferAction::reverse) {
+    if (command.action == TransferAction::confirm) transfer.status = TransferStatus::confirmed;
+    if (accepts_confirmed_amount(transfer, command, steps)) steps.record(transfer);
+    return;
+  }
   if (transfer.kind == TransferKind::withdrawal && command.action != TransferAction::reverse)
     return advance_withdrawal(std::move(transfer), command, moment, steps);
+  if (lists_pending_transfers(moment.rules) && transfer.kind == TransferKind::withdrawal &&
+      transfer.status == TransferStatus::sent)
+    return steps.close(transfer, TransferStatus::collected, command.note);  // the bank has refused it, so it is still owed
   if (transfer.kind == TransferKind::deposit && command.action != TransferAction::send)
     return advance_deposit(state, std::move(transfer), command, moment, steps, out);
   steps.deny(Code::TRANSFER_STATE, "'" + action + "' does not apply to " + transfer_text(transfer));
@@ -199,6 +242,10 @@ void Transfers::decide(const State& state, const CancelTransfer& command, const 
   if (!steps.begin({}, command.key, command.by, "cancel " + std::to_string(command.transfer))) return;
   const Transfer* transfer = known_transfer(state, command.transfer, command.investor, steps);
   if (!transfer) return;
+  if (transfer->is_recorded_deposit() && transfer->is_open())
+    return steps.deny(Code::TRANSFER_STATE,
+                      "the deposit is credited already. If it will not arrive, run `tally transfer reverse " +
+                          std::to_string(transfer->number) + " --reason 'never arrived'`");
   if (transfer->status > TransferStatus::requested) {
     const bool collecting = transfer->is_open() && transfer->status == TransferStatus::approved;
     return steps.deny(Code::TRANSFER_STATE, transfer_state_text(*transfer) +

@@ -1,10 +1,11 @@
 // The account's list of deposits, withdrawals and changes that wait for an operator.
 //
 // Invariants
-//   off          without an enabled policy it tracks only an investor's own requests, and unattended withdrawals
+//   off          without an enabled policy it tracks an investor's own requests and unattended withdrawals. If the broker
+//                reports its cash, it tracks every deposit and payout (postings.cpp)
 //   no money     it moves none. The investor entity books deposits and withdrawals, and validates them again first
 //   two people   a request that needs approval is passed on only if another operator approves it before it expires
-//   payable      a collected withdrawal stays open until an operator has seen it at the broker
+//   payable      a collected withdrawal stays open until an operator confirms it, or the broker's balance posts it
 //   a retry      (same key, same content) emits nothing, however late it comes
 #pragma once
 
@@ -42,18 +43,25 @@ struct TransfersState {
   std::uint64_t policies_applied = 0;
   KeyFingerprints answered;
   std::map<InvestorId, std::pair<IdempotencyKey, OperatorId>> closings{};  // the newest of each investor, and its requester
-  std::map<InvestorId, RecentDeposits> recorded{};                         // without a transfer
+  std::map<InvestorId, RecentDeposits> recorded{};                         // without an announcement
+  std::uint64_t automatic = 0;                                             // how many transfers have such a number
+  bool has_balance = false;                                                // the broker's balance has been compared
+  std::set<std::uint64_t> matched{};                                       // those of `closed` that the balance has posted
+  IdempotencyKey import_key{};                                             // of the newest opening balances
+  std::pair<InvestorId, IdempotencyKey> last_dated{};  // the newest withdrawal that was recorded after its payment
+  std::map<InvestorId, RecentDeposits> unannounced{};  // replaces `recorded` from rules 9 on
 
   const Transfer* find(std::uint64_t number) const;
-  const RecentDeposit* recorded_as(const Transfer& announced) const;  // a deposit that looks like the same payment, or null
+  const Transfer* open_under(InvestorId investor, const IdempotencyKey& key, TransferKind kind) const;
+  const RecentDeposit* recorded_as(const Transfer& announced) const;  // the same payment under rules 8, or null
 };
 BOOST_DESCRIBE_STRUCT(TransfersState, (),
                       (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered,
-                       closings, recorded))
+                       closings, recorded, automatic, has_balance, matched, import_key, last_dated, unannounced))
 
 struct Transfers {
   static constexpr EntityKind kind = EntityKind::transfers;
-  static constexpr int reducer_version = 3;
+  static constexpr int reducer_version = 4;
 
   static constexpr std::size_t open_max = 20'000;
   static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested
@@ -62,10 +70,10 @@ struct Transfers {
   static constexpr std::size_t payees_max = 16;
   static constexpr std::int64_t expiry_ms_max = 30 * (ns_per_day / ns_per_ms);
 
-  using Inputs =
-      inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, ApprovedWithdrawalDenied,
-             PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated, CashAttributed, DriftResolved,
-             DeadlineReached, BookingHeld, BookingReleased, BookingReversed, InvestorClosingStarted>;
+  using Inputs = inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested,
+                        ApprovedWithdrawalDenied, PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated,
+                        CashAttributed, DriftResolved, DeadlineReached, BookingHeld, BookingReleased, BookingReversed,
+                        InvestorClosingStarted, InvestorOpened, ReconciliationCompleted>;
   using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered>;
   using State = TransfersState;
 
@@ -82,6 +90,8 @@ struct Transfers {
   static void decide(const State&, const BookingHeld&, const Moment&, Out<Events>&);
   static void decide(const State&, const BookingReleased&, const Moment&, Out<Events>&);
   static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
+  static void decide(const State&, const InvestorLedgerUpdated&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ReconciliationCompleted&, const Moment&, Out<Events>&);
   static void conclude(const State&, const Moment&, Out<Events>&);  // passes the policy to new investors
 
   static void evolve(State&, const InvestorLedgerUpdated&);
@@ -89,6 +99,8 @@ struct Transfers {
   static void evolve(State&, const CashAttributed&);
   static void evolve(State&, const DriftResolved&);
   static void evolve(State&, const InvestorClosingStarted&);
+  static void evolve(State& state, const InvestorOpened& opened) { state.import_key = opened.key; }
+  static void evolve(State& state, const ReconciliationCompleted&) { state.has_balance = true; }
 
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const TransferPolicyApplied&);
@@ -99,6 +111,9 @@ struct Transfers {
 
   static State shown(State state);  // for display: without the fingerprints of old keys
 };
+
+// Whether a recorded deposit may be the announced payment.
+bool may_be_recorded(const TransfersState& state, const Transfer& announced);
 
 // The key of a step. The keys that start a transfer count within its investor, all others within the account.
 std::uint64_t transfer_key_fingerprint(InvestorId scope, const IdempotencyKey& key);

@@ -2,13 +2,17 @@
 
 #include <algorithm>
 
+#include "actors/recent_deposits.hpp"
+#include "actors/transfer_keys.hpp"
 #include "actors/treasury/accrued_days.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/fee_restatement.hpp"
+#include "actors/treasury/legacy_cash_holds.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/wording.hpp"
@@ -19,7 +23,8 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t value_day_max = 100'000;  // days from 1970 whose time fits
+constexpr std::int64_t value_day_max = 100'000;           // days from 1970 whose time fits
+constexpr std::int64_t same_payment_ns = 7 * ns_per_day;  // a bank takes up to five working days
 
 std::optional<FactRefusal> check_value_date(const TreasuryState& state, const BooksAmended& event) {
   if (!event.value_at) return invalid_amendment("the value date is missing or invalid. Give a date such as 2026-03-01");
@@ -59,11 +64,11 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
         booking.value_at.value_or(booking.at) >= end_of_day(state, *event.value_at))
       later += booking.rows.begin()->second.amount;
   // Until it is booked, the withdrawal may look like a deposit that has not arrived, or like another withdrawal.
-  const CashCheck& check = state.cash_check;
-  const Money doubted = std::max(awaited_deposits(state), hidden_deficit(state));
-  const Money explained =
-      !event.rebooked && check.missing + doubted >= -event.amount ? std::min(doubted, -event.amount) : Money{};
   const InvestorSolvency solvency = solvency_of(state, event.at)[index->second];
+  const Money doubted = std::max({awaited_deposits(state), hidden_deficit(state), suspense_of(state)});
+  const Money held = state.proof.doubt ? solvency.suspense + solvency.pending_deposits : doubted;
+  const Money explained =
+      !event.rebooked && state.cash_check.missing + doubted >= -event.amount ? std::min(held, -event.amount) : Money{};
   const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later, Money{}));
   const Money free = std::min(unallotted_cash(state, state.accounts[index->second]), equity) + refund;
   const Money covered = -whole_units(-free, state.minimum_unit).whole;  // the fees' fractions are not booked
@@ -78,10 +83,38 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
           " from free cash that they owned on that date. Check the date, or release the rest with `tally subscription release`"};
 }
 
+bool completes_waiting_payout(const TreasuryState& state, const BooksAmended& event) {
+  const auto payout = state.payouts.find(event.investor);
+  return lists_pending_transfers(state.rules) && !event.rebooked && payout != state.payouts.end() && payout->second.due &&
+         payout->second.request.amount == -event.amount;
+}
+
+// The payment may be in the books already, as a confirmed announcement or as a payout. Missing cash proves a second payout if the
+// first is posted.
+std::optional<FactRefusal> check_is_new_payment(const TreasuryState& state, const BooksAmended& event) {
+  if (!denies_duplicate_deposits(state.rules) || is_another_payment(event.key) || completes_waiting_payout(state, event))
+    return std::nullopt;
+  for (const auto& [serial, booking] : state.bookings.kept) {
+    if (booking.id.kind != event.kind || booking.reversed_by || !booking.rows.contains({event.investor, {}})) continue;
+    const Money earlier = booking.rows.begin()->second.amount;
+    if (!may_differ_by_fee(abs(earlier), abs(event.amount))) continue;
+    const bool is_near = std::abs(*event.value_at - booking.value_at.value_or(booking.at)) < same_payment_ns;
+    if (event.kind == BookingKind::deposit && transfer_of_deposit_key(booking.key) != 0 && is_near)
+      return FactRefusal{Code::DEPOSIT_DUPLICATE, credited_by_confirmation_text};
+    if (event.kind == BookingKind::withdrawal && state.balance_reported && booking.transfer != 0 &&
+        (booking.pending || (is_near && missing_cash(state) < -event.amount)))
+      return FactRefusal{Code::WITHDRAWAL_DUPLICATE,
+                         "this payment seems to be in the books already, as transfer " + std::to_string(booking.transfer) +
+                             " (see `tally transfer list --all`). If it is another payment, repeat the command with --another"};
+  }
+  return std::nullopt;
+}
+
 std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const BooksAmended& event, Money own = {}) {
   if (event.investor.empty()) return invalid_amendment("the command names no investor");
   if (auto refused = check_value_date(state, event)) return refused;
-  if (state.payouts.contains(event.investor))
+  if (auto refused = event.rebooked ? std::nullopt : check_is_new_payment(state, event)) return refused;
+  if (state.payouts.contains(event.investor) && !completes_waiting_payout(state, event))
     return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS,
                        std::string(event.investor.text()) +
                            " has a withdrawal under way. Wait for it, or cancel it with `tally investor cancel-withdrawal`"};
@@ -127,7 +160,8 @@ std::optional<FactRefusal> plan_rebooking(const TreasuryState& state, const Amen
   if (row.investor == event.investor && command.date.empty())
     return invalid_amendment(booking_name(id) + " belongs to " + std::string(row.investor.text()) +
                              " already. Give another investor or date");
-  if (id.kind == BookingKind::withdrawal && booking->transfer != 0 && !booking->sent)
+  if (id.kind == BookingKind::withdrawal && booking->transfer != 0 && booking->transfer < first_automatic_transfer &&
+      !booking->sent)
     return invalid_amendment(booking_name(id) +
                              " has not been sent. Reverse it and request the right one, or record its payment first");
   if (command.date.empty()) event.value_at = std::min(booking->value_at.value_or(booking->at), event.at);
@@ -207,7 +241,9 @@ std::optional<FactRefusal> amend_books(const AmendBooks& command, TreasuryDraft&
 
 void Treasury::decide(const State& state, const AmendBooks& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.bookings.keys, command.key, amendment_digest(command));
+  KeyStanding standing = standing_in(state.bookings.keys, command.key, amendment_digest(command));
+  if (denies_duplicate_deposits(moment.rules) && standing == KeyStanding::fresh)  // it may have been accepted as another payment
+    standing = standing_in(state.bookings.keys, another_payment_key(command.key), amendment_digest(command));
   if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   AmendmentPlan plan;
   if (const auto refused = state.second_approval ? plan_amendment(state, command, moment.now, plan) : amend_books(command, draft))

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <ranges>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/amendments.hpp"
+#include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/instructions.hpp"
 #include "actors/treasury/write_off.hpp"
 #include "actors/venue_operator.hpp"
@@ -113,9 +115,18 @@ void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved) {
   booked_row(state.bookings, booking, {moved.investor, {}}).amount = moved.amount;
   booking.transfer = transfer;
   booking.value_at = moved.value_at;
-  booking.sent = moved.rebooked && std::ranges::any_of(state.bookings.kept, [&](const auto& kept) {
-                   return kept.second.sent && kept.second.reversed_by == rebooking_key(moved.key);
-                 });
+  if (const auto index = state.account_index.find(moved.investor); is_deposit && index != state.account_index.end()) {
+    const InvestorAccount& account = state.accounts[index->second];
+    booking.overdraft = std::max(-unallotted_cash(state, account) - account.payable, Money{});
+  }
+  if (moved.rebooked && !is_deposit)
+    for (const auto& [serial, earlier] : state.bookings.kept) {
+      if (earlier.reversed_by != rebooking_key(moved.key)) continue;
+      booking.sent = earlier.sent;
+      if (!lists_pending_transfers(state.rules)) continue;
+      booking.transfer = earlier.transfer;
+      booking.pending = earlier.pending;
+    }
   if (!is_deposit && state.fees.balances.contains(moved.investor))
     state.bookings.unassessed[moved.investor] = state.bookings.count;
 }
@@ -253,15 +264,20 @@ void restore_holder(TreasuryState& state, const DriftResolved& reversal) {
 
 void Treasury::evolve(State& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
-  if (transfer.kind != TransferKind::withdrawal || transfer.status < TransferStatus::collected ||
-      transfer.status > TransferStatus::confirmed)
+  note_step_in_doubt(state, updated);
+  const BookingKind kind = transfer.is_recorded_deposit() ? BookingKind::deposit : BookingKind::withdrawal;
+  if ((kind != BookingKind::deposit && transfer.kind != TransferKind::withdrawal) ||
+      transfer.status < TransferStatus::collected || transfer.status > TransferStatus::confirmed)
     return;
   for (auto& [serial, booking] : std::views::reverse(state.bookings.kept)) {
-    if (booking.id.kind != BookingKind::withdrawal || booking.key != transfer.key ||
+    if (booking.id.kind != kind || (booking.key != transfer.key && booking.transfer != transfer.number) ||
         !booking.rows.contains({transfer.investor, {}}))
       continue;
     booking.transfer = transfer.number;
-    booking.sent = transfer.status != TransferStatus::collected;
+    booking.pending = transfer.is_open();
+    // A dated withdrawal begins as sent, but it may be a typing mistake until it is posted.
+    if (kind == BookingKind::withdrawal && (transfer.status != TransferStatus::sent || !updated.by.empty()))
+      booking.sent = transfer.status != TransferStatus::collected;
     return;
   }
 }

@@ -79,10 +79,12 @@ struct Booking {
   std::optional<Time> value_at{};  // of a deposit or a withdrawal, if it is not `at`
   Money high_water_mark{};         // this and the next, of an opening balance
   std::vector<ImportedLot> lots{};
+  bool pending = false;  // its transfer is open
+  Money overdraft{};     // of the free cash before a deposit
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
                       (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by,
-                       assessment, value_at, high_water_mark, lots))
+                       assessment, value_at, high_water_mark, lots, pending, overdraft))
 
 // A serial number orders the bookings of all kinds.
 struct BookingRegister {

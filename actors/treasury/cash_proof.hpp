@@ -15,15 +15,6 @@ std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::u
 // As of the last comparison. While a position drift is open, it is the deficit that the unassigned trades cannot explain.
 Money missing_cash(const TreasuryState& state);
 
-// The most that may be missing behind transfers in transit, as of the last comparison. Zero if whole transfers explain the
-// balance.
-Money hidden_deficit(const TreasuryState& state);
-
-// The recorded deposits that the balance lacks.
-inline Money awaited_deposits(const TreasuryState& state) {
-  return !proves_cash(state.rules) ? state.cash_check.awaited : std::min(state.cash_check.awaited, state.cash_check.deposits);
-}
-
 // Both are in the account's currency.
 Money value_of_drift(const TreasuryState& state, const UnassignedDrift& drift);
 Money unconfirmed_income(const CashProof& proof, InvestorId investor);

@@ -3,9 +3,12 @@
 
 #include "actors/epoch.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/small_balance.hpp"
+#include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/close_out.hpp"
+#include "actors/treasury/leavers.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
@@ -135,6 +138,12 @@ void note_unknown_result(const TreasuryState& state, UnassignedDrift& cash) {
   }
 }
 
+// A leaver who only repays a debt, such as a wire fee, does not return.
+bool only_covers_debt(const TreasuryState& state, const InvestorLedgerUpdated& deposit) {
+  return pays_leavers(state.rules) && state.leavers.contains(deposit.investor) &&
+         equity_of(state, state.account_index.at(deposit.investor)) + deposit.amount < small_balance_limit(state.minimum_unit);
+}
+
 }  // namespace
 
 // ---- inputs ----
@@ -204,10 +213,13 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
   record_ended_days(state, moved.at);
   if (moved.reason == LedgerReason::deposit || moved.reverses || moved.value_at) void_cash_proof(state.proof);
   if (moved.reason == LedgerReason::deposit && moved.amount > Money{}) {
-    state.leavers.erase(moved.investor);
+    if (!only_covers_debt(state, moved)) state.leavers.erase(moved.investor);
     state.shortfalls.recoverable.erase(moved.investor);
   }
   if (moved.value_at && state.cash_check.missing > Money{}) state.unverified = BrokerDoubt{moved.at, 0};
+  if (moved.reverses && moved.reason == LedgerReason::withdrawal)
+    state.supplements.awaited.erase(moved.investor);  // an operator is correcting the payout
+  note_flow_in_doubt(state, moved);
   note_booking(state, moved);
   const InvestorIndex investor = open_account(state, moved.investor);
   // An uncovered reserve is shared like a shortfall, so a withdrawal must not shift its shares either.
@@ -330,12 +342,14 @@ void Treasury::evolve(State& state, const VenueStateRequested& requested) {
 // A difference that did not become a drift is inconclusive. It settles no doubt, and raises one.
 void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   for (const Remainder& remainder : completed.remainders) note_unheld_reward(state, remainder);
+  const Money missing_before = missing_cash(state);
   note_in_proof(state, completed);
   if (completed.cash) {
     state.balance_reported = true;
     state.bookings.compared = state.bookings.count;
     state.cash_check = *completed.cash;
   }
+  note_missing_cash(state, missing_before);
   std::uint64_t known = state.cash_check.missing > Money{} ? 1 : 0;
   for (const auto& [number, drift] : state.drifts) known += drift.kind == DriftKind::position ? 1 : 0;
   if (completed.differences > known) {
@@ -382,7 +396,9 @@ void Treasury::evolve(State& state, const PayoutHeld& held) {
 
 void Treasury::evolve(State& state, const ShortfallUpdated& updated) {
   const InvestorIndex investor = state.account_index.at(updated.investor);
+  state.shortfalls.small.erase(updated.investor);
   if (updated.amount > Money{}) {
+    if (is_small_debt(state, investor, updated.amount)) state.shortfalls.small.insert(updated.investor);
     if (state.insolvent.empty() && !is_reserved_shortfall(state, updated.investor, updated.at)) state.flows.clear();
     state.insolvent.insert(investor);
     state.shortfalls.since[updated.investor] = updated.at;

@@ -4,7 +4,10 @@
 #include <tuple>
 
 #include "actors/rule_changes.hpp"
+#include "actors/small_balance.hpp"
+#include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/reserves.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
@@ -69,6 +72,23 @@ void pool_cash_fractions(const TreasuryState& state, InvestorId closing, Treasur
   emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
 }
 
+// A closing converts foreign cash in whole lots of its pair, so only those count.
+Money leavers_cash(const TreasuryState& state, const InvestorAccount& account) {
+  Money cash = account.cash;
+  if (!pays_leavers(state.rules) || account.foreign.empty()) return cash;
+  for (const SubscriptionId subscription : account.subscriptions) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    if (book.foreign.cash <= Money{} || !state.markets.contains(book.product)) continue;
+    const std::string& currency = state.markets.at(book.product).terms.currency;
+    const auto pair =
+        std::ranges::find(state.markets, currency, [](const auto& market) { return market.second.terms.base_currency; });
+    if (currency.empty() || pair == state.markets.end()) continue;
+    const Money lot = notional(Price::whole(1), pair->second.terms.lot, pair->second.multiplier);
+    cash += in_account_currency(whole_units(book.foreign.cash, lot).whole, rate_of(state, currency));
+  }
+  return cash;
+}
+
 }  // namespace
 
 bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
@@ -106,9 +126,37 @@ bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {
 
 Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back) {
   const InvestorAccount& account = state.accounts[investor];
-  const Money cash = std::min(account.cash + std::min(account.unpaid, Money{}),
+  const Money cash = std::min(leavers_cash(state, account) + std::min(account.unpaid, Money{}),
                               equity_of(state, investor) - std::max(account.unpaid, Money{}) - held_back);
   return whole_units(std::max(cash, Money{}), state.minimum_unit).whole;
+}
+
+bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money shortfall) {
+  return pays_leavers(state.rules) && shortfall < small_balance_limit(state.minimum_unit) &&
+         state.accounts[investor].positions.empty();
+}
+
+// A reserve shrinks daily, and a share of a hold moves with each price. Neither must cause a stream of small payouts.
+void start_supplements(const TreasuryState& state, TreasuryDraft& draft) {
+  if (!pays_leavers(draft.moment().rules) || draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
+  const Money least = small_balance_limit(state.minimum_unit);
+  std::uint64_t count = state.supplements.count;
+  Solvencies solvency;
+  for (const auto& [investor, last] : state.supplements.awaited) {
+    const InvestorIndex index = state.account_index.at(investor);
+    if (!state.leavers.contains(investor) || state.payouts.contains(investor) || payable_to_leaver(state, index, {}) < least ||
+        payout_hold(state, index, draft.now()))
+      continue;
+    if (solvency.empty()) solvency = solvency_of(state, draft.now());
+    const InvestorSolvency& own = solvency[index];
+    const Money amount = payable_to_leaver(state, index, own.held_back());
+    const bool has_income = leavers_cash(state, state.accounts[index]) - last.cash >= least;
+    const bool may_repeat = !last.paid_nothing || draft.now() - last.at >= ns_per_day;
+    const bool is_released = own.reserve == Money{} && (last.had_reserve || (may_repeat && amount > own.held_back()));
+    if (amount >= least && (has_income || is_released))
+      draft(LeaverPayoutDue{IdempotencyKey(std::string(supplement_key_prefix) + std::to_string(++count)), investor,
+                            state.minimum_unit});
+  }
 }
 
 void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
@@ -127,7 +175,8 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
     draft(ApprovalRequested{open.key, open.by, {.withdrawal = open}, draft.now()});
     return;
   }
-  if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor)) return;
+  if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor) || pays_leavers(draft.moment().rules))
+    return;
   const InvestorIndex index = state.account_index.at(investor);
   if (const Money amount = payable_to_leaver(state, index, solvency_of(state, draft.now())[index].held_back()); amount > Money{})
     draft.alert(Code::RESERVE_RELEASED, Severity::info, subject,
@@ -138,6 +187,18 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
 void Treasury::evolve(State& state, const InvestorClosingStarted& started) {
   state.leavers[started.investor] = false;
   state.payouts.erase(started.investor);  // if pooled fractions have restarted the closing
+  state.supplements.awaited.erase(started.investor);
+}
+
+void Treasury::evolve(State& state, const InvestorClosed& closed) {
+  state.supplements.awaited[closed.investor] = {
+      closed.at, leavers_cash(state, state.accounts[state.account_index.at(closed.investor)]),
+      reserves_of(state, closed.at).contains(closed.investor), closed.paid == Money{} && is_supplementary_payout(closed.key)};
+}
+
+void Treasury::evolve(State& state, const LeaverPayoutDue& due) {
+  ++state.supplements.count;
+  state.supplements.awaited.erase(due.investor);
 }
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// Investors who are closed, and the fractions of a lot that they leave behind.
+// Investors who are closed, their later payouts, and the fractions of a lot that they leave behind.
 //
 // If the leavers' fractions add up to a lot, the investor who is being closed buys the rest of that lot at the mark, and sells
 // it.
@@ -18,6 +18,12 @@ bool is_leaving(const TreasuryState& state, InvestorId investor, Time now);
 void reach_payout_deadline(std::string_view name, TreasuryDraft& draft);
 inline constexpr std::string_view payout_deadline_prefix = "payout:";
 inline constexpr std::string_view reserve_deadline_prefix = "reserve:";
+
+// Whether a shortfall is too small for a critical alert, and no price can enlarge it.
+bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money shortfall);
+
+// Starts the payouts of the leavers whose reserve or hold has ended, or who have received income.
+void start_supplements(const TreasuryState& state, TreasuryDraft& draft);
 
 // The cash that closing the investor again would pay.
 Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back);

@@ -46,7 +46,7 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
   const KeyStanding standing = standing_in(periods.keys, command.key, period_content(seal));
   if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   const SealCheck check = command.check ? *command.check : SealCheck{};
-  const std::string remark = seal_remark(state, check);
+  const std::string remark = seal_remark(state, check, seal.to);
   if (!is_well_formed(command))
     return deny(command.key, Code::PERIOD_INVALID, "the period's seal is malformed. Create it with `tally period close`", out);
   if (!is_display_text(seal.note, period_note_bytes_max + (remark.empty() ? 0 : remark.size() + 1)))

@@ -7,12 +7,14 @@
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/leavers.hpp"
 #include "market/lots/lots.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::int64_t borrowing_days_max = 400;
+constexpr std::int64_t postable_days_max = 75;  // a month, and the time that its posting may take
 constexpr std::size_t borrowing_rows_max = 200'000;
 constexpr std::int64_t reserve_days_per_year = 360;
 constexpr Ratio assumed_borrowing_rate = Ratio::from_units(100'000'000);
@@ -116,14 +118,15 @@ struct UnpostedDays {
 void add_reserves(const TreasuryState& state, const AccrualKey& key, const BorrowingSpans& spans, std::int64_t today,
                   InvestorAmounts& reserves) {
   const ReserveTerms terms = posted_terms(state, key, spans);
+  const std::int64_t days_max = reserves_recent_days(state.rules) ? postable_days_max : borrowing_days_max;
   std::map<InvestorId, UnpostedDays> unposted;
   for (const BorrowingSpan* span : spans) {
     const auto found = span->borrowings.find(key);
     if (span->until <= terms.posted_until || found == span->borrowings.end()) continue;
     for (const auto& [investor, amount] : found->second.amounts) {
       const auto released = state.reserves.released.find(investor);
-      const std::int64_t from = std::max({span->from, terms.posted_until, today - borrowing_days_max,
-                                          released == state.reserves.released.end() ? 0 : released->second});
+      const std::int64_t from = std::max(
+          {span->from, terms.posted_until, today - days_max, released == state.reserves.released.end() ? 0 : released->second});
       const Money share = terms.on_net ? prorated(amount, found->second.net, found->second.gross) : amount;
       if (from >= span->until || share == Money{}) continue;
       UnpostedDays& own = unposted[investor];
@@ -231,7 +234,8 @@ void Treasury::decide(const State& state, const ReleaseReserve& command, const M
                     "'. Check the name. `tally status` names the reserves that delay a closing",
                 out);
 
-  out(ReserveReleased{command.key, command.by, command.investor, reserve, moment.now});
+  draft(ReserveReleased{command.key, command.by, command.investor, reserve, moment.now});
+  start_supplements(draft.state(), draft);
 }
 
 void Treasury::evolve(State& state, const ReserveReleased& released) {

@@ -120,11 +120,12 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
   return std::nullopt;
 }
 
-// Fees and charges that were paid from the deposit do not count as spending it.
+// Fees, charges and an overdraft that were paid from the deposit do not count as spending it.
 std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, const Booking& deposit) {
   const auto& [place, row] = *deposit.rows.begin();
   const InvestorAccount& account = account_named(state, row.investor);
   Money free = unallotted_cash(state, account) + account.payable;
+  if (lists_pending_transfers(state.rules)) free += deposit.overdraft;
   for (const Booking* later : bookings_after(state, deposit)) {
     if (const auto cost = later->rows.find(place); cost != later->rows.end() && later->id.kind == BookingKind::fact)
       free -= std::min(cost->second.amount, Money{});

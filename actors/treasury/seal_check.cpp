@@ -5,6 +5,7 @@
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/display_text.hpp"
+#include "actors/treasury/legacy_cash_holds.hpp"
 #include "actors/wording.hpp"
 #include "messages/codes.hpp"
 
@@ -13,7 +14,7 @@ namespace {
 
 constexpr std::size_t sealed_breaks_max = 8;
 
-// Empty if there are none. A whole transfer in transit is no break.
+// Empty if there are none. A transfer in transit is no break. From rules 9 on, neither is a surplus.
 std::string open_breaks_text(const TreasuryState& state) {
   std::vector<std::string> breaks;
   const auto add_cash_break = [&](Money amount, const std::string& currency, const char* what) {
@@ -22,12 +23,15 @@ std::string open_breaks_text(const TreasuryState& state) {
   add_cash_break(missing_cash(state), state.currency, " is missing at the broker");
   add_cash_break(hidden_deficit(state), state.currency,
                  " may be missing, because the transfers in transit do not match the balance");
-  add_cash_break(state.cash_check.surplus, state.currency, " at the broker belongs to no investor yet");
+  const bool lists_surplus = !lists_pending_transfers(state.rules);
+  if (lists_surplus) add_cash_break(state.cash_check.surplus, state.currency, " at the broker belongs to no investor yet");
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position)
       breaks.push_back("the broker's position in " + std::string(drift.product.text()) + " differs by " + drift.quantity.text());
     else if (drift.quantity != Quantity{})
       breaks.push_back("the P&L of the broker's trades in " + std::string(drift.product.text()) + " is unknown");
+    else if (!lists_surplus && drift.amount > (drift.currency.empty() ? drift.origin.unexplained : Money{}))
+      continue;
     else if (drift.currency.empty())
       add_cash_break(drift.amount - drift.origin.unexplained, state.currency, " is not assigned to an investor");
     else
@@ -37,6 +41,14 @@ std::string open_breaks_text(const TreasuryState& state) {
   std::string text;
   for (std::size_t i = 0; i < std::min(breaks.size(), sealed_breaks_max); ++i) text += (i == 0 ? "" : "; ") + breaks[i];
   return breaks.size() > sealed_breaks_max ? text + "; and " + std::to_string(breaks.size() - sealed_breaks_max) + " more" : text;
+}
+
+Money deposits_pending_before(const TreasuryState& state, Time end) {
+  if (!state.proof.doubt) return awaited_deposits(state);
+  Money total;
+  for (const PendingTransfer& transfer : state.proof.doubt->range.pending)
+    if (transfer.kind == PendingKind::deposit && transfer.at < end) total += transfer.amount;
+  return total;
 }
 
 }  // namespace
@@ -56,14 +68,15 @@ std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealChec
                          "shows the break and your reason"};
 }
 
-std::string seal_remark(const TreasuryState& state, const SealCheck& check) {
+std::string seal_remark(const TreasuryState& state, const SealCheck& check, Time period_end) {
   if (!checks_period_seals(state.rules)) return "";
   std::string remark;
   if (check.unreachable)
     remark += " The broker was unreachable when this period was closed, so the account's cash was not verified.";
-  if (awaited_deposits(state) > Money{})
-    remark += " Deposits of " + recorded_money_text(awaited_deposits(state)) + ' ' + state.currency +
-              " had not reached the broker when this period was closed.";
+  const bool is_certain = !state.proof.doubt || state.proof.doubt->range.match == BalanceMatch::one;
+  if (const Money deposits = deposits_pending_before(state, period_end); deposits > Money{})
+    remark += " Deposits of " + recorded_money_text(deposits) + ' ' + state.currency +
+              (is_certain ? " had not reached the broker" : " were not confirmed yet") + " when this period was closed.";
   if (const std::string breaks = open_breaks_text(state); !breaks.empty())
     remark += " This period was closed with an open reconciliation break: " + breaks + ". Reason: " + check.reason;
   return remark.erase(0, 1);

@@ -6,15 +6,16 @@
 #include "actors/capital.hpp"
 #include "actors/proportion.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
+#include "actors/treasury/legacy_cash_holds.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/reserves.hpp"
+#include "messages/assert.hpp"
 
 namespace tally {
 namespace {
-
-using Solvencies = std::vector<InvestorSolvency>;
 
 // The investors to whom an operator may assign a drift, ascending. If it has no holders, that is everybody.
 std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const UnassignedDrift& drift) {
@@ -52,13 +53,6 @@ std::optional<Money> expected_cost(const TreasuryState& state, const UnassignedD
   return drift.origin.cash ? std::optional(loss(*drift.origin.cash)) : std::nullopt;
 }
 
-// Returns how much of the amount the investor's equity covers.
-Money hold_back(InvestorSolvency& investor, Money amount) {
-  const Money covered = std::min(investor.available, amount);
-  investor.available -= covered;
-  return covered;
-}
-
 // An operator may assign all of a cost to one bearer, so it is held back from each in full. Returns what they cannot cover.
 Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, Solvencies& all) {
   const Money cost = expected_cost(state, drift).value_or(Money{});
@@ -72,30 +66,19 @@ Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, S
   return uncovered;
 }
 
-// Returns what the depositors cannot cover.
-Money hold_back_deposits(const TreasuryState& state, Solvencies& all) {
-  const Money awaited = awaited_deposits(state);
-  Money uncovered = awaited;
-  for (const DepositInTransit& deposit : state.cash_check.depositors)
-    if (const auto index = state.account_index.find(deposit.investor); index != state.account_index.end())
-      uncovered -= std::min(uncovered, hold_back(all[index->second], std::min(deposit.amount, awaited)));
-  return uncovered;
-}
-
-Money bear_shortfall(InvestorSolvency& investor, Money amount) {
+Money bear_share(InvestorSolvency& investor, Money InvestorSolvency::*part, Money amount) {
   const Money covered = hold_back(investor, amount);
-  investor.shortfall_share += covered;
+  investor.*part += covered;
   return covered;
 }
 
 // Shares are rounded up. Returns what is left, because a share exceeded its investor's equity.
-Money share_shortfall(Money shortfall, const std::vector<Money>& weights, Solvencies& all) {
+Money share_by_weights(Money amount, const std::vector<Money>& weights, Money InvestorSolvency::*part, Solvencies& all) {
   const Money total = std::accumulate(weights.begin(), weights.end(), Money{});
-  if (shortfall == Money{} || total == Money{}) return shortfall;
-  Money left = shortfall;
+  if (amount == Money{} || total == Money{}) return amount;
+  Money left = amount;
   for (std::size_t i = 0; i < all.size(); ++i)
-    left -=
-        std::min(left, bear_shortfall(all[i], shortfall - proportion_of(shortfall, (total - weights[i]).units(), total.units())));
+    left -= std::min(left, bear_share(all[i], part, amount - proportion_of(amount, (total - weights[i]).units(), total.units())));
   return left;
 }
 
@@ -104,16 +87,14 @@ Money share_shortfall(Money shortfall, const std::vector<Money>& weights, Solven
 void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool counts_flows, Solvencies& all) {
   if (shortfall == Money{}) return;
   const auto guarantor = state.guarantor ? state.account_index.find(*state.guarantor) : state.account_index.end();
-  if (guarantor != state.account_index.end()) shortfall -= bear_shortfall(all[guarantor->second], shortfall);
+  if (guarantor != state.account_index.end())
+    shortfall -= bear_share(all[guarantor->second], &InvestorSolvency::shortfall_share, shortfall);
 
   std::vector<Money> weights(all.size());
-  const auto weigh_by_equity = [&] { std::ranges::transform(all, weights.begin(), &InvestorSolvency::available); };
-  weigh_by_equity();
+  std::ranges::transform(all, weights.begin(), &InvestorSolvency::available);
   if (counts_flows)
     for (const auto& [investor, flow] : state.flows) weights[investor] = std::max(weights[investor] - flow, Money{});
-  shortfall = share_shortfall(shortfall, weights, all);
-  weigh_by_equity();
-  share_shortfall(shortfall, weights, all);
+  hold_back_pro_rata(shortfall, std::move(weights), &InvestorSolvency::shortfall_share, all);
 }
 
 // The posting will turn the amount into a shortfall. Until then it is no part of the shares, because a write-off books those.
@@ -136,16 +117,6 @@ void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& all
   }
   for (const auto& [investor, amount] : state.shortfalls.recoverable) hold_back(of(investor), amount);
   hold_back_uncovered_reserves(state, uncovered, all);
-}
-
-// Anybody may have to bear all of it. It includes the awaited deposits and the unconfirmed income, which are held back already.
-void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& all) {
-  const Money hidden = hidden_deficit(state), awaited = awaited_deposits(state);
-  if (hidden == Money{}) return;
-  InvestorAmounts held;
-  for (const DepositInTransit& deposit : state.cash_check.depositors) held[deposit.investor] += std::min(deposit.amount, awaited);
-  for (InvestorIndex i = 0; i < all.size(); ++i)
-    hold_back(all[i], std::max(hidden - held[state.accounts[i].investor] - all[i].unconfirmed, Money{}));
 }
 
 std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorIndex investor) {
@@ -185,7 +156,7 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
     return PayoutHold{payout_rule::entity_stopped,
                       "a part of the account is stopped, so the books may be out of date. An operator must resume it first (see "
                       "`tally tree`)"};
-  if (state.cash_check.missing > Money{})
+  if (state.cash_check.missing > Money{} && missing_cash_stops_payouts(state))
     return PayoutHold{payout_rule::cash_missing,
                       "the broker's cash balance is lower than the books. An operator must explain the difference first (see "
                       "`tally drift list`)",
@@ -210,26 +181,42 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
   const auto check = payout == state.payouts.end() ? std::nullopt : awaited_cash_check(state, payout->second.requested_after);
   if (check && payout->second.request.raised)
     return PayoutHold{payout_rule::reconciliation_pending, "the broker must first confirm the account's cash", check};
-  if (check || missing_cash(state) == Money{}) return std::nullopt;
+  if (check || !missing_cash_stops_payouts(state)) return std::nullopt;
   return PayoutHold{payout_rule::cash_missing,
                     "the broker's cash balance is lower than the books and the open position drifts explain. An operator must "
                     "resolve them first (see `tally drift list`)"};
 }
 
-std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now) {
+void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*part, Solvencies& all) {
+  amount = share_by_weights(amount, weights, part, all);
+  std::ranges::transform(all, weights.begin(), &InvestorSolvency::available);
+  amount = share_by_weights(amount, weights, part, all);
+  TALLY_ASSERT(amount == Money{} || std::ranges::all_of(all, [](const auto& own) { return own.available == Money{}; }));
+}
+
+Solvencies solvency_of(const TreasuryState& state, Time now) {
   Solvencies all(state.accounts.size());
   for (InvestorIndex i = 0; i < all.size(); ++i) {
     all[i].equity = equity_of(state, i);
     all[i].available = std::max(all[i].equity, Money{});
   }
-  Money uncovered = hold_back_deposits(state, all);
+  const Money uncovered_deposits = state.proof.doubt ? hold_back_pending_deposits(state, all) : Money{};
+  Money uncovered = state.proof.doubt ? Money{} : hold_back_deposits(state, all);
   for (const auto& [number, drift] : state.drifts) uncovered += hold_back_cost(state, drift, all);
   for (InvestorSolvency& investor : all) hold_back(investor, uncovered);
   Money shortfall;
   for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
   hold_back_shortfall(state, shortfall, !state.insolvent.empty(), all);  // other flows concern only an uncovered reserve
   if (reserves_accrued_costs(state.rules)) hold_back_own_amounts(state, now, all);
-  hold_back_hidden_deficit(state, all);
+  if (state.proof.doubt) {
+    hold_back_accrued_fees(state, all);
+    hold_back_suspense(state, uncovered_deposits, all);
+  } else {
+    hold_back_hidden_deficit(state, all);
+  }
+  for (const InvestorSolvency& own : all)
+    TALLY_ASSERT(own.available >= Money{} &&
+                 own.shortfall_share + own.reserve + own.unconfirmed + own.pending_deposits + own.suspense <= own.held_back());
   return all;
 }
 

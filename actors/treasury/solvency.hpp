@@ -33,16 +33,29 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
 
 struct InvestorSolvency {
   Money equity;
-  Money available;        // equity that is not held back; >= 0
-  Money shortfall_share;  // the part of held_back() that covers other investors' negative equity
-  Money reserve{};        // the part for borrow fees and interest that are not posted yet
-  Money unconfirmed{};    // the part that is income which the broker's balance has not confirmed
+  Money available;           // equity that is not held back; >= 0
+  Money shortfall_share;     // the part of held_back() that covers other investors' negative equity
+  Money reserve{};           // the part for borrow fees and interest that are not posted yet
+  Money unconfirmed{};       // the part that is income which the broker's balance has not confirmed
+  Money pending_deposits{};  // the part that may not have reached the broker
+  Money suspense{};          // the part that covers a possible loss of the account
 
   Money shortfall() const { return std::max(-equity, Money{}); }
   Money held_back() const { return std::max(equity, Money{}) - available; }
 };
+using Solvencies = std::vector<InvestorSolvency>;
 
 // In the order of TreasuryState::accounts. Takes time proportional to the number of investors.
-std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now = {});
+Solvencies solvency_of(const TreasuryState& state, Time now = {});
+
+// Returns how much of the amount the investor's equity covers.
+inline Money hold_back(InvestorSolvency& investor, Money amount) {
+  const Money covered = std::min(investor.available, amount);
+  investor.available -= covered;
+  return covered;
+}
+
+// Adds each investor's share to `part`. If a share exceeds its investor's equity, the others bear the rest.
+void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*part, Solvencies& all);
 
 }  // namespace tally

@@ -177,6 +177,7 @@ struct TreasuryState {
   ReserveRegister reserves{};
   ShortfallRegister shortfalls{};
   std::map<InvestorId, bool> leavers{};  // from their closing until they return; true: its payout has ended
+  SupplementRegister supplements{};
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
     return subscriptions[subscription_index.at(subscription)];
@@ -188,6 +189,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
                        sequence, day_end, second_approval, waiting, bookings, opening, imports, instructions, proof, reserves,
-                       shortfalls, leavers))
+                       shortfalls, leavers, supplements))
 
 }  // namespace tally

@@ -6,11 +6,13 @@
 #include "actors/denial.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/close_out.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/leavers.hpp"
+#include "actors/treasury/legacy_cash_holds.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/price_doubt.hpp"
@@ -24,17 +26,20 @@ namespace {
 constexpr std::int64_t rate_retry_ns = 300 * ns_per_s;
 constexpr std::int64_t payout_alert_delay_ns = 60 * ns_per_s;
 
-// Records a change between negative and non-negative equity.
+// Records a change between negative and non-negative equity, and a small debt that has grown.
 void review_equity(const TreasuryState& state, InvestorIndex investor, const Moment& moment, TreasuryDraft& out) {
   const Money shortfall = std::max(-equity_of(state, investor), Money{});
-  if ((shortfall > Money{}) == state.insolvent.contains(investor)) return;
   const InvestorAccount& account = state.accounts[investor];
+  const auto is_small = [&] { return is_small_debt(state, investor, shortfall); };
+  if ((shortfall > Money{}) == state.insolvent.contains(investor) &&
+      (!state.shortfalls.small.contains(account.investor) || is_small()))
+    return;
   const std::string name(account.investor.text());
   out(ShortfallUpdated{account.investor, shortfall, account.subscriptions, moment.now});
   if (shortfall == Money{})
     return out(AlertTriggered{Code::SHORTFALL_COVERED, Severity::info, name, "The equity of " + name + " is no longer negative.",
                               moment.now});
-  out(AlertTriggered{Code::NEGATIVE_EQUITY, Severity::critical, name,
+  out(AlertTriggered{Code::NEGATIVE_EQUITY, is_small() ? Severity::info : Severity::critical, name,
                      "The equity of " + name + " is " + recorded_money_text(-shortfall) +
                          ". Until a deposit covers it, the shortfall is held back from other investors' withdrawals." +
                          (state.instructions.in_force.close_out.enabled ? "" : " Open positions are not closed automatically."),
@@ -80,12 +85,15 @@ bool accrue_fees_before(const TreasuryState& state, const PayoutRequested& reque
 }
 
 const char* held_back_cause(const InvestorSolvency& solvency) {
+  if (solvency.pending_deposits > Money{}) return "a deposit that the broker has not shown yet";
+  if (solvency.suspense > Money{}) return "a difference in the broker's cash that is not explained yet";
   if (solvency.unconfirmed > Money{}) return "income that the broker has not confirmed yet";
   if (solvency.reserve > Money{}) return "borrow fees and interest that the broker has not posted yet";
   return "unassigned costs, deposits in transit or another investor's shortfall";
 }
 
-void clear_payout(const TreasuryState& state, const OpenPayout& payout, const InvestorSolvency& solvency, TreasuryDraft& out) {
+void clear_payout(const TreasuryState& state, const OpenPayout& payout, const InvestorSolvency& solvency, bool lacks_cash,
+                  TreasuryDraft& out) {
   const PayoutRequested& request = payout.request;
   const Money available = whole_units(solvency.available, request.minimum_unit).whole;
   const Money least = request.immediate ? request.minimum_unit : request.amount;
@@ -97,7 +105,7 @@ void clear_payout(const TreasuryState& state, const OpenPayout& payout, const In
                           PayoutHoldAction::deny});
   if (!accrue_fees_before(state, request, out)) return;
   PayoutCleared cleared{request.key, request.investor, solvency.held_back(), {}};
-  cleared.sales_only = awaited_cash_check(state, payout.requested_after).has_value();
+  cleared.sales_only = lacks_cash || awaited_cash_check(state, payout.requested_after).has_value();
   const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
   for (const auto& [product, market] : state.markets) {
     const auto holds = [&state, &held = market](SubscriptionId subscription) {
@@ -133,6 +141,7 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
   if (moment.since < moment.now) return;  // the input was queued, and so may later ones be. EntityResumed follows them
 
   std::vector<InvestorSolvency> solvency;
+  Money cleared;
   bool pooled = false;  // if so, `state` no longer has the fractions right
   for (const auto& [investor, payout] : state.payouts) {
     if (!payout.due) continue;
@@ -142,13 +151,23 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
       continue;
     }
     if (solvency.empty()) solvency = solvency_of(state, moment.now);
+    const Money amount = std::min(payout.request.amount, whole_units(solvency[index].available, state.minimum_unit).whole);
+    const bool lacks_cash = exceeds_broker_cash(state, cleared + amount);
+    if (lacks_cash && payout.request.raised) {
+      hold_payout(payout, broker_cash_hold(), false, moment, out);
+      continue;
+    }
+    if (!lacks_cash) cleared += amount;
     pooled = pooled || pool_fractions(state, investor, out);
-    clear_payout(state, payout, solvency[index], out);
+    clear_payout(state, payout, solvency[index], lacks_cash, out);
   }
+  if (scope != ReviewScope::debtors) start_supplements(state, out);
 }
 
 void review_after_input(const TreasuryState& state, ReviewScope scope, const Moment& moment, Out<Treasury::Events>& out) {
-  if (scope != ReviewScope::everybody && state.insolvent.empty() && state.flat_debtors.empty() && state.payouts.empty()) return;
+  const bool needs_none =
+      scope == ReviewScope::debtors || (scope == ReviewScope::reconciled && state.supplements.awaited.empty());
+  if (needs_none && state.insolvent.empty() && state.flat_debtors.empty() && state.payouts.empty()) return;
   TreasuryDraft draft(state, moment, out);
   review_account(state, scope, moment, draft);
 }
@@ -176,6 +195,8 @@ void TreasuryDraft::review() {
   restate_dependents(*this);
   if (may_cause_shortfall || !base_.insolvent.empty() || !base_.payouts.empty())
     review_account(state(), ReviewScope::everybody, moment_, *this);
+  else if (pays_leavers(moment_.rules) && !base_.supplements.awaited.empty())
+    start_supplements(state(), *this);
 }
 
 Treasury::State Treasury::shown(State state) {
@@ -286,6 +307,7 @@ void Treasury::decide(const State& state, const DriftResolved& drift, const Mome
 }
 
 void Treasury::decide(const State& state, const ReconciliationCompleted& completed, const Moment& moment, Out<Events>& out) {
+  if (state.proof.doubt && state.proof.doubt->is_worse) out(missing_cash_alert(state, moment.now));
   if (completed.remainders.empty()) return review_after_input(state, ReviewScope::reconciled, moment, out);
   TreasuryDraft draft(state, moment, out);
   for (const Remainder& remainder : completed.remainders) book_remainder(remainder, draft);

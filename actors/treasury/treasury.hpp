@@ -24,7 +24,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
 
   using Inputs =
       inputs<ImportBalances, AmendBooks, SetInstructions, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined,
@@ -40,7 +40,7 @@ struct Treasury {
              ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded,
              FactAllocated, FactMismatched, CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed,
              PeriodClosed, InvestorNamed, ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded,
-             BookingReversed, BookingHeld, BookingReleased, ShortfallWrittenOff, ReserveReleased>;
+             BookingReversed, BookingHeld, BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue>;
   using State = TreasuryState;
 
   // While a payout is open, every price of a held product. With the close-out, any move that could reach one of its levels.
@@ -119,6 +119,7 @@ struct Treasury {
   static void evolve(State&, const MarketHoursReported&);
   static void evolve(State&, const ClosingMarksAwaited&);
   static void evolve(State&, const InvestorClosingStarted&);
+  static void evolve(State&, const InvestorClosed&);
   static void evolve(State&, const VenueConnected&);
   static void evolve(State&, const DeadlineReached&);
 
@@ -127,6 +128,7 @@ struct Treasury {
   static void evolve(State&, const ShortfallUpdated&);
   static void evolve(State&, const ShortfallWrittenOff&);
   static void evolve(State&, const ReserveReleased&);
+  static void evolve(State&, const LeaverPayoutDue&);
   static void evolve(State&, const PriceConfirmed&);
   static void evolve(State&, const InstructionsApplied&);
   static void evolve(State&, const MarginUpdated&);

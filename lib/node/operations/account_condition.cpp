@@ -144,7 +144,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
                    "Run `tally entity resume " + text_of(stopped.begin()->first) + "`. `tally tree` lists them all."));
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
   add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
-  condition.tasks = account_tasks(reading, account, mismatches);
+  condition.tasks = account_tasks(reading, account, mismatches, now);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);
   add_drift_problems(reading, account, now, condition);

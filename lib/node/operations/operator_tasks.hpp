@@ -11,7 +11,8 @@
 namespace tally {
 
 // Money to send, approvals, held withdrawals, cash breaks, shortfalls and missed entries.
-std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches);
+std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches,
+                                         Time now);
 
 // The unacknowledged critical alerts whose cause `health` does not list.
 void add_alert_tasks(const AlertGroups& open, HostedHealth& health);

@@ -452,12 +452,13 @@ void History::settle() {
   for (auto& [name, at] : rig.market) at.book = BookState::two_sided, at.age_ms = 0;
   while (stopped()) help_who_stopped();
   rig.host().on_fault(nullptr);
-  // The venue pays at once, but an unconfirmed payout may count as part of its balance. Returns whether one was confirmed.
-  const auto confirm_payouts = [this] {
-    const auto open = [this] { return rig.state<Reconciliation>(rig.shard().text()).open_transfers.withdrawals; };
+  // Transfers reach the venue at once, but an unexplained balance posts none. Returns whether one was confirmed.
+  const auto confirm_transfers = [this] {
+    const auto open = [this] { return rig.state<Reconciliation>(rig.shard().text()).pending.list(); };
     const auto before = open();
-    for (const auto& [number, amount] : before)
-      rig.submit(AdvanceTransfer{fresh_key(), OperatorId("operator"), number, TransferAction::confirm});
+    for (const PendingTransfer& transfer : before)
+      if (transfer.number != 0 && transfer.kind != PendingKind::announcement)
+        rig.submit(AdvanceTransfer{fresh_key(), OperatorId("operator"), transfer.number, TransferAction::confirm});
     return open() != before;
   };
   for (int round = 0; round < 2'000; ++round) {  // a large intent may take many orders of the venue's maximum size
@@ -482,7 +483,7 @@ void History::settle() {
       reports_.push_back(fill(id, order.leaves(), rig.market.at(of.product).mark, of));
     }
     for (const Message& report : std::exchange(reports_, {})) rig.submit(report);
-    if (confirm_payouts()) rig.submit(RequestReconciliation{fresh_key(), "operator"});
+    if (confirm_transfers()) rig.submit(RequestReconciliation{fresh_key(), "operator"});
     if (round > 5) {  // else what a flat cannot close waits for ever
       const auto drifts = rig.state<Reconciliation>(rig.shard().text()).drifts;
       for (const auto& [number, drift] : drifts) resolve(number, drift);
@@ -494,7 +495,7 @@ void History::settle() {
     rig.submit(RequestReconciliation{fresh_key(), "operator"});
     for (; !rig.to_venue.empty(); rig.to_venue.pop_front())
       if (const auto* request = std::get_if<VenueStateRequested>(&rig.to_venue.front())) answer_state_request(*request, true);
-  } while (confirm_payouts());
+  } while (confirm_transfers());
 }
 
 const ProductDefined& History::definition(ProductId product) const {

@@ -375,9 +375,10 @@ TEST_CASE("Transfers in transit do not fail a reconciliation, and a deposit cann
     CHECK(account.reconcile());
     CHECK(account.withdraw("ann", "500").empty());
   }
-  SECTION("It does not arrive in time") {
+  SECTION("Its age changes nothing") {
     account.rig.advance(default_cash_transit_ms * ns_per_ms);
-    CHECK_FALSE(account.reconcile());
+    CHECK(account.reconcile());
+    CHECK(account.withdraw("ann", "1") == "FUNDS_HELD_BACK");
   }
 }
 
@@ -386,6 +387,7 @@ TEST_CASE("A deposit that the broker had before it was recorded is not in transi
   account.balance = Money::whole(1'000);
   REQUIRE(account.reconcile());
   account.deposit("ann", 1'000);
+  REQUIRE(account.reconcile());
   account.balance = Money::whole(100);
   CHECK_FALSE(account.reconcile());
 }

@@ -22,6 +22,7 @@ struct Holding {
 
 class FactAccount : public PooledAccount {
  public:
+  using PooledAccount::PooledAccount;
   static constexpr std::int64_t capital = 1'000'000;
   AccountConfigured account{AccountId(rig.shard()), {}, "USD", one_cent};
   ProductDefined terms{product, Quantity::whole(1), Price::parse("0.01"), 1, one_cent};

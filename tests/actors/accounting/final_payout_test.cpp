@@ -12,6 +12,7 @@ namespace {
 const OperatorId clerk("ada");
 
 struct LeavingAccount : FactAccount {
+  using FactAccount::FactAccount;
   // From now on, the broker reports the books' present cash plus `difference`.
   void broker_has(std::int64_t difference = 0) {
     balance = rig.state<Reconciliation>(rig.shard().text()).cash + Money::whole(difference);
@@ -44,7 +45,7 @@ struct LeavingAccount : FactAccount {
   }
   ClosePeriod seal(const SealCheck& check) {
     const std::string hash(64, 'a');
-    return {key(), clerk, {"2023", "UTC", Time{1}, rig.now, 0, hash, 1, seal_remark(treasury(), check), hash}, 0, hash,
+    return {key(), clerk, {"2023", "UTC", Time{1}, rig.now, 0, hash, 1, seal_remark(treasury(), check, rig.now), hash}, 0, hash,
             {},    check};
   }
   // Cy loses 4,000 more than he has.
@@ -57,7 +58,7 @@ struct LeavingAccount : FactAccount {
 
 // Ann has 1,000 shares and 20,000 of free cash, and Bob has 50,000. The broker agrees.
 struct CheckedAccount : LeavingAccount {
-  CheckedAccount() {
+  explicit CheckedAccount(std::uint16_t rules = newest_rules) : LeavingAccount(nullptr, rules) {
     deposit("bob", 50'000);
     deposit("ann", 20'000);
     join("ann", 100'000);
@@ -103,7 +104,7 @@ TEST_CASE("A transfer in transit does not hide mistyped income from a payout") {
   CHECK(account.paid("ann") == Money::whole(120'000));
   CHECK(account.solvency("ann").unconfirmed == Money::whole(12'000));
   account.agree();
-  CHECK(account.solvency("ann").available == Money::whole(12'000));
+  CHECK(account.paid("ann") == Money::whole(132'000));
 }
 
 TEST_CASE("A payout waits for a reconciliation that began after its request and the last booking, but its sale does not") {
@@ -169,7 +170,7 @@ TEST_CASE("A position drift does not hide missing cash, and its own cost is not 
     account.broker_trades(bought, 103);
   else
     account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(bought));
-  account.withdraw("bob", "50000");
+  account.withdraw("bob", "20000");
   if (lost > 0) {
     REQUIRE(account.paid("bob") == Money{});
     CHECK(account.hold_of("bob") == "CASH_MISSING");
@@ -177,14 +178,15 @@ TEST_CASE("A position drift does not hide missing cash, and its own cost is not 
     account.broker_has(-bought * 103 - 5);
     account.reconcile();
   }
-  CHECK(account.paid("bob") == Money::whole(50'000));
+  CHECK(account.paid("bob") == Money::whole(20'000));
+  CHECK(account.solvency("bob").held_back() == Money{});
 }
 
-TEST_CASE("A transfer in transit does not hide a loss from a payout or a seal") {
+TEST_CASE("Under rules 8, a transfer in transit does not hide a loss from a payout or a seal") {
   const std::string transfer = GENERATE("announced", "recorded", "unsent");
   const bool has_drift = GENERATE(false, true);
   CAPTURE(transfer, has_drift);
-  CheckedAccount account;
+  CheckedAccount account(8);
   account.deposit("cy", 30'000);
   account.agree();
   if (transfer == "announced")
@@ -207,7 +209,7 @@ TEST_CASE("A transfer in transit does not hide a loss from a payout or a seal") 
 }
 
 TEST_CASE("Small income beside a position drift is not the arrival of an announced deposit") {
-  CheckedAccount account;
+  CheckedAccount account(8);
   account.deposit("cy", 30'000);
   account.agree();
   REQUIRE(account.submit(AnnounceDeposit{account.key(), OperatorId("cy"), InvestorId("cy"), Money::whole(40'000)}).empty());
@@ -236,6 +238,38 @@ TEST_CASE("A deposit in transit beside a position drift is held back from its de
   CHECK(account.withdraw("cy", "1") == "FUNDS_HELD_BACK");
 }
 
+TEST_CASE("Without a balance, a trade without a price that cancels a liquidation does not hide its loss") {
+  FactAccount account;
+  account.deposit("bob", 10'000);
+  account.join("ann", 1'000, 5);
+  account.signal("ann", 1);
+  const auto buy_unreported = [&](std::int64_t quantity) {
+    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(quantity));
+    account.reconcile();
+  };
+  const std::string purchase = GENERATE("earlier", "later", "in steps", "reported");
+  const std::int64_t sold_at = GENERATE(70, 0);
+  CAPTURE(purchase, sold_at);
+  if (purchase == "earlier") buy_unreported(50);
+  account.broker_trades(-50, sold_at);
+  if (purchase == "later") buy_unreported(50);
+  if (purchase == "reported") account.broker_trades(50, 0);
+  for (int step = 0; step < 5 && purchase == "in steps"; ++step) buy_unreported(10);
+  for (const std::int64_t fee : {-1, 1})  // and its refund
+    account.submit(VenueFactReported{
+        ExecutionId(account.key().text()), {}, account.product, {}, {}, Money::whole(fee), "", "fee", account.rig.now});
+  CHECK(account.solvency("ann").available == Money{});
+  CHECK(account.withdraw("bob", "9500.01") == "FUNDS_HELD_BACK");
+  REQUIRE(account.treasury().drifts.size() == 1);
+  CHECK(seal_remark(account.treasury(), {}, {}).find("is unknown") != std::string::npos);
+  const std::uint64_t drift = account.treasury().drifts.begin()->first;
+  REQUIRE(account.assign("ann").empty());
+  CHECK(account.solvency("ann").available == Money::whole(1'000));
+  CHECK(account.submit(ReverseBooking{account.key(), OperatorId("ada"), BookingKind::drift, drift, "typo"}) ==
+        "AMENDMENT_INVALID");
+  account.check_replay();
+}
+
 TEST_CASE("A fill after the reconciliation does not void it") {
   CheckedAccount account;
   account.broker_fills = false;
@@ -257,10 +291,12 @@ TEST_CASE("A seal needs a new reconciliation or a note, and a reason for an open
     shown = "not verified";
   }
   SECTION("A break") {
-    const bool is_missing = GENERATE(true, false);
-    account.broker_has(is_missing ? -60'000 : 60'000);
+    account.broker_has(60'000);
     account.reconcile();
-    CHECK(account.submit(account.seal(check)) == (is_missing ? "CASH_MISSING" : "DRIFT_OPEN"));
+    CHECK_FALSE(check_seal(account.treasury(), check));
+    account.broker_has(-60'000);
+    account.reconcile();
+    CHECK(account.submit(account.seal(check)) == "CASH_MISSING");
     check.reason = "under investigation";
     shown = "60,000.00 USD";
   }
@@ -301,24 +337,22 @@ TEST_CASE("A leaver's reserve is 1.5 times the unposted cost, until the posting,
   account.days(20);
   account.close("cy");
   const Money left = Money::whole(kind == FactKind::interest ? 1'836 : 1'800);  // the interest has increased the debit
-  CHECK(account.reserve("cy") >= left);
-  CHECK(account.reserve("cy") <= left + Money::whole(15));  // the borrow fee has overdrawn his cash
+  CHECK(account.reserve("cy") == left);
   CHECK(account.equity("cy") == account.reserve("cy"));
   CHECK(account.withdraw("cy", "1", true) == "FUNDS_HELD_BACK");
   SECTION("Posted") {
     account.days(10);
     account.post(kind, 1'200);
-    if (kind == FactKind::borrow_fee) account.post(FactKind::interest, 10);
   }
   SECTION("Lapsed") {
     account.days(44);
     CHECK(account.reserve("cy") >= left);
     account.days(1);
-    CHECK(account.alerts("RESERVE_RELEASED") == 1);
   }
   SECTION("Released") { CHECK(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}).empty()); }
   CHECK(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}) == "NO_RESERVE");
-  account.close("cy");
+  CHECK(account.rig.all<LeaverPayoutDue>().size() == 1);
+  CHECK(account.rig.last<TransferUpdated>().transfer.number == first_automatic_transfer);
   CHECK(account.equity("cy") == Money{});
   account.check_books();
 }
@@ -342,7 +376,7 @@ TEST_CASE("A reserve that a debtor cannot cover is held back from the guarantor,
   CHECK(account.paid("gus") == Money::whole(50'000 - 3'600 - 1'125));
   CHECK(account.solvency("bob").held_back() == Money{});
   CHECK(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}).empty());
-  CHECK(account.solvency("gus").available == Money::whole(1'125));
+  CHECK(account.paid("gus") == Money::whole(50'000 - 3'600));
   account.check_books();
 }
 
@@ -390,6 +424,72 @@ TEST_CASE("An uncovered reserve keeps its shares when its posting makes it a sho
   REQUIRE(account.write_off("cy").empty());
   CHECK(account.got("bob", FactKind::write_off) == Money::whole(is_released ? -150 : -250));
   account.check_books();
+}
+
+TEST_CASE("A reserve covers 75 days, and is paid out in one piece") {
+  const std::uint16_t rules = GENERATE(8, 9);
+  LeavingAccount account(nullptr, rules);
+  account.at_real_broker();
+  account.join("cy", 90'000);
+  account.signal("cy", -1);
+  account.days(300);
+  account.close("cy");
+  CHECK(account.equity("cy") == money(rules == 8 ? "11250" : "2812.5"));
+  for (int day = 0; day < 45; ++day) {
+    account.days(1);
+    account.reconcile();
+  }
+  CHECK(account.alerts("RESERVE_RELEASED") == (rules == 8 ? 1 : 0));
+  CHECK(account.rig.all<WithdrawalSettled>().size() == (rules == 8 ? 1 : 2));
+  CHECK((account.equity("cy") == Money{}) == (rules == 9));
+  account.check_books();
+}
+
+TEST_CASE("A leaver's late income is paid out from 1.00 on, unless an operator has stopped the payout") {
+  LeavingAccount account;
+  account.join("ann", 1'000);
+  account.close("ann");
+  const auto credit = [&](const char* amount) {
+    account.broker_books(amount, "refund");
+    REQUIRE(account.assign("ann").empty());
+    account.reconcile();
+  };
+  credit("0.99");
+  CHECK(account.paid("ann") == Money::whole(1'000));
+  credit("0.01");
+  CHECK(account.paid("ann") == Money::whole(1'001));
+  SECTION("Undone") { REQUIRE(account.submit(ReverseBooking{account.key(), clerk, BookingKind::withdrawal, 2, "wait"}).empty()); }
+  SECTION("She returns") { account.deposit("ann", 1); }
+  credit("5");
+  CHECK(account.equity("ann") == Money::whole(6));
+  account.check_books();
+}
+
+TEST_CASE("A debt below 1.00 is held back without a critical alert, until it grows") {
+  LeavingAccount account;
+  account.deposit("bob", 1'000);
+  account.join("ann", 1'000);
+  account.close("ann");
+  for (const auto& [debt, severity] : {std::pair{"0.55", Severity::info}, {"1.1", Severity::critical}}) {
+    account.broker_books("-0.55", "fee");
+    REQUIRE(account.assign("ann").empty());
+    CHECK(account.rig.last<AlertTriggered>().rule == Code::NEGATIVE_EQUITY);
+    CHECK(account.rig.last<AlertTriggered>().severity == severity);
+    CHECK(account.solvency("bob").held_back() == money(debt));
+  }
+}
+
+TEST_CASE("The fee that the last sale has accrued stays behind") {
+  CheckedAccount account;
+  account.broker_responds = false;
+  account.close("ann");
+  account.broker_has();
+  VenueStateReported report = account.rig.venue.state(account.rig.last<VenueStateRequested>(), account.rig.now);
+  report.cash = *account.balance - money(GENERATE("0", "0.55"));
+  report.notes = BalanceNotes{money("0.55"), {}};
+  account.submit(report);
+  CHECK(account.equity("ann") == money("0.55"));
+  CHECK(account.solvency("bob").held_back() == Money{});
 }
 
 TEST_CASE("The simulated exchange needs no reserve") {

@@ -87,6 +87,31 @@ TEST_CASE("A withdrawal sells shares and converts the proceeds") {
   account.check_books();
 }
 
+TEST_CASE("A withdrawal waits for the open of the share's market, and then for that of the currency's") {
+  DollarAccount account(true);
+  account.signal("US", 1);
+  const auto set_open = [&](const char* name, bool open) {
+    InstrumentReported instrument;
+    instrument.product = ProductId(name);
+    instrument.trades = open;
+    instrument.at = account.rig.now;
+    account.submit(instrument);
+  };
+  set_open("US", false);
+  set_open("USDEUR", false);
+  REQUIRE(account.withdraw("7580", true).empty());
+  for (const char* name : {"US", "USDEUR"}) {
+    for (int attempt = 0; attempt < 10; ++attempt) account.wait_seconds(900);
+    CHECK(account.rig.all<WithdrawalSettled>().empty());
+    set_open(name, true);
+  }
+  account.wait_seconds(900);
+  CHECK(account.paid() == "7580");
+  CHECK(account.position("US") == "90");
+  CHECK(account.alerts("CONVERSION_FAILED") == 0);
+  account.check_books();
+}
+
 TEST_CASE("An entry is released if its conversion is rejected, and a flat signal during the conversion undoes it") {
   DollarAccount account(true);
   account.rejected = {"USDEUR"};

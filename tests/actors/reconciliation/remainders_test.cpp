@@ -82,7 +82,8 @@ TEST_CASE("A cash reward hides no loss, and is booked once it can no longer be a
   }
   SECTION("a withdrawal that is not transferred yet") {
     ours.transfer("-3.5");
-    CHECK(ours.breaks("10004.5") == "3.5");
+    CHECK(ours.breaks("10004.5").empty());
+    CHECK(ours.booked.at(0).amount == Money::parse("4.5"));
   }
   SECTION("a newer reward waits for its own time") {
     CHECK(ours.breaks("10005.75").empty());

@@ -109,10 +109,11 @@ TEST_CASE("Without a policy, the announcement of a recorded deposit cannot be co
   account.check_replay();
 }
 
-TEST_CASE("A second equal payment is credited, with a warning") {
+TEST_CASE("Under rules 8, a second equal payment is credited with a warning") {
   const std::string recorded = GENERATE("before the confirmation", "after it", "a week later");
   CAPTURE(recorded);
   GuardedAccount account;
+  account.submit(ShardStarted{"node", "test", account.rig.now, 0, 8});
   account.announce("ann", "500");
   if (recorded.starts_with("before")) account.deposit("ann", 500);
   CHECK(account.advance(Action::confirm).empty());
@@ -127,6 +128,7 @@ TEST_CASE("A recorded deposit stands for one announcement, and only the newest a
   GuardedAccount account;
   for (std::size_t i = 0; i < recent_deposits_max; ++i) account.deposit("ann", 500);
   CHECK(account.transfers().recorded.at(InvestorId("ann")).size() == recent_deposits_max);
+  account.rig.advance(3 * ns_per_day);
   account.announce("ann", "500");
   account.announce("ann", "500");
   account.deposit("ann", 500);
@@ -343,7 +345,9 @@ TEST_CASE("Money in transit is not drift, however long it takes, and another dif
   account.advance(Action::confirm);
   CHECK(drift_at(97'000) == Money{});
   account.request(5'000);
-  CHECK(drift_at(96'988) == Money::whole(-12));
+  CHECK(drift_at(96'988) == Money{});
+  CHECK(account.solvency("ann").suspense > Money{});
+  CHECK(drift_at(91'988) == Money::whole(-12));
 }
 
 TEST_CASE("Open withdrawals explain the broker's balance only as whole amounts") {

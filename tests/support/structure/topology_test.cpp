@@ -71,6 +71,9 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - CancelRequested, OrderCanceled, OrderFilled: follow one order's life cycle, which has no cycle.
   //  - PayoutCleared: answers one PayoutRequested, and leads to a payment or to one of the withdrawal's bounded rounds.
   //  - PayoutHeld: ends the cascade for its withdrawal. It may query the broker, whose response is a new input.
+  //  - ClosedMarketsNoted: follows once from one PayoutCleared.
+  //  - LeaverPayoutDue: pays out a leaver's free money. If it pays nothing, the next one needs new income or a new day.
+  //  - WithdrawalCancelled: follows once from one command.
   //  - LossLimitReached, LossLimitClosed: spend the loss limit, which only a command can set again.
   //  - CashAttributed, PositionsConverted, PositionsSettled, FactMismatched: book a fact once, or correct it once for a late fill.
   //    Fees are assessed once per flow of capital, and a second assessment at the same prices changes nothing.
@@ -96,7 +99,8 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "LossLimitReached", "LossLimitClosed",      "CashAttributed",  "PositionsConverted", "PositionsSettled",
       "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved",
       "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",
-      "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff"};
+      "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff", "WithdrawalCancelled",
+      "ClosedMarketsNoted", "LeaverPayoutDue"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);

@@ -191,7 +191,7 @@ class StateReader {
     return sets_only<
         "overlap_ms request_count clean asked_at folded_to drift_count positions subscriptions investors currency minimum_unit "
         "facts "
-        "rules answered cash balance transit transit_ms clean_to remainder">(state);
+        "rules answered cash balance transit transit_ms clean_to remainder pending">(state);
   }
 
   // A price jump or a doubt about the books only delays payouts, and the fast path takes none. Bookings serve only reversals.

@@ -49,8 +49,9 @@ bool is_manual_booking(const Event& event) {
   if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
     return moved->reason == LedgerReason::deposit || moved->reverses || moved->value_at;
   const auto* step = std::get_if<TransferUpdated>(&event.body);
-  return step && step->transfer.status ==
-                     (step->transfer.kind == TransferKind::deposit ? TransferStatus::cancelled : TransferStatus::confirmed);
+  return step && !step->by.empty() &&
+         (step->transfer.status == TransferStatus::confirmed ||
+          (step->transfer.kind == TransferKind::deposit && step->transfer.status == TransferStatus::cancelled));
 }
 
 // The products of the groups whose entries wait for an exit from `exited`.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/operations/answers/await_event.hpp"
@@ -67,11 +68,13 @@ std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& com
   const CashCheck cash = completed.cash.value_or(CashCheck{});
   if (cash.missing > Money{})
     lines.push_back("CASH MISSING: the broker's balance is " + money_for_people(cash.missing) + ' ' + currency +
-                    " lower than the books. No withdrawal is paid until this is explained.");
-  if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
-    lines.push_back("Up to " + money_for_people(hidden) + ' ' + currency +
-                    " may be missing, because the transfers in transit do not match the balance. See `tally status`.");
-  if (const Money awaited = std::min(cash.awaited, cash.deposits); awaited > Money{})
+                    " lower than the books. " +
+                    (missing_cash_stops_payouts(treasury) ? "No withdrawal is paid" : "That amount is held back") +
+                    " until this is explained.");
+  if (completed.cash && completed.range && completed.range->match != BalanceMatch::one)
+    lines.emplace_back(
+        "The balance does not show which transfers have moved. Confirm those that the broker lists (see `tally status`).");
+  else if (const Money awaited = std::min(cash.awaited, cash.deposits); awaited > Money{})
     lines.push_back("Deposits of " + money_for_people(awaited) + ' ' + currency +
                     " have not reached the broker yet, and cannot be withdrawn until they do.");
   return lines;

@@ -197,7 +197,9 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
   const ReportSource sealed = source_for_seal(source, index, period, options.check.unreachable);
   const std::uint16_t layout = layout_for_seal(source);
   const std::string remark =  // earlier rules have none
-      layout < 3 ? "" : seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check);
+      layout < 3 ? ""
+                 : seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check,
+                               resolve_period(index, period).to);
   const std::string note = options.note + (options.note.empty() || remark.empty() ? "" : " ") + remark;
   const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, note, layout});
   if (!options.allow_stale) {

@@ -1,5 +1,5 @@
 // The largest cash difference that counts as income, a charge or rounding beside transfers in transit: 1 % of the smallest one.
-// A larger difference may be a part of a transfer. The reconciliation and the treasury share this rule.
+// A larger difference may be a part of a transfer. Only rules 8 use this.
 #pragma once
 
 #include <functional>

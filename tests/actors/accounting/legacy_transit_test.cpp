@@ -1,5 +1,4 @@
-// Wrong bookings and losses that a transfer in transit or an unreported trade could hide.
-#include "actors/treasury/seal_check.hpp"
+// Transfers in transit under rules 8, whose journals must still replay. pending_transfers_test.cpp covers the present rules.
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;
@@ -11,7 +10,7 @@ namespace {
 struct TransitAccount : FactAccount {
   const OperatorId ada{"ada"};
 
-  explicit TransitAccount(bool tracks_transfers = true) {
+  explicit TransitAccount(bool tracks_transfers = true) : FactAccount(nullptr, 8) {
     deposit("bob", 50'000);
     deposit("cy", 50'000);
     join("ann", 100'000);
@@ -192,38 +191,6 @@ TEST_CASE("Beside a position drift, one of two announced deposits may arrive who
   account.broker_trades(1, 100);
   account.withdraw("bob", "50000");
   CHECK(account.paid("bob") == Money::whole(lost == 0 ? 50'000 : 0));
-}
-
-TEST_CASE("Without a balance, a trade without a price that cancels a liquidation does not hide its loss") {
-  FactAccount account;
-  account.deposit("bob", 10'000);
-  account.join("ann", 1'000, 5);
-  account.signal("ann", 1);
-  const auto buy_unreported = [&](std::int64_t quantity) {
-    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(quantity));
-    account.reconcile();
-  };
-  const std::string purchase = GENERATE("earlier", "later", "in steps", "reported");
-  const std::int64_t sold_at = GENERATE(70, 0);
-  CAPTURE(purchase, sold_at);
-  if (purchase == "earlier") buy_unreported(50);
-  account.broker_trades(-50, sold_at);
-  if (purchase == "later") buy_unreported(50);
-  if (purchase == "reported") account.broker_trades(50, 0);
-  for (int step = 0; step < 5 && purchase == "in steps"; ++step) buy_unreported(10);
-  for (const std::int64_t fee : {-1, 1})  // and its refund
-    account.submit(VenueFactReported{
-        ExecutionId(account.key().text()), {}, account.product, {}, {}, Money::whole(fee), "", "fee", account.rig.now});
-  CHECK(account.solvency("ann").available == Money{});
-  CHECK(account.withdraw("bob", "9500.01") == "FUNDS_HELD_BACK");
-  REQUIRE(account.treasury().drifts.size() == 1);
-  CHECK(seal_remark(account.treasury(), {}).find("is unknown") != std::string::npos);
-  const std::uint64_t drift = account.treasury().drifts.begin()->first;
-  REQUIRE(account.assign("ann").empty());
-  CHECK(account.solvency("ann").available == Money::whole(1'000));
-  CHECK(account.submit(ReverseBooking{account.key(), OperatorId("ada"), BookingKind::drift, drift, "typo"}) ==
-        "AMENDMENT_INVALID");
-  account.check_replay();
 }
 
 TEST_CASE("Small income is no part of a deposit in transit") {

@@ -1,0 +1,273 @@
+#include "actors/reconciliation/legacy_transfers.hpp"
+
+#include <algorithm>
+
+#include "actors/rule_changes.hpp"
+#include "actors/transfer_keys.hpp"
+#include "actors/wording.hpp"
+#include "actors/legacy_transfer_noise.hpp"
+
+namespace tally::reconciling {
+namespace {
+
+constexpr std::size_t matched_transfers_max = 12;  // TransfersInTransit::explained tries no combinations of more
+constexpr std::size_t recent_flows_max = 8;        // older ones offset each other only as totals
+
+Money pending_sum(const std::map<std::uint64_t, Money>& amounts) {
+  Money sum;
+  for (const auto& [number, amount] : amounts) sum += std::max(amount, Money{});
+  return sum;
+}
+
+Money pending_sum(const TransfersInTransit& open) { return pending_sum(open.deposits) + pending_sum(open.withdrawals); }
+
+std::vector<Money> announced_amounts(const ReconciliationState& state) {
+  std::vector<Money> amounts;
+  for (const auto& [number, amount] : state.open_transfers.deposits) amounts.push_back(amount);
+  return amounts;
+}
+
+bool is_whole_transfers(const ReconciliationState& state, Money amount) {
+  TransfersInTransit whole = open_transfers_of(state);
+  whole.withdrawals.merge(whole.deposits);
+  if (whole.withdrawals.size() > matched_transfers_max)
+    whole.withdrawals = {{1, pending_sum(state.open_transfers.deposits)}, {2, pending_sum(state.open_transfers.withdrawals)}};
+  return abs(amount - whole.explained(amount)) < cash_tolerance(state);
+}
+
+// `nearest` assumes the transfers that leave the smallest difference.
+CashDifference least_favourable(const ReconciliationState& state, const CashDifference& nearest) {
+  if (is_whole_transfers(state, nearest.excess())) return nearest;
+  const Money unbooked = nearest.found + nearest.transfers;
+  const bool is_same_drift = is_whole_transfers(state, unbooked);
+  const Money transfers = is_same_drift ? unbooked : std::max(nearest.transfers, pending_sum(state.open_transfers.withdrawals));
+  return {unbooked - transfers, nearest.before, transfers};
+}
+
+Money untracked_withdrawals(const ReconciliationState& state, Time now) {
+  return (now - state.transit.withdrawn_at) / ns_per_ms < state.transit_ms ? state.transit.withdrawals : Money{};
+}
+
+Money possibly_at_broker(const ReconciliationState& state, Time now) {
+  return untracked_withdrawals(state, now) + pending_sum(state.open_transfers.deposits);
+}
+
+void await_rest_of_announced(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check) {
+  const Money transfers = least_favourable(state, difference).transfers;
+  const Money arrived = transfers - pending_sum(state.open_transfers.withdrawals);
+  const bool may_have_arrived = !state.open_transfers.deposits.empty() && arrived > transfer_noise(announced_amounts(state));
+  if (!may_have_arrived || is_whole_transfers(state, transfers)) return;
+  check.withdrawals = untracked_withdrawals(state, now);  // the balance does not show that they have left
+  if (is_whole_transfers(state, difference.excess() - check.withdrawals)) return;
+  check.awaited = check.deposits + std::max(possibly_at_broker(state, now) - arrived, Money{});
+}
+
+// The result of a comparison if no recorded deposit has arrived.
+CashCheck without_deposits(const ReconciliationState& state, Time now) {
+  return check_cash(state.transit, -state.transit.deposits - state.transit.missing, cash_tolerance(state), state.transit_ms, now);
+}
+
+// By investor, the recent deposits that may be absent although the balance matches. Each bit of a set is one recent flow.
+std::map<InvestorId, Money> offset_recent_deposits(const ReconciliationState& state, Money excess, Money unsent) {
+  const std::vector<DepositInTransit>& recent = state.transit.recent;
+  unsigned offset = 0;
+  for (unsigned set = 1; set < 1U << recent.size(); ++set) {
+    Money deposits, withdrawals;
+    for (std::size_t i = 0; i < recent.size(); ++i)
+      if ((set >> i & 1U) != 0) (recent[i].amount > Money{} ? deposits : withdrawals) += abs(recent[i].amount);
+    const bool is_possible = deposits > Money{} && deposits <= state.transit.deposits && withdrawals <= unsent;
+    if (is_possible && is_whole_transfers(state, excess + deposits - withdrawals)) offset |= set;
+  }
+  std::map<InvestorId, Money> amounts;
+  for (std::size_t i = 0; i < recent.size(); ++i)
+    if ((offset >> i & 1U) != 0 && recent[i].amount > Money{}) amounts[recent[i].investor] += recent[i].amount;
+  return amounts;
+}
+
+// A matching balance does not prove a deposit if other transfers of the same amount may be at the broker instead.
+void await_offset_deposits(const ReconciliationState& state, Money excess, Time now, CashCheck& check) {
+  CashCheck pending = without_deposits(state, now);
+  const Money unsent = untracked_withdrawals(state, now);
+  const auto is_offset = [&](Money amount) {
+    return is_whole_transfers(state, excess + amount) || is_whole_transfers(state, excess + amount - unsent);
+  };
+  if (!is_offset(pending.deposits)) {
+    std::map<InvestorId, Money> offset = offset_recent_deposits(state, excess, unsent);
+    for (DepositInTransit& deposit : pending.depositors)
+      if (!is_offset(deposit.amount)) deposit.amount = std::min(deposit.amount, offset[deposit.investor]);
+    std::erase_if(pending.depositors, [](const DepositInTransit& deposit) { return deposit.amount == Money{}; });
+  }
+  Money awaited;
+  for (const DepositInTransit& deposit : pending.depositors) awaited += deposit.amount;
+  if (awaited < cash_tolerance(state)) return;
+  check.awaited = check.deposits = std::min(awaited, pending.deposits);
+  check.depositors = std::move(pending.depositors);
+  check.withdrawals = unsent;
+}
+
+// Keeps a recorded deposit in transit while an announced deposit or an unsent withdrawal could explain the balance. If an
+// announced deposit seems to have arrived in part, its rest may be a loss. `awaited` then exceeds `deposits` by that amount.
+void await_hidden_deposits(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check) {
+  if (is_whole_transfers(state, difference.excess())) return await_offset_deposits(state, difference.excess(), now, check);
+  const Money lowest = difference.excess() - pending_sum(state.open_transfers);
+  CashCheck worst = check_cash(state.transit, lowest, cash_tolerance(state), state.transit_ms, now);
+  if (CashCheck whole = without_deposits(state, now);
+      whole.deposits - worst.deposits <= transfer_noise(whole.depositors, &DepositInTransit::amount))
+    worst = std::move(whole);  // the small rest is income
+  if (worst.deposits - check.deposits >= cash_tolerance(state)) {
+    check.deposits = worst.deposits;
+    check.depositors = std::move(worst.depositors);
+  }
+  if (check.deposits >= cash_tolerance(state)) check.awaited = check.deposits;
+  await_rest_of_announced(state, difference, now, check);
+}
+
+// The most that untracked withdrawals and announced deposits may have added to a balance with this surplus.
+Money transfers_behind(const ReconciliationState& state, Money surplus, Time now) {
+  const Money unsent = untracked_withdrawals(state, now), excess = surplus + pending_sum(state.open_transfers.withdrawals);
+  std::vector<Money> amounts = announced_amounts(state);
+  amounts.push_back(unsent);
+  if (surplus <= transfer_noise(amounts)) return {};
+  if (is_whole_transfers(state, excess) || is_whole_transfers(state, excess - unsent)) return surplus;
+  return possibly_at_broker(state, now);
+}
+
+// A reversal and a dated withdrawal are no payments that have yet to happen.
+void note_recent_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved) {
+  if (!matches_transfers_to_cash(state.rules) || !state.balance || moved.reverses || moved.rebooked ||
+      (moved.value_at && moved.amount < Money{}))
+    return;
+  if (moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0) return;  // an operator has confirmed its arrival
+  std::vector<DepositInTransit>& recent = state.transit.recent;
+  if (recent.size() == recent_flows_max) recent.erase(recent.begin());
+  recent.push_back({moved.investor, moved.amount, moved.at});
+}
+
+void note_departed_withdrawals(ReconciliationState& state) {
+  const std::optional<CashDifference> difference = cash_difference(state);
+  if (!difference) return;
+  const Money at_broker = difference->found + difference->transfers;
+  const bool one_is_back = at_broker - pending_sum(state.open_transfers) >= cash_tolerance(state);
+  for (auto& [number, amount] : state.open_transfers.withdrawals) {
+    if (one_is_back) amount = abs(amount);
+    if (amount - at_broker >= cash_tolerance(state)) amount = -amount;
+  }
+}
+
+}  // namespace
+
+TransfersInTransit open_transfers_of(const ReconciliationState& state) {
+  TransfersInTransit open = state.open_transfers;
+  for (auto& [number, amount] : open.withdrawals) amount = abs(amount);
+  return open;
+}
+
+std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift) {
+  if (!matches_transfers_to_cash(state.rules) || drift.kind != DriftKind::cash || !drift.product.empty() ||
+      !drift.currency.empty())
+    return "";
+  const Money unexplained = unexplained_in(drift);
+  if (std::min(unexplained - state.transit.surplus, state.transit.withdrawals) >= cash_tolerance(state))
+    return "This may be a withdrawal that has not left the broker, so it cannot be assigned until account.cashTransitMs has "
+           "passed. Send the payment, and reconcile. Book other income with `tally fact` or `tally investor deposit`, and "
+           "reverse a wrong booking with `tally undo`.";
+  for (const auto& [number, amount] : state.open_transfers.withdrawals)
+    if (amount > Money{} && abs(unexplained + amount) < abs(unexplained))
+      return "This counts an open withdrawal as still at the broker, so it cannot be assigned yet. When the payment has left, "
+             "run `tally transfer confirm " +
+             std::to_string(number) + "`. Reverse a wrong booking with `tally undo`, and book a charge with `tally fact`.";
+  return "";
+}
+
+// A withdrawal that becomes a transfer leaves CashTransit, or it would explain a surplus twice.
+void note_open_transfer(ReconciliationState& state, const Transfer& transfer) {
+  const auto known = state.open_transfers.withdrawals.extract(transfer.number);
+  state.open_transfers.take(transfer);
+  const auto open = state.open_transfers.withdrawals.find(transfer.number);
+  if (!matches_transfers_to_cash(state.rules) || open == state.open_transfers.withdrawals.end()) return;
+  if (known)
+    open->second = known.mapped();
+  else
+    state.transit.withdrawals -= std::min(state.transit.withdrawals, transfer.amount);
+}
+
+std::optional<CashCheck> legacy_cash_check(const ReconciliationState& state, const CashDifference& difference,
+                                           std::uint64_t& numbered_up, Time now, Output& out) {
+  const NumberedDrift* open = cash_drift_of(state, {}, {});
+  auto [found, before, transfers] = proves_cash(state.rules) ? least_favourable(state, difference) : difference;
+  const Money ignored = proves_cash(state.rules) ? cash_tolerance(state) : state.balance_rounding;
+  if (abs(found + before) < ignored)
+    found = -before;
+  else if (abs(found) < ignored)
+    found = {};
+  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
+  if (!detects_missing_cash(state.rules)) return std::nullopt;
+
+  const bool agrees = open && open->second.amount + found == Money{};
+  const Money unexplained = agrees ? Money{} : found + before;
+  CashCheck check = check_cash(state.transit, unexplained, cash_tolerance(state), state.transit_ms, now);
+  if (proves_cash(state.rules)) await_hidden_deposits(state, difference, now, check);
+  if (check.missing > state.transit.missing)
+    out(AlertTriggered{Code::CASH_MISSING, Severity::critical, state.currency,
+                       "The broker's cash balance is " + recorded_money_text(check.missing) +
+                           " lower than the books, after allowing for deposits in transit. No withdrawal is paid until the "
+                           "difference is explained. See docs/operations.md#missing-cash",
+                       now});
+  return check;
+}
+
+// A balance that matches the books, apart from whole transfers, proves them. Otherwise any transfer that may be at the broker
+// can hide a deficit of its size. The balance must be comparable.
+Money unproven_cash(const ReconciliationState& state) {
+  const Money excess = cash_difference(state)->excess();
+  if (is_whole_transfers(state, excess)) return {};
+  Money unproven = state.transit.withdrawals - excess;
+  for (const auto& [number, amount] : state.open_transfers.deposits) unproven += amount;
+  for (const auto& [number, amount] : state.open_transfers.withdrawals) unproven += abs(amount);
+  return unproven < cash_tolerance(state) ? Money{} : unproven;
+}
+
+Money legacy_deficit_beside_drifts(const ReconciliationState& state, Money excess, Money noise, Time now) {
+  excess -= pending_sum(state.open_transfers.withdrawals);
+  if (excess >= noise) excess -= transfers_behind(state, excess, now);
+  return -excess < noise ? Money{} : -excess;
+}
+
+void note_legacy_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved) {
+  const Money unsent = untracked_withdrawals(state, moved.at);
+  const Time withdrawn_at = state.transit.withdrawn_at;
+  // An operator confirms a deposit when the broker shows it, so it is not in transit.
+  if (matches_transfers_to_cash(state.rules) && moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0)
+    state.transit.surplus -= std::min(state.transit.surplus, moved.amount);
+  else
+    note_transfer(state.transit, moved, state.transit_ms);
+  // A correction is no payment that has yet to leave, so it must not cast doubt on an equal deposit.
+  if (const Money added = untracked_withdrawals(state, moved.at) - unsent;
+      matches_transfers_to_cash(state.rules) && added > Money{}) {
+    if (moved.reverses) state.transit.surplus += added;
+    if (moved.reverses || (moved.value_at && added == state.transit.deposits)) {
+      state.transit.withdrawals = unsent;
+      state.transit.withdrawn_at = withdrawn_at;
+    }
+  }
+  note_recent_flow(state, moved);
+}
+
+// A transfer stays in the list for rules 9 while it may be in transit, or may be a part of the missing cash or the surplus.
+void note_legacy_check(ReconciliationState& state, const CashCheck& check) {
+  note_check(state.transit, check);
+  if (matches_transfers_to_cash(state.rules)) note_departed_withdrawals(state);
+  PendingTransfers& pending = state.pending;
+  std::erase_if(pending.open, [&](const auto& line) {
+    const PendingTransfer& flow = line.second;
+    const bool is_young = (state.asked_at - flow.at) / ns_per_ms < state.transit_ms;
+    const bool is_payout = flow.kind == PendingKind::payout;
+    const bool in_transit = is_payout ? check.withdrawals > Money{} : state.transit.depositors.contains(flow.investor);
+    return flow.number == 0 && (is_young ? !in_transit : check.missing + check.surplus == Money{} && !in_transit);
+  });
+  pending.confirmed.clear();
+  pending.has_balance = true;
+  if (pending.open.empty()) pending.known = pending.unbooked = check.surplus - check.missing;
+}
+
+}  // namespace tally::reconciling

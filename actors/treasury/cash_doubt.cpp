@@ -1,0 +1,215 @@
+#include "actors/treasury/cash_doubt.hpp"
+
+#include <algorithm>
+
+#include "actors/proportion.hpp"
+#include "actors/transfer_match.hpp"
+#include "actors/treasury/cash_proof.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+constexpr Int128 equity_per_tolerated_loss = 100;
+constexpr std::int64_t fee_accrual_ns = 5 * ns_per_day;  // from a trade to the charge of its fee, across a long weekend
+
+InvestorAmounts pending_deposits(const CashRange& range) {
+  InvestorAmounts deposits;
+  for (const PendingTransfer& transfer : range.pending)
+    if (transfer.kind == PendingKind::deposit) deposits[transfer.investor] += transfer.amount;
+  return deposits;
+}
+
+bool has_uncovered_deposit(const TreasuryState& state) {
+  return std::ranges::any_of(pending_deposits(state.proof.doubt->range), [&](const auto& deposit) {
+    return equity_of(state, state.account_index.at(deposit.first)) < deposit.second;
+  });
+}
+
+// Whether whole transfers leave the balance this far below its high end.
+bool explains_distance(const std::vector<PendingTransfer>& transfers, Money distance, Money tolerance) {
+  return match_transfers(transfers, high_end(transfers) - distance, tolerance).match != BalanceMatch::none;
+}
+
+// A new loss may have hit the money that was deposited since the hold began.
+void note_larger_suspense(CashDoubt& doubt) {
+  std::erase_if(doubt.flows, [](const auto& flow) { return flow.second > Money{}; });
+}
+
+}  // namespace
+
+Money suspense_of(const TreasuryState& state) {
+  return state.proof.doubt ? std::max(state.proof.doubt->range.suspense, state.proof.doubt->beside_drifts) : Money{};
+}
+
+bool missing_cash_stops_payouts(const TreasuryState& state) {
+  return missing_cash(state) > Money{} && (!state.proof.doubt || state.proof.doubt->stops_payouts);
+}
+
+bool exceeds_broker_cash(const TreasuryState& state, Money payouts) {
+  if (!state.proof.doubt || state.proof.doubt->range.absent == Money{} || payouts == Money{}) return false;
+  Money cash;
+  for (const InvestorAccount& account : state.accounts) {
+    cash += account.cash;
+    for (const auto& [product, position] : account.positions)  // the broker debits no notional for these
+      if (const HeldMarket& market = state.markets.at(product); market.terms.margin && market.terms.currency.empty())
+        cash += market_value(market, position);
+  }
+  const auto is_spent = [&](const auto& deposit) {
+    const InvestorAccount& account = state.accounts[state.account_index.at(deposit.first)];
+    return !account.positions.empty() && unallotted_cash(state, account) < deposit.second && account.cash < deposit.second;
+  };
+  if (payouts > cash && std::ranges::none_of(pending_deposits(state.proof.doubt->range), is_spent)) return false;
+  return payouts > cash - state.proof.doubt->range.absent;
+}
+
+PayoutHold broker_cash_hold() {
+  return {Code::CASH_NOT_AT_BROKER,
+          "the broker does not have enough cash for it until a pending deposit arrives, or a difference is resolved (see `tally "
+          "status`)"};
+}
+
+Money hold_back_pending_deposits(const TreasuryState& state, Solvencies& all) {
+  Money uncovered;
+  for (const auto& [investor, amount] : pending_deposits(state.proof.doubt->range)) {
+    InvestorSolvency& own = all[state.account_index.at(investor)];
+    own.pending_deposits = hold_back(own, amount);
+    uncovered += amount - own.pending_deposits;
+  }
+  return uncovered;
+}
+
+// The posting decides the shares, so each investor who may have caused the fees covers them in full.
+void hold_back_accrued_fees(const TreasuryState& state, Solvencies& all) {
+  const CashRange& range = state.proof.doubt->range;
+  if (range.accrued_fees == Money{}) return;
+  std::set<InvestorIndex> traders;
+  for (const auto& [product, market] : state.markets)
+    for (const auto& [subscription, holder] : market.holders)
+      if (range.at - holder.traded_at < fee_accrual_ns) traders.insert(holder.investor);
+  for (const InvestorIndex trader : traders) hold_back(all[trader], range.accrued_fees);
+}
+
+// The suspense may consist of the amounts that are held back from their owners already, so those bear their share of it.
+void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& all) {
+  const CashDoubt& doubt = *state.proof.doubt;
+  Money suspense = suspense_of(state), doubtful, total;
+  Money uncovered = uncovered_deposits;
+  const bool includes_deposits = doubt.range.match == BalanceMatch::none && suspense > missing_cash(state);
+  if (suspense == Money{} && missing_cash(state) > Money{}) {  // unconfirmed income explains it, but its owner may have lost that
+    Money held;
+    for (const InvestorSolvency& investor : all) held += investor.unconfirmed;
+    uncovered += std::max(missing_cash(state) - held, Money{});
+  }
+  if (suspense + uncovered == Money{}) return;
+
+  std::vector<Money> weights(all.size());
+  for (InvestorIndex i = 0; i < all.size(); ++i) {
+    const auto found = doubt.flows.find(state.accounts[i].investor);
+    const Money flow = found == doubt.flows.end() ? Money{} : found->second;
+    weights[i] = std::max(all[i].available - flow + std::clamp(flow, Money{}, all[i].pending_deposits), Money{});
+    total += weights[i];
+    doubtful += all[i].unconfirmed + (includes_deposits ? all[i].pending_deposits : Money{});
+  }
+  if (doubtful > Money{}) suspense -= std::min(doubtful, proportion_of(suspense, doubtful.units(), (doubtful + total).units()));
+  hold_back_pro_rata(includes_deposits ? std::max(suspense, uncovered) : suspense + uncovered, std::move(weights),
+                     &InvestorSolvency::suspense, all);
+
+  // The missing cash may be a deposit that an operator has confirmed by mistake, or that the bank has taken back.
+  InvestorAmounts confirmed;
+  for (const auto* transfers : {&doubt.range.confirmed, &doubt.range.suspects})
+    for (const PendingTransfer& transfer : *transfers)
+      if (transfer.kind != PendingKind::payout) confirmed[transfer.investor] += transfer.amount;
+  for (const auto& [investor, amount] : confirmed)
+    if (const auto index = state.account_index.find(investor); index != state.account_index.end()) {
+      InvestorSolvency& own = all[index->second];
+      own.suspense += hold_back(own, std::max(std::min(amount, missing_cash(state)) - own.suspense, Money{}));
+    }
+}
+
+AlertTriggered missing_cash_alert(const TreasuryState& state, Time now) {
+  const bool stops = missing_cash_stops_payouts(state);
+  return {Code::CASH_MISSING, stops ? Severity::critical : Severity::warning, state.currency,
+          "The broker's cash balance is " + recorded_money_text(missing_cash(state)) +
+              " lower than the books and the pending transfers explain. " +
+              (stops ? "No withdrawal is paid until that is resolved." : "That amount is held back, and withdrawals continue.") +
+              " See `tally status`.",
+          now};
+}
+
+void note_range(TreasuryState& state, const ReconciliationCompleted& completed) {
+  if (!state.proof.doubt) state.proof.doubt = CashDoubt{.range = {.suspense = state.cash_check.missing}, .stops_payouts = true};
+  CashDoubt& doubt = *state.proof.doubt;
+  const Money before = doubt.range.suspense;
+  doubt.range = *completed.range;
+  CashRange& range = doubt.range;
+  range.posted.clear();
+  for (const auto& [investor, amount] : state.proof.new_income) doubt.income += amount;
+  if (!completed.cash) return void(range.suspense = before);
+
+  if (range.suspense == Money{}) doubt.income = {};
+  const auto& transfers = range.match == BalanceMatch::none ? range.pending : std::vector<PendingTransfer>();
+  if (doubt.income > Money{} && explains_distance(transfers, range.suspense - doubt.income, state.minimum_unit))
+    range.suspense = {};
+  if (range.suspense > before) note_larger_suspense(doubt);
+}
+
+// The cash of the unassigned trades is not known exactly, so only deposits may explain the rest. They stay held back.
+Money note_suspense_beside_drifts(TreasuryState& state, Money least, Money proceeds, Money most) {
+  CashDoubt& doubt = *state.proof.doubt;
+  std::vector<PendingTransfer> deposits = doubt.range.pending;
+  std::erase_if(deposits, [](const PendingTransfer& transfer) { return transfer.kind == PendingKind::payout; });
+  const Money radius = Money::from_units((most - least - proceeds).units() / 2);
+  if (least < state.minimum_unit || explains_distance(deposits, most - radius, radius + state.minimum_unit)) least = {};
+  if (least > suspense_of(state)) note_larger_suspense(doubt);
+  doubt.beside_drifts = least;
+  return least - high_end(doubt.range.pending) + low_end(doubt.range.pending);
+}
+
+// Withdrawals and prices do not turn an unchanged difference into a critical one.
+void note_missing_cash(TreasuryState& state, Money missing_before) {
+  if (!state.proof.doubt) return;
+  CashDoubt& doubt = *state.proof.doubt;
+  const Money missing = missing_cash(state);
+  const bool has_grown = missing - missing_before >= state.minimum_unit,
+             stopped = doubt.stops_payouts && missing_before > Money{};
+  Money equity;
+  for (InvestorIndex i = 0; missing > Money{} && i < state.accounts.size(); ++i) equity += equity_of(state, i);
+  doubt.stops_payouts = (has_grown || stopped) && missing.units() > equity.units() / equity_per_tolerated_loss;
+  // A position drift may be a split that overstates the equity, so it ends no stop.
+  const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
+  if (stopped && missing == missing_before && std::ranges::any_of(state.drifts, is_position)) doubt.stops_payouts = true;
+  // Beside a position drift, the amount changes with the prices.
+  doubt.is_worse = (has_grown && missing == state.cash_check.missing) || (doubt.stops_payouts && !stopped);
+  if (!doubt.flows.empty() && suspense_of(state) + missing == Money{} && !has_uncovered_deposit(state)) doubt.flows.clear();
+}
+
+void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved) {
+  const bool is_withdrawal = moved.reason == LedgerReason::withdrawal;
+  if (!state.proof.doubt) return;
+  if (suspense_of(state) + missing_cash(state) == Money{} && !(is_withdrawal && has_uncovered_deposit(state))) return;
+  Money& flow = state.proof.doubt->flows[moved.investor];
+  // The reversal of an earlier deposit is no withdrawal.
+  flow = is_withdrawal ? flow + moved.amount : std::max(flow + moved.amount, std::min(flow, Money{}));
+}
+
+// An operator's step counts at once on the statements. A payout still needs a new comparison.
+void note_step_in_doubt(TreasuryState& state, const TransferUpdated& updated) {
+  const Transfer& transfer = updated.transfer;
+  if (!state.proof.doubt || transfer.kind > TransferKind::withdrawal) return;
+  CashRange& range = state.proof.doubt->range;
+  const auto found = std::ranges::find_if(range.pending, [&](const PendingTransfer& pending) {
+    return pending.number == 0 ? pending.investor == transfer.investor && pending.key == transfer.key
+                               : pending.number == transfer.number;
+  });
+  if (found == range.pending.end()) return;
+  found->number = transfer.number;
+  if (transfer.is_open()) return;
+  void_cash_proof(state.proof);
+  const bool lowers_high_end = (found->kind == PendingKind::payout) == (transfer.status == TransferStatus::confirmed);
+  if (lowers_high_end)
+    range.suspense = std::max(range.suspense - found->amount, std::min(range.suspense, state.cash_check.missing));
+  range.pending.erase(found);
+}
+
+}  // namespace tally

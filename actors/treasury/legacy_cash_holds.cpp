@@ -1,0 +1,114 @@
+#include "actors/treasury/legacy_cash_holds.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include "actors/legacy_transfer_noise.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t combined_flows_max = 12;
+
+// The sums of all combinations. The amounts beyond the limit count only together with all that precede them.
+std::vector<Money> combined_flows(const std::vector<Money>& amounts) {
+  std::vector<Money> sums{Money{}};
+  for (std::size_t next = 0; next < amounts.size(); ++next)
+    for (std::size_t count = sums.size(), i = next < combined_flows_max ? 0 : count - 1; i < count; ++i)
+      sums.push_back(sums[i] + amounts[next]);
+  return sums;
+}
+
+bool is_untracked_flow(const Booking& booking) {
+  const bool is_transfer = booking.id.kind == BookingKind::deposit || booking.id.kind == BookingKind::withdrawal;
+  return is_transfer && booking.transfer == 0 && !booking.reversed_by && !booking.rows.empty();
+}
+
+// The bookings behind the totals of the last comparison, newest first. A withdrawal is positive, because it leaves a surplus.
+// Transfers may overtake each other, so those shortly before the newest one count too.
+std::vector<Money> flows_in_transit(const TreasuryState& state) {
+  InvestorAmounts totals;  // by depositor. The withdrawals have the empty id
+  for (const DepositInTransit& deposit : state.cash_check.depositors) totals[deposit.investor] += deposit.amount;
+  if (state.cash_check.withdrawals > Money{}) totals[InvestorId{}] = state.cash_check.withdrawals;
+  std::map<InvestorId, Time> newest;
+  std::vector<Money> flows;
+  for (const auto& [serial, booking] : std::views::reverse(state.bookings.kept)) {
+    if (totals.empty()) break;
+    if (serial > state.bookings.compared || !is_untracked_flow(booking)) continue;
+    const auto& [place, row] = *booking.rows.begin();
+    const auto total = totals.find(booking.id.kind == BookingKind::deposit ? place.first : InvestorId{});
+    if (total == totals.end()) continue;
+    const Time last = newest.try_emplace(total->first, booking.at).first->second;
+    if (total->second <= Money{} && (last - booking.at) / ns_per_ms >= default_cash_transit_ms) {
+      totals.erase(total);
+      continue;
+    }
+    total->second -= abs(row.amount);
+    flows.push_back(-row.amount);
+  }
+  return flows;
+}
+
+}  // namespace
+
+bool await_deposits_beside_drifts(TreasuryState& state, Money least, Money most) {
+  std::vector<DepositInTransit> deposits = state.cash_check.depositors;
+  std::vector<Money> amounts;
+  for (const Money flow : flows_in_transit(state))
+    if (flow < Money{} && -flow <= state.cash_check.deposits) amounts.push_back(-flow);
+  for (const auto& [serial, booking] : state.bookings.kept) {
+    if (serial <= state.bookings.compared || booking.id.kind != BookingKind::deposit || !is_untracked_flow(booking)) continue;
+    const DepositInTransit deposit{booking.rows.begin()->first.first, booking.rows.begin()->second.amount, booking.at};
+    amounts.insert(amounts.begin(), deposit.amount);
+    if (std::ranges::count(state.cash_check.depositors, deposit) == 0) deposits.push_back(deposit);
+  }
+  Money awaited;
+  for (const Money sum : combined_flows(amounts))
+    if (sum >= least && sum <= most) awaited = std::max(awaited, sum);
+  if (awaited == Money{}) return false;
+  state.cash_check.awaited = state.cash_check.deposits = awaited;
+  state.cash_check.depositors = std::move(deposits);
+  return true;
+}
+
+Money hidden_deficit(const TreasuryState& state) {
+  const CashCheck& check = state.cash_check;
+  if (!proves_cash(state.rules) || state.proof.doubt || check.missing > Money{}) return {};
+  if (check.awaited > check.deposits) return check.awaited - check.deposits;  // the rest of announced deposits
+  Money unexplained;
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::cash && drift.product.empty() && drift.currency.empty()) unexplained += drift.origin.unexplained;
+  // A position drift sets the cash drift aside, and the last comparison stands.
+  const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
+  if (check.deposits == Money{} && std::ranges::any_of(state.drifts, is_position))
+    unexplained = check.withdrawals + check.surplus;
+  const std::vector<Money> flows = unexplained == Money{} ? std::vector<Money>() : flows_in_transit(state);
+  if (flows.empty()) return {};
+  Money expected;
+  for (const Money flow : flows) expected += std::max(flow, Money{});
+  const Money noise = std::max(transfer_noise(flows), state.minimum_unit);
+  for (const Money sum : combined_flows(flows))
+    if (abs(sum - unexplained) <= std::min(noise, abs(expected - unexplained))) expected = sum;
+  return whole_units(std::max(expected - unexplained, Money{}), state.minimum_unit).whole;
+}
+
+Money hold_back_deposits(const TreasuryState& state, Solvencies& all) {
+  const Money awaited = awaited_deposits(state);
+  Money uncovered = awaited;
+  for (const DepositInTransit& deposit : state.cash_check.depositors)
+    if (const auto index = state.account_index.find(deposit.investor); index != state.account_index.end())
+      uncovered -= std::min(uncovered, hold_back(all[index->second], std::min(deposit.amount, awaited)));
+  return uncovered;
+}
+
+// Anybody may have to bear all of it. It includes the awaited deposits and the unconfirmed income, which are held back already.
+void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& all) {
+  const Money hidden = hidden_deficit(state), awaited = awaited_deposits(state);
+  if (hidden == Money{}) return;
+  InvestorAmounts held;
+  for (const DepositInTransit& deposit : state.cash_check.depositors) held[deposit.investor] += std::min(deposit.amount, awaited);
+  for (InvestorIndex i = 0; i < all.size(); ++i)
+    hold_back(all[i], std::max(hidden - held[state.accounts[i].investor] - all[i].unconfirmed, Money{}));
+}
+
+}  // namespace tally

@@ -1,0 +1,343 @@
+#include "node/operations/cash_tasks.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <ranges>
+
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/cash_doubt.hpp"
+#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/legacy_cash_holds.hpp"
+#include "actors/treasury/reversal.hpp"
+#include "messages/money_text.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t named_suspects_max = 3;
+constexpr int deposit_working_days = 5;
+constexpr Int128 transfer_per_likely_fee = 10;  // this only selects the wording of a remedy
+
+struct CashView {
+  const TreasuryState& treasury;
+  const ReconciliationState& books;
+  const TransfersState& transfers;
+  const CashRange& range;
+  Time now;
+
+  std::string shown(Money amount) const { return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency; }
+  std::string typed(Money amount) const { return whole_units(abs(amount), treasury.minimum_unit).whole.text(); }
+  bool is_outdated() const { return books.request && awaited_cash_check(treasury, 0); }
+};
+
+std::string pending_text(const CashView& cash, const PendingTransfer& transfer) {
+  return "transfer " + std::to_string(transfer.number) + " (" +
+         (transfer.kind == PendingKind::payout ? "a withdrawal of " : "a deposit of ") +
+         money_text(transfer.amount, cash.treasury.minimum_unit) + " by " + std::string(transfer.investor.text()) + ')';
+}
+
+// A configured account.cashTransitMs replaces the working days.
+bool is_overdue(const CashView& cash, Time recorded) {
+  if (cash.books.transit_ms != default_cash_transit_ms) return (cash.now - recorded) / ns_per_ms >= cash.books.transit_ms;
+  for (int days = 0; days < deposit_working_days;) {
+    recorded = recorded + ns_per_day;
+    days += std::chrono::weekday(std::chrono::sys_days(std::chrono::days(recorded.ns / ns_per_day))).iso_encoding() <= 5 ? 1 : 0;
+  }
+  return cash.now >= recorded;
+}
+
+// The transfer that may have cost the bank fee by which the balance falls short. Null unless exactly one has moved.
+const PendingTransfer* transfer_with_fee(const CashView& cash) {
+  std::vector<const PendingTransfer*> moved;
+  for (const PendingTransfer& transfer : cash.range.pending)
+    if (transfer.moved && cash.range.match == BalanceMatch::none) moved.push_back(&transfer);
+  for (const PendingTransfer& transfer : cash.range.confirmed) moved.push_back(&transfer);
+  const Money fee = -cash.range.residual;
+  const bool is_likely =
+      moved.size() == 1 && fee >= cash.treasury.minimum_unit && fee.units() <= moved[0]->amount.units() / transfer_per_likely_fee;
+  return is_likely && !awaited_cash_check(cash.treasury, 0) ? moved[0] : nullptr;
+}
+
+std::string fee_remedy(const CashView& cash, const PendingTransfer& transfer) {
+  const Money fee = -cash.range.residual;
+  const std::string command =
+      transfer.kind == PendingKind::announcement && cash.transfers.open.contains(transfer.number)
+          ? "transfer confirm " + std::to_string(transfer.number) + " --amount " + cash.typed(transfer.amount - fee)
+          : "fact charge " + cash.typed(fee) + " --investor " + std::string(transfer.investor.text());
+  return "If the bank took a fee of " + cash.shown(fee) + " for " + pending_text(cash, transfer) + ", run `tally " + command +
+         "`." +
+         (cash.treasury.leavers.contains(transfer.investor)
+              ? " The closed investor then owes it. To bear it yourself, name your own investor instead."
+              : "");
+}
+
+// An undo also takes back the interest and the fees, but needs the money to be free.
+std::string deposit_reversal(const CashView& cash, std::uint64_t transfer, const std::string& reason = "did not arrive") {
+  for (const auto& [serial, booking] : std::views::reverse(cash.treasury.bookings.kept))
+    if (booking.transfer == transfer && !check_booking_reversal(cash.treasury, booking.id))
+      return "`tally undo deposit " + std::to_string(booking.id.number) + " --reason '" + reason + "'`";
+  return "`tally transfer reverse " + std::to_string(transfer) + " --reason '" + reason + "'`";
+}
+
+std::string unclear_text(const CashView& cash) {
+  const std::string text = " The broker's balance does not show whether it has moved.";
+  const Money suspense = suspense_of(cash.treasury);
+  return text + (suspense > missing_cash(cash.treasury)
+                     ? " Up to " + cash.shown(suspense) + " may be missing, and is held back from all investors together."
+                     : "");
+}
+
+// Income may have been reversed since it was booked as a payout.
+std::string sending_remedy(const CashView& cash, const Transfer& payout) {
+  const TreasuryState& treasury = cash.treasury;
+  const auto index = treasury.account_index.find(payout.investor);
+  const std::string sent = "run `tally transfer sent " + std::to_string(payout.number) + "`.";
+  if (index != treasury.account_index.end() && treasury.insolvent.contains(index->second) &&
+      !treasury.shortfalls.small.contains(payout.investor))
+    for (const auto& [serial, booking] : std::views::reverse(treasury.bookings.kept))
+      if (booking.transfer == payout.number)
+        return "The investor's equity is negative now. If you have not ordered the payment, run `tally undo withdrawal " +
+               std::to_string(booking.id.number) + " --reason 'not covered'`. Otherwise " + sent;
+  return "Order the payment at your broker, unless you already have. Then " + sent;
+}
+
+// `compared` is the transfer in the last comparison, or null.
+void add_transfer_task(const CashView& cash, const Transfer& transfer, const PendingTransfer* compared,
+                       const PendingTransfer* with_fee, TaskList& tasks) {
+  const std::string number = std::to_string(transfer.number), name = "Transfer " + number + ", " + transfer_text(transfer);
+  if (transfer.awaits_approval())
+    return tasks.add(Code::APPROVAL_PENDING, number, name + ", waits for a second operator.",
+                     "Run `tally transfer approve " + number +
+                         (transfer.status == TransferStatus::requested ? "` or `tally transfer reject " + number : "") + "`.");
+  if (transfer.status == TransferStatus::approved) return;
+  const bool is_unclear = compared && cash.range.match != BalanceMatch::one;
+  if (transfer.status == TransferStatus::collected)
+    return tasks.add(Code::MONEY_TO_SEND, number, name + ", is not marked as sent yet." + (is_unclear ? unclear_text(cash) : ""),
+                     sending_remedy(cash, transfer));
+
+  const bool has_arrived = compared && compared->moved && !is_unclear;
+  if (transfer.is_recorded_deposit() && !is_unclear && !is_overdue(cash, transfer.requested_at)) return;
+  if (tasks.is_full(Code::TRANSFER_OPEN)) return tasks.add(Code::TRANSFER_OPEN, number, "", "");  // it is only counted
+  std::string text = name + ", is not confirmed yet.";
+  std::string remedy = "When the broker shows it, run `tally transfer confirm " + number + "`.";
+  if (has_arrived) text += " The broker's balance has risen by that amount.";
+  if (is_unclear) text += unclear_text(cash);
+  const bool is_announced = transfer.status == TransferStatus::announced;
+  const bool is_late = transfer.kind == TransferKind::deposit && !has_arrived && is_overdue(cash, transfer.requested_at);
+  const auto ending = [&] {
+    return is_announced ? "`tally transfer cancel " + number + '`' : deposit_reversal(cash, transfer.number);
+  };
+  if (with_fee && is_unclear && (compared == with_fee || with_fee == cash.range.confirmed.data())) {
+    remedy = fee_remedy(cash, *with_fee) + " Otherwise, when the broker shows " +
+             (compared == with_fee ? "it" : "transfer " + number) + ", run `tally transfer confirm " + number + "`.";
+  } else if (is_announced && !has_arrived && may_be_recorded(cash.transfers, transfer)) {
+    text = name + ", resembles a deposit that is recorded already.";
+    remedy = "If both are one payment, run " + ending() + ". Otherwise, when the broker shows it, run `tally transfer confirm " +
+             number + " --another`.";
+  } else if (transfer.is_recorded_deposit() && !is_unclear) {
+    text = name + ", has not arrived since " + local_date_text(cash.treasury, transfer.requested_at) + '.';
+    remedy = "Ask the investor.";
+  }
+  if (transfer.is_recorded_deposit() && is_unclear)
+    remedy += " If you recorded a wrong amount, run " + deposit_reversal(cash, transfer.number, "wrong amount") +
+              ", and record it again.";
+  if (is_late || (is_announced && is_unclear)) remedy += " If it will not arrive, run " + ending() + '.';
+  if (is_unclear && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != with_fee)
+    remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
+  tasks.add(Code::TRANSFER_OPEN, number, std::move(text), std::move(remedy));
+}
+
+// Only the operator knows whose money it is, if there are several investors.
+std::string sole_investor(const TreasuryState& treasury) {
+  std::vector<InvestorId> present;
+  for (const InvestorAccount& account : treasury.accounts)
+    if (treasury.accounts.size() == 1 || !account.positions.empty() || !account.foreign.empty() ||
+        abs(account.cash) >= treasury.minimum_unit)
+      present.push_back(account.investor);
+  return std::string(present.size() == 1 ? present.front().text() : "INVESTOR");
+}
+
+std::string dated_withdrawal(const CashView& cash, std::string_view investor, Money amount, const UnassignedDrift& drift) {
+  return "`tally investor withdraw " + std::string(investor) + ' ' + cash.typed(amount) + " --date " +
+         local_date_text(cash.treasury, drift.origin.last_at) + '`';
+}
+
+// The remedy if the missing cash may be a withdrawal that was sent before it was booked. Otherwise it is empty.
+std::string sent_first_remedy(const CashView& cash, const UnassignedDrift& drift) {
+  const auto fits = [&](Money amount) { return may_differ_by_fee(-drift.origin.unexplained, amount); };
+  const auto completion = [&](InvestorId investor, Money amount, bool sells) {
+    return "If you have already sent the waiting withdrawal of " + cash.shown(amount) +
+           (sells ? ", wait for its sales, and then run " : ", run ") + dated_withdrawal(cash, investor.text(), amount, drift) +
+           ". That completes it. Otherwise see docs/operations.md#missing-cash.";
+  };
+  for (const auto& [investor, payout] : cash.treasury.payouts)
+    if (fits(payout.request.amount)) return completion(investor, payout.request.amount, !payout.due);
+  for (const auto& [number, transfer] : cash.transfers.open)
+    if (transfer.kind == TransferKind::withdrawal && transfer.status == TransferStatus::requested && fits(transfer.amount))
+      return completion(transfer.investor, transfer.amount, false);
+  for (const PendingTransfer& transfer : cash.range.pending)
+    if (transfer.kind == PendingKind::payout && fits(transfer.amount))
+      return "If the broker shows " + pending_text(cash, transfer) + ", run `tally transfer confirm " +
+             std::to_string(transfer.number) + "`. Otherwise see docs/operations.md#missing-cash.";
+  return "";
+}
+
+// The remedy if the difference equals transfers that count as posted. Otherwise it is empty.
+std::string suspect_remedy(const CashView& cash, const UnassignedDrift& drift) {
+  const std::vector<PendingTransfer>& suspects = cash.range.suspects;
+  std::string remedy;
+  for (std::size_t i = suspects.size(); i-- > suspects.size() - std::min(suspects.size(), named_suspects_max);)
+    remedy += "If the broker does not show " + pending_text(cash, suspects[i]) + ", or the bank has returned it, " +
+              (suspects[i].kind == PendingKind::payout
+                   ? "make sure that the payment is ordered. "
+                   : "and it will not arrive, run " + deposit_reversal(cash, suspects[i].number) + ". ");
+  return remedy.empty()
+             ? ""
+             : remedy + "Otherwise see docs/operations.md#" + (drift.amount < Money{} ? "missing-cash." : "cash-drift.");
+}
+
+// The remedy if a transfer may explain the difference from the broker's balance. Otherwise it is empty.
+std::string transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
+  if (cash.is_outdated())
+    return "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
+  if (std::string remedy = sent_first_remedy(cash, drift); !remedy.empty()) return remedy;
+  if (std::string remedy = suspect_remedy(cash, drift); !remedy.empty()) return remedy;
+  if (const PendingTransfer* transfer = transfer_with_fee(cash))
+    return fee_remedy(cash, *transfer) + " Otherwise see docs/operations.md#missing-cash.";
+  if (cash.range.match != BalanceMatch::none || cash.range.pending.empty()) return "";
+  const auto moved = std::ranges::find(cash.range.pending, true, &PendingTransfer::moved);
+  const PendingTransfer& first = moved == cash.range.pending.end() ? cash.range.pending.front() : *moved;
+  return "The exact amount depends on the pending transfers. If the broker shows " + pending_text(cash, first) +
+         ", run `tally transfer confirm " + std::to_string(first.number) +
+         "`. Then book what only the broker's statement lists (see docs/operations.md#cash-drift).";
+}
+
+std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const UnassignedDrift& drift) {
+  const auto is_its_trade = [&](const auto& other) {
+    return other.second.kind == DriftKind::position && other.second.product == drift.product;
+  };
+  if (std::ranges::any_of(cash.treasury.drifts, is_its_trade))
+    return "Assign the product's position first, because this may be that trade's fee.";
+  const bool is_outflow = drift.amount < Money{};
+  std::string remedy = std::string("Reverse a wrong booking with `tally undo`. Book ") + (is_outflow ? "a charge" : "income") +
+                       " with `tally fact`";
+  if (!drift.currency.empty()) return remedy + ". Otherwise assign it as `tally drift resolve --help` describes.";
+  const std::string investor = sole_investor(cash.treasury);
+  // The broker has reported it, so a second booking would count it twice.
+  if (drift.origin.unexplained == Money{} && drift.product.empty())
+    return "Find its owner in the broker's statement, and run `tally drift resolve " + std::to_string(number) + " --investor " +
+           investor + " --reason 'booked by the broker'`.";
+  if (drift.origin.unexplained != Money{}) {
+    const CashCheck& check = cash.treasury.cash_check;
+    if (!cash.treasury.proof.doubt && check.deposits + check.withdrawals > Money{})  // a cluster that is being upgraded
+      return "This may be a transfer in transit, so do not assign it. When the broker shows it, run `tally reconcile`.";
+    if (std::string specific = transfer_remedy(cash, drift); !specific.empty()) return specific;
+    if (!cash.range.confirmed.empty())
+      remedy.insert(0, "If the broker does not show a transfer that you have confirmed, wait for it, and assign nothing. ");
+    if (!cash.range.pending.empty())  // one may have moved before it was recorded
+      remedy.insert(0, "First confirm each pending transfer that the broker shows. ");
+    remedy += is_outflow
+                  ? ", and an unrecorded withdrawal with " + dated_withdrawal(cash, investor, drift.amount, drift)
+                  : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' + cash.typed(drift.amount) + '`';
+  }
+  return remedy + ". Otherwise run `tally drift resolve " + std::to_string(number) +
+         (!drift.product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
+}
+
+void add_unknown_result_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {
+  tasks.add(Code::CASH_UNASSIGNED, number,
+            "A trade without a price offset the broker's own trade in " + std::string(drift.product.text()) +
+                ". Their P&L is unknown, so the possible loss is held back.",
+            "Find the P&L in the broker's statement. Unless it is already in the books, book it with `tally fact charge AMOUNT "
+            "--investor INVESTOR` (a gain is negative). Then run `tally drift resolve " +
+                number + " --investor INVESTOR --reason booked`, which assigns the reported cash difference of " +
+                drift.amount.text() + '.');
+}
+
+void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& tasks) {
+  const TreasuryState& treasury = cash.treasury;
+  const Money missing = missing_cash(treasury);
+  if (const Money hidden = hidden_deficit(treasury); missing == Money{} && hidden > Money{})
+    tasks.add(Code::CASH_MISSING, treasury.currency,
+              "Up to " + cash.shown(hidden) + " may be missing behind the transfers in transit.",
+              "Confirm each transfer that the broker shows, and run `tally reconcile`.");
+  if (missing == Money{}) return;
+  const bool stops = missing_cash_stops_payouts(treasury), is_exact = cash.range.match != BalanceMatch::none;
+  tasks.add(problem_of(Code::CASH_MISSING, stops ? Severity::critical : Severity::warning,
+                       (is_exact ? "" : "At least ") + cash.shown(missing) + " is missing at the broker" +
+                           (stops ? ", so no withdrawal is paid." : ". It is held back, and withdrawals continue."),
+                       treasury.currency, std::move(remedy)));
+}
+
+void add_difference_tasks(const CashView& cash, TaskList& tasks) {
+  const TreasuryState& treasury = cash.treasury;
+  std::string missing_remedy = "Run `tally reconcile`.";
+  for (const auto& [number, drift] : treasury.drifts) {
+    const bool is_missing = drift.currency.empty() && drift.origin.unexplained < Money{} && missing_cash(treasury) > Money{};
+    if (drift.kind == DriftKind::position)
+      missing_remedy = "The exact amount is known when the position drifts are resolved (see `tally drift list`).";
+    else if (drift.quantity != Quantity{})
+      add_unknown_result_task(std::to_string(number), drift, tasks);
+    else if (is_missing)
+      missing_remedy = cash_drift_remedy(cash, number, drift);
+    else
+      tasks.add(Code::CASH_UNASSIGNED, std::to_string(number),
+                "A cash difference of " + drift.amount.text() + ' ' +
+                    (drift.currency.empty() ? treasury.currency : drift.currency) +
+                    " with the broker belongs to no investor yet.",
+                cash_drift_remedy(cash, number, drift));
+  }
+  add_missing_cash_task(cash, std::move(missing_remedy), tasks);
+}
+
+// A reversal may overdraw the free cash. The subscriptions then trade with the other investors' money. Fees overdraw it too, but
+// only a little.
+void add_overdraft_tasks(const CashView& cash, TaskList& tasks) {
+  const TreasuryState& treasury = cash.treasury;
+  std::map<InvestorId, const Transfer*> reversed;
+  for (const auto& [number, transfer] : cash.transfers.closed)
+    if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed)
+      reversed[transfer.investor] = &transfer;
+  for (const auto& [investor, transfer] : reversed) {
+    const auto index = treasury.account_index.find(investor);
+    if (index == treasury.account_index.end()) continue;
+    const InvestorAccount& account = treasury.accounts[index->second];
+    const Money overdraft = -(unallotted_cash(treasury, account) + account.payable);
+    if (account.subscriptions.empty() || overdraft.units() <= std::max(equity_of(treasury, index->second), Money{}).units() / 100)
+      continue;
+    const SubscriptionId richest =
+        std::ranges::max(account.subscriptions, {}, [&](SubscriptionId id) { return treasury.book_of(id).cash; });
+    const SubscriptionBook& book = treasury.book_of(richest);
+    const Money free =
+        free_cash(stake_of(treasury, book), abs(stake_of(treasury, book).position), mark_of(treasury, book), book.leverage_max);
+    const bool can_release =
+        std::min(free, overdraft) >= treasury.minimum_unit && (free >= overdraft || account.positions.empty());
+    if (!can_release && account.positions.empty()) continue;
+    const std::string name(investor.text());
+    tasks.add(Code::CASH_OVERDRAWN, name,
+              "Transfer " + std::to_string(transfer->number) + " was reversed, so the subscriptions of " + name + " use " +
+                  cash.shown(overdraft) + " of other investors' cash.",
+              can_release ? "Run `tally subscription release " + std::string(richest.text()) + ' ' +
+                                cash.typed(std::min(free, overdraft)) + "`."
+                          : "Run `tally flatten --investor " + name + "`. This task then names the cash to release.");
+  }
+}
+
+}  // namespace
+
+void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
+  static const CashRange uncompared;
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const CashView cash{treasury, reading.state<Reconciliation>(account), reading.state<Transfers>(account),
+                      treasury.proof.doubt ? treasury.proof.doubt->range : uncompared, now};
+  add_difference_tasks(cash, tasks);
+  add_overdraft_tasks(cash, tasks);
+  std::map<std::uint64_t, const PendingTransfer*> compared;
+  for (const PendingTransfer& transfer : cash.range.pending) compared[transfer.number] = &transfer;
+  const PendingTransfer* with_fee = missing_cash(treasury) == Money{} ? transfer_with_fee(cash) : nullptr;  // in one task only
+  for (const auto& [number, transfer] : cash.transfers.open) add_transfer_task(cash, transfer, compared[number], with_fee, tasks);
+}
+
+}  // namespace tally

@@ -1,0 +1,14 @@
+// The operator's tasks for transfers and for differences in the broker's cash.
+//
+// The first command of a remedy is the next step, and its sentence states what the broker's statement must show for it. No
+// remedy credits or charges an amount that a pending transfer may explain.
+#pragma once
+
+#include "node/operations/task_list.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+
+void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks);
+
+}  // namespace tally
