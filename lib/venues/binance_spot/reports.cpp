@@ -91,10 +91,7 @@ std::optional<VenueFactReported> transfer_report(const TransferSeen& transfer, c
   fact.account = account;
   fact.cause = "transfer";
   fact.at = transfer.at;
-  if (transfer.asset == currency) {
-    fact.amount = transfer.amount;
-    return fact;
-  }
+  if (transfer.asset == currency) return std::nullopt;  // reconciliation matches the balance with the pending transfers
   const auto market = std::ranges::find(markets, transfer.asset, &Market::base);
   if (market == markets.end()) return std::nullopt;
   fact.product = market->product;

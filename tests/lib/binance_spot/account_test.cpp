@@ -395,7 +395,7 @@ TEST_CASE("Orders of a person are seen, told and left alone") {
   });
 }
 
-TEST_CASE("Fees in BNB are told in BNB, and money that is moved is told, too") {
+TEST_CASE("Fees in BNB and transfers of coins are reported, but transfers of cash are not") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.fees_in_bnb = true; });
     rig.ends(rig.buy("0.01"), "filled");
@@ -404,7 +404,10 @@ TEST_CASE("Fees in BNB are told in BNB, and money that is moved is told, too") {
     CHECK(rig.desk().fees_in("BNB") == Money::parse("0.0002469"));
     CHECK(rig.venue.balance("BNB") == Money::whole(10) - rig.desk().fees_in("BNB"));
     rig.venue.move_money("USDT", "-250.50");
-    CHECK(rig.until([&] { return rig.desk().cash() == Money::parse("-250.5"); }));
+    rig.venue.move_money("BTC", "0.5");
+    CHECK(rig.until([&] { return rig.desk().bought() == Quantity::parse("0.5"); }));
+    CHECK(rig.desk().cash() == Money{});
+    rig.venue.move_money("USDT", "250.50");  // the rig has no books, and compares the balance with the reports
   });
 }
 
