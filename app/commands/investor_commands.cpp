@@ -1,3 +1,4 @@
+#include "actors/recent_deposits.hpp"
 #include "app/commands/amendment_commands.hpp"
 #include "app/commands/investor_close.hpp"
 #include "app/commands/opening_import.hpp"
@@ -10,13 +11,17 @@ namespace {
 
 struct FundsAsked {
   std::string investor, amount, payee, date, key;
-  bool immediate = false;
+  bool immediate = false, another = false;
 };
+
+IdempotencyKey payment_key(const FundsAsked& asked) {
+  return asked.another ? another_payment_key(key_or_fresh(asked.key)) : key_or_fresh(asked.key);
+}
 
 void book_with_value_date(const CommandLine& line, const FundsAsked& asked, BookingKind kind) {
   if (asked.immediate || !asked.payee.empty())
     throw CommandFailed(exit_usage, "--date records a withdrawal that was already paid. Leave out --immediate and --payee.");
-  AmendBooks command = dated_amendment(line, key_or_fresh(asked.key), kind, asked.date);
+  AmendBooks command = dated_amendment(line, payment_key(asked), kind, asked.date);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = transfer_amount(asked.amount, "AMOUNT");
   const auto node = kind == BookingKind::deposit ? open_node(line.where) : open_account(line.where);
@@ -27,7 +32,7 @@ void book_with_value_date(const CommandLine& line, const FundsAsked& asked, Book
 void deposit(const CommandLine& line, const FundsAsked& asked) {
   if (!asked.date.empty()) return book_with_value_date(line, asked, BookingKind::deposit);
   DepositFunds command;
-  command.key = key_or_fresh(asked.key);
+  command.key = payment_key(asked);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = transfer_amount(asked.amount, "AMOUNT");
   submit_and_print(line, command);
@@ -96,6 +101,7 @@ void add_investor_commands(Command app, CommandLine& line) {
                 "unit.").required();
   in.add_option("--date", paid->date,
                 "Value date on which the money arrived, e.g. 2026-03-01. Interest, charges and fees count from that day.");
+  in.add_flag("--another", paid->another, "Credit it although it resembles an announced deposit that was just confirmed");
   add_key(in, line, paid->key);
   in.callback([paid, &line] { deposit(line, *paid); });
 
@@ -116,6 +122,7 @@ void add_investor_commands(Command app, CommandLine& line) {
                  "second operator.");
   out.add_option("--date", taken->date,
                  "Value date of a withdrawal that the broker has already paid, e.g. 2026-03-01. Nothing is sold or sent.");
+  out.add_flag("--another", taken->another, "With --date: charge it although a recent payout has the same amount");
   add_key(out, line, taken->key);
   out.callback([taken, &line] { withdraw(line, *taken); });
 

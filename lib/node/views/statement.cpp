@@ -5,7 +5,9 @@
 #include "actors/investor/investor.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/stake_changes.hpp"
+#include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -140,14 +142,28 @@ void add_solvency(InvestorStatement& investor, const Investor::State& state, con
   investor.held_for_costs = investor.held_back - investor.shortfall_share - solvency.reserve - solvency.unconfirmed;
   investor.reserve = solvency.reserve;
   investor.unconfirmed_income = solvency.unconfirmed;
+  investor.pending_deposits = solvency.pending_deposits;
+  investor.suspense = solvency.suspense;
   if (state.withdrawal) investor.pending_withdrawal = state.withdrawal->asked + (state.queued ? state.queued->asked : Money{});
   const bool only_delays = hold && hold->doubt && hold->rule != payout_rule::cash_missing;
   if (!hold || only_delays)
     investor.withdrawable = withdrawable(state, books.account.minimum_unit,
                                          investor.virtual_capital - investor.held_back - currency_reserve_at_marks(state, books));
+  if (state.withdrawal && state.withdrawal->awaits_open && (!hold || only_delays)) {
+    investor.withdrawal_hold = text_of(Code::MARKET_CLOSED);
+    investor.withdrawal_hold_reason = rules::awaits_open_text;
+    return;
+  }
   if (!hold || (only_delays && !state.withdrawal)) return;
   investor.withdrawal_hold = hold->rule.text();
   investor.withdrawal_hold_reason = hold->reason;
+}
+
+// A payout may also wait because of its amount.
+std::optional<PayoutHold> present_hold(const TreasuryState& treasury, InvestorIndex investor) {
+  const auto payout = treasury.payouts.find(treasury.accounts[investor].investor);
+  if (payout != treasury.payouts.end() && payout->second.hold == Code::CASH_NOT_AT_BROKER) return broker_cash_hold();
+  return payout_hold(treasury, investor);
 }
 
 std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, const AccountBooks& books) {
@@ -181,7 +197,7 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
     if (index == treasury.account_index.end())  // the treasury has not seen the first deposit yet
       add_solvency(investor, state, {}, std::nullopt, books);
     else
-      add_solvency(investor, state, solvency[index->second], payout_hold(treasury, index->second), books);
+      add_solvency(investor, state, solvency[index->second], present_hold(treasury, index->second), books);
   });
   // Who never paid in and holds nothing was only asked about.
   std::erase_if(investors, [](const auto& pair) {

@@ -110,13 +110,15 @@ struct InvestorStatement {
   std::vector<AllocationLine> allocation{};   // adds up to the equity
   Money reserve{};                            // the part of held_back for borrow fees and interest that are not posted yet
   Money unconfirmed_income{};                 // the part that the broker's balance has not confirmed
+  Money pending_deposits{};                   // the part of held_for_costs that may not have reached the broker
+  Money suspense{};                           // the part of held_for_costs that covers an unexplained difference
 };
 BOOST_DESCRIBE_STRUCT(InvestorStatement, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
                        withdrawable, result, subscriptions, shortfall, held_back, shortfall_share, pending_withdrawal,
                        withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling, name, income, fx_effect,
                        receivable, payable, foreign_cash, high_water_mark, pooled, held_for_costs, allocation, reserve,
-                       unconfirmed_income))
+                       unconfirmed_income, pending_deposits, suspense))
 
 // The sum over the investors' places against the account's own track.
 struct PositionCheck {

@@ -64,7 +64,10 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   if (investor.shortfall_share > Money{}) sums.row({"held back for others' shortfall", shown(investor.shortfall_share)});
   if (investor.reserve > Money{}) sums.row({"reserve for unposted costs", shown(investor.reserve)});
   if (investor.unconfirmed_income > Money{}) sums.row({"held back as unconfirmed income", shown(investor.unconfirmed_income)});
-  if (investor.held_for_costs > Money{}) sums.row({"held back for costs and transfers", shown(investor.held_for_costs)});
+  if (investor.pending_deposits > Money{}) sums.row({"deposits not at the broker yet", shown(investor.pending_deposits)});
+  if (investor.suspense > Money{}) sums.row({"held back for a cash difference", shown(investor.suspense)});
+  if (const Money costs = investor.held_for_costs - investor.pending_deposits - investor.suspense; costs > Money{})
+    sums.row({"held back for costs and transfers", shown(costs)});
   if (investor.pending_withdrawal) sums.row({"pending withdrawal", shown(*investor.pending_withdrawal)});
   sums.row({"available to withdraw", shown(investor.withdrawable)});
   sums.print(out, false);

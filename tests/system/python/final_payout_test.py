@@ -1,6 +1,7 @@
 """Payouts, seals, reserves and write-offs from the command line and the API, at a broker that reports its cash."""
 
 import json
+import shlex
 import socketserver
 import threading
 from datetime import datetime
@@ -49,10 +50,68 @@ class FinalPayouts(lifecycle_test.Fund):
     def await_task(self, code):
         self.eventually(lambda: f'"{code}"' in self.run_tally("status", "--json", "--data", "data").stdout)
 
-    def test_a_loss_behind_a_deposit_in_transit_is_reported(self):
-        self.book("investor deposit bob 30000", 30000 - 12000)
-        self.assertIn("Up to 12,000.00 USD may be missing", self.run_tally("reconcile", "--data", "data").stdout)
+    def cash_tasks(self):
+        status = json.loads(self.run_tally("status", "--json", "--data", "data").stdout)
+        return [task for task in status["accounts"][0]["hosted"]["tasks"] if task["code"].startswith(("CASH", "TRANSFER"))]
+
+    def follow(self, text):
+        """Reconciles, runs the first command of the task that has this text, and expects that to end all tasks."""
+        self.run_tally("reconcile", "--data", "data")
+        task, = self.eventually(lambda: [task for task in self.cash_tasks() if text in task["text"] + task["remedy"]])
+        self.tally(*shlex.split(task["remedy"].split("`")[1])[1:])
+        self.run_line("reconcile")
+        self.eventually(lambda: not any(task["severity"] != "info" or not task.get("is_alert") for task in self.cash_tasks()))
+
+    def test_a_loss_behind_a_pending_deposit_is_held_back_and_shows_with_its_confirmation(self):
+        self.book("investor deposit bob 20000", 20000 - 12000)
+        self.assertIn("does not show which transfers", self.run_line("reconcile"))
+        self.assertEqual(self.json("statement ann")["investors"][0]["suspense"], "10000")
+        self.await_task("TRANSFER_OPEN")
+        self.run_line("transfer confirm 1000002")
+        self.refused("reconcile")
         self.await_task("CASH_MISSING")
+
+    def test_the_remedies_for_wire_fees_and_for_a_payout_that_was_sent_first(self):
+        self.book("investor deposit bob 10000", 9975)
+        self.follow("fee of 25.00 USD for transfer 1000002")
+        self.run_line("investor withdraw bob 1000")
+        self.book("transfer sent 1000003", -1030)
+        self.follow("fee of 30.00 USD for transfer 1000003")
+        self.book("investor withdraw bob 5000", -5000)
+        self.follow("already sent")
+        self.assertEqual(self.equity(), {"ann": 100000, "bob": 3945})
+        self.assertEqual(self.json("transfer list"), [])
+        self.run_line("replay --verify")
+
+    def test_a_deposit_is_a_task_after_five_working_days(self):
+        self.run_line("investor deposit bob 700")
+        self.day("2026-03-08")
+        self.run_line("reconcile")
+        self.assertEqual(self.cash_tasks(), [])
+        self.day("2026-03-09")
+        self.follow("has not arrived since 2026-03-02")
+        self.assertEqual(self.equity().get("bob", 0), 0)
+
+    def test_a_reversed_deposit_must_leave_its_subscription(self):
+        self.book("investor deposit bob 1500", 1500)
+        self.run_line("subscription add bob --investor bob --source desk --product SPY --capital 1500 --risk 1 --leverage 1")
+        self.run_line("reconcile")
+        self.book("transfer reverse 1000002 --reason returned", -1500)
+        self.await_task("CASH_OVERDRAWN")
+        self.follow("use 1,500.00 USD of other investors")
+
+    def test_a_second_equal_payment_needs_the_balance_or_a_flag(self):
+        self.run_line("transfer policy --on")
+        self.run_line("transfer announce ann 500")
+        self.book("investor deposit ann 500", 500)
+        self.assertIn("DEPOSIT_DUPLICATE", self.refused("transfer", "confirm", "2"))
+        self.book("transfer confirm 2", 500)
+        self.assertIn("DEPOSIT_DUPLICATE", self.refused("investor", "deposit", "ann", "500"))
+        self.book("investor deposit ann 500 --key third", 500)
+        self.run_line("investor deposit ann 500 --another")
+        self.day("2026-03-20")
+        self.assertIn("already processed", self.run_line("investor deposit ann 500 --key third"))
+        self.assertEqual(self.equity(), {"ann": 102000})
 
     def test_the_status_asks_for_the_unknown_result_of_a_liquidation(self):
         self.broker.cash = None
@@ -69,7 +128,8 @@ class FinalPayouts(lifecycle_test.Fund):
     def test_no_remedy_assigns_a_deposit_in_transit(self):
         self.book("investor deposit bob 5000", -900)
         self.run_tally("reconcile", "--data", "data")
-        self.eventually(lambda: "includes 5,000.00 of recorded deposits" in self.run_tally("status", "--data", "data").stdout)
+        self.eventually(lambda: "At least 900.00 USD is missing" in self.run_tally("status", "--data", "data").stdout)
+        self.assertNotIn("drift resolve", self.run_tally("status", "--data", "data").stdout)
 
     def test_a_withdrawal_and_a_seal_find_missing_cash_by_themselves(self):
         self.assertIn("paid 1,000.00", self.run_line("investor withdraw ann 1000"))
@@ -103,12 +163,9 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertEqual(self.json("investor close cy --yes")["remaining"], "150")
         self.await_task("RESERVE_HELD")
         self.run_line("investor release-reserve cy")
-        self.await_task("LEAVER_TO_PAY")
-        self.broker.cash = str(int(self.broker.cash) - 500)
-        self.refused("reconcile")
-        self.await_task("CASH_MISSING")
+        self.eventually(lambda: [row["amount"] for row in self.json("transfer list")] == ["3850", "150"])
         self.assertNotIn("LEAVER_TO_PAY", self.run_tally("status", "--json", "--data", "data").stdout)
-        self.book("reconcile", 500)
+        self.run_line("undo withdrawal 2 --reason wait")
         self.await_task("LEAVER_TO_PAY")
         self.assertEqual(self.json("investor close cy --yes")["paid"], "150")
         self.assertEqual(self.equity(), {"ann": 100000, "cy": 0})
@@ -125,7 +182,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertIn("tally investor release-reserve cy", status)
         self.assertNotIn("LEAVER_TO_PAY", status)
         self.run_line("investor release-reserve cy")
-        self.assertEqual(self.json("investor close bob --yes")["paid"], "75")
+        self.eventually(lambda: self.equity()["bob"] == 0)
 
 
 class LiveClock(lifecycle_test.Fund):
@@ -143,12 +200,11 @@ class LiveClock(lifecycle_test.Fund):
         await_text("CASH_UNASSIGNED", False)
         broker.cash = "99500"
         self.refused("reconcile")
-        await_text("withdraw --date")
+        await_text("withdraw ann 500 --date 2")
         self.run_line(f"investor withdraw ann 500 --date {self.json('time')['now'][:10]}")
-        await_text("CASH_UNASSIGNED", False)
+        await_text("is missing at the broker", False)
         self.run_line("investor deposit ann 700")
-        self.run_line("reconcile")
-        await_text("may still be in transit")
+        self.assertIn("700.00 USD have not reached", self.run_line("reconcile"))
 
 
 if __name__ == "__main__":

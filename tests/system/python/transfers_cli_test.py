@@ -8,7 +8,7 @@ class TransfersTest(AccountTest):
     def statuses(self):
         return {row["number"]: row["status"] for row in self.read("transfer list --all") if row["kind"] != "policy"}
 
-    def test_a_deposit_that_resembles_a_confirmed_one_prints_a_warning(self):
+    def test_a_deposit_that_resembles_a_confirmed_one_needs_a_flag(self):
         self.open_account()
         self.play(1, SPY=100)
         self.do("transfer policy --on")
@@ -16,7 +16,8 @@ class TransfersTest(AccountTest):
         self.do("transfer confirm 2")
         self.play(2, SPY=100)
         for options in "", " --date 2026-03-02":
-            self.assertIn("If they are one payment", self.do("investor deposit ann 5000" + options))
+            self.fails("investor deposit ann 5000" + options, 3, "DEPOSIT_DUPLICATE")
+            self.do("investor deposit ann 5000 --another" + options)
         self.assertEqual(self.equity(), {"ann": 15000})
 
     def test_a_deposit_and_a_withdrawal_pass_through_their_states(self):

@@ -194,6 +194,9 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
     if (!facts.contains(number))
       lines.push_back("Fact " + std::to_string(number) + " depends on this, and was allocated again (see tally fact show " +
                       std::to_string(number) + ')');
+  std::erase_if(transfers, [&](const auto& line) {  // a plain deposit or withdrawal needs no mention of its transfer
+    return line.second->is_automatic() && line.second->reference.empty() && !std::holds_alternative<AdvanceTransfer>(command);
+  });
   for (const auto& [number, transfer] : transfers) add_transfer_lines(*transfer, lines);
   if (!is_fact) return lines;
   if (facts.empty() && transfers.empty())

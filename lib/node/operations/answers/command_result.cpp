@@ -11,6 +11,7 @@
 #include "messages/codes.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/answers/await_event.hpp"
+#include "node/operations/answers/second_payment.hpp"
 #include "node/operations/answers/state_after.hpp"
 #include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/core/command_intake.hpp"
@@ -45,6 +46,11 @@ bool any_event(const std::vector<EntryPtr>& cascade, const auto& is_one) {
 template <class M>
 bool is_a(const Event& event) {
   return std::holds_alternative<M>(event.body);
+}
+
+bool is_requested_transfer(const Event& event) {
+  const auto* updated = std::get_if<TransferUpdated>(&event.body);
+  return updated && !updated->transfer.is_automatic();
 }
 
 EntryPtr without(const Entry& entry, const auto& others) {
@@ -218,6 +224,10 @@ std::vector<Waiting> waits_in(const CommandAnswer& answer) {
 
 CommandResult submit_once(NodeAccess& node, const Message& message, const std::string& producer) {
   CommandResult result{submit_or_exit(node, message, producer)};
+  const std::optional<Message> another = as_another_payment(message);
+  if (const auto denied = another ? denial_in(result.answer.cascade, key_of(message)) : std::nullopt;
+      denied && denied->rule == Code::DEPOSIT_DUPLICATE && balance_shows_second_payment(node, message, producer))
+    return submit_once(node, *another, producer);
   if (std::holds_alternative<WithdrawFunds>(message) || std::holds_alternative<AdvanceTransfer>(message))
     add_checked_payout(result.answer.cascade, node);
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message))
@@ -228,6 +238,7 @@ CommandResult submit_once(NodeAccess& node, const Message& message, const std::s
   std::vector<EntryPtr> first;
   try {
     first = first_answer(*node.journal(), node.account(), message, result.answer.cascade.front()->offset);
+    if (first.empty() && another) first = first_answer(*node.journal(), node.account(), *another, cascade.front()->offset);
   } catch (const Unreachable& gone) {  // it was recorded all the same
     throw OutcomeUnknown(std::string(gone.what()) + ". Retry with the same key: " + std::string(key_of(message).text()));
   }
@@ -305,7 +316,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   std::map<InvestorId, PayoutHeld> waiting_payouts;
   std::set<IdempotencyKey> cancelled;
   std::map<InvestorId, Money> held_back;
-  const char* const paid = any_event(answer.cascade, is_a<TransferUpdated>) ? "collected " : "paid ";
+  const char* const paid = any_event(answer.cascade, is_requested_transfer) ? "collected " : "paid ";
   const auto whose = [&](const auto& withdrawal) {  // empty where the command itself asked for it
     for (const Event& event : answer.cascade.front()->events)
       if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key)
@@ -362,7 +373,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   add_cancelled_entries(answer, remarks);
   if (ignored_stop_ratio(answer)) remarks.emplace_back(stop_ratio_ignored);
-  if (any_event(answer.cascade, is_a<EntryDeferred>))
+  if (waiting_payouts.empty() && any_event(answer.cascade, is_a<EntryDeferred>))
     remarks.emplace_back("the trade is pending and will be retried. See tally subscription mismatches");
   if (exit_outlives_denied_entry(answer))
     remarks.emplace_back("only the new position was denied. The exit from the current position goes ahead");
