@@ -23,9 +23,14 @@ void print_investor_closed(const InvestorClosingResult& result) {
   if (result.transfer != 0)
     std::cout << "It is tracked as transfer " << result.transfer
               << ". Before you send it, check in `tally status` that it needs no approval.\n";
+  for (const UnsentPayout& payout : result.unsent)
+    std::cout << "A later payout of " << shown(payout.amount) << " is not marked as sent yet. It is transfer " << payout.transfer
+              << " (see `tally status`).\n";
   if (result.remaining >= result.minimum_unit)
     std::cout << shown(result.remaining) << " cannot be paid yet, and is still theirs (see `tally statement "
-              << result.investor.text() << "`). `tally status` will say when to repeat this command.\n";
+              << result.investor.text()
+              << "`). When it is free, the account books the payout, and `tally status` lists it as money to send. A very small "
+                 "balance stays in the books.\n";
   if (result.remaining <= -result.minimum_unit)
     std::cout << "They owe " << shown(-result.remaining)
               << ". Record their payment with `tally investor deposit`, or see `tally investor write-off`.\n";
@@ -39,11 +44,12 @@ void run_investor_close(const CommandLine& line, const InvestorCloseOptions& opt
   const InvestorClosingResult result = close_investor(*node, command, line.producer(), std::chrono::seconds(options.wait_s));
   if (line.json) print_json(state_json(result));
   if (!result.closed)
-    throw CommandFailed(
-        exit_failed,
-        options.investor + " is not closed yet: " + result.pending +
-            ". A running node continues by itself. For the result and the final statement, repeat the command with --key " +
-            std::string(command.key.text()));
+    throw CommandFailed(exit_failed, options.investor + " is not closed yet: " + result.pending +
+                                         ". A running node continues by itself, and `tally status` then lists the payout as "
+                                         "money to send. After that, `tally statement " +
+                                         options.investor +
+                                         " --period all` prints the final statement. To keep waiting instead, pass --key " +
+                                         std::string(command.key.text()));
   if (!line.json) print_investor_closed(result);
   if (result.period.empty()) return;
   const OpenedJournal opened{node->journal(), node->account(), node->venue()};
@@ -88,7 +94,8 @@ void add_release_reserve_command(Command group, CommandLine& line) {
 void add_investor_close_command(Command group, CommandLine& line) {
   Command command = add_account_command(group, "close",
                                         "Close an investor: exit their positions, convert foreign cash and debts, charge their "
-                                        "fees, pay out the rest and write a final statement. Later income is still theirs.",
+                                        "fees, pay out the rest and write a final statement. The account pays out an unused "
+                                        "reserve and later income automatically.",
                                         line);
   command.example("tally investor close ann");
   const auto options = std::make_shared<InvestorCloseOptions>();

@@ -12,6 +12,8 @@
 #include "node/storage/shard_reading.hpp"
 #include "node/views/accounting_rows.hpp"
 #include "app/commands/row_table.hpp"
+#include "node/views/statements/statement_folder.hpp"
+#include "node/views/statements/supplement.hpp"
 
 namespace tally {
 namespace {
@@ -19,7 +21,8 @@ namespace {
 struct TransferOptions {
   std::uint64_t transfer = 0;
   std::string investor, amount, payee, reference, note, key;
-  bool all = false;
+  std::filesystem::path out = "statements";
+  bool all = false, another = false;
 };
 
 TransfersState transfers_of(const Journal& journal, Symbol account) {
@@ -67,6 +70,18 @@ void list_transfers(const CommandLine& line, const TransferOptions& options) {
               {{"NEXT STEP"}, transfer_next_step}});
 }
 
+void write_supplement(const CommandLine& line, NodeAccess& node, const TransferOptions& options) {
+  const OpenedJournal opened{node.journal(), node.account(), node.venue()};
+  const TransfersState transfers = transfers_of(*opened.journal, opened.account);
+  const Transfer* payout = transfers.find(options.transfer);
+  if (!payout) return;
+  const std::string period = supplement_period(account_books(*opened.journal, opened.account, {}), transfers, *payout);
+  if (period.empty()) return;
+  const std::string files =
+      write_final_statement(report_source(opened, line.where), payout->investor, period, options.out, payout->number);
+  if (!line.json) std::cout << "Supplement to the final statement: " << files << ".html, .txt and .csv\n";
+}
+
 // An approval that omits the amount and the payee takes them from the request.
 void advance_transfer(const CommandLine& line, TransferAction action, const TransferOptions& options) {
   const auto node = open_account(line.where);
@@ -77,6 +92,7 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
                           options.amount.empty() ? std::nullopt : std::optional(transfer_amount(options.amount, "--amount")),
                           options.payee,
                           options.note};
+  if (options.another) command.key = another_payment_key(command.key);
   if (action == TransferAction::approve) {
     const TransfersState state = transfers_of(*node->journal(), node->account());
     if (const Transfer* transfer = state.find(options.transfer); transfer && transfer->kind == TransferKind::withdrawal) {
@@ -86,6 +102,7 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
     }
   }
   submit_and_print(line, *node, command);
+  if (action == TransferAction::send && options.transfer >= first_automatic_transfer) write_supplement(line, *node, options);
 }
 
 Command add_transfer_step(Command group, const char* name, const char* help, const std::shared_ptr<TransferOptions>& options,
@@ -110,16 +127,21 @@ void add_transfer_steps(Command group, CommandLine& line) {
                          "tally transfer approve 3 --amount 25000 --by olga");
   approve.add_option("--amount", options->amount, "Approve only if the withdrawal is for this amount");
   approve.add_option("--payee", options->payee, "Approve only if the withdrawal goes to this payee");
-  step("sent", TransferAction::send,
-       "Record that you have ordered a collected withdrawal at the broker. Tallystick sends no money.",
-       "tally transfer sent 3 --note 'wire 8841'")
-      .alias("send");
-  step("confirm", TransferAction::confirm,
-       "Record that the broker shows the transfer. This books an announced deposit, or closes a withdrawal.",
-       "tally transfer confirm 2")
-      .add_option("--amount", options->amount, "Amount of the deposit that arrived (default: the announced amount)");
+  Command sent = step("sent", TransferAction::send,
+                      "Record that you have ordered a collected withdrawal at the broker. Tallystick sends no money. For a later "
+                      "payout to a closed investor, this also writes a supplement to the final statement.",
+                      "tally transfer sent 3 --note 'wire 8841'");
+  sent.alias("send");
+  sent.add_option("--out", options->out, "The folder for the supplement (default: statements)");
+  Command confirm = step(
+      "confirm", TransferAction::confirm,
+      "Record that the broker shows the transfer. This books an announced deposit, or posts a recorded deposit or a withdrawal.",
+      "tally transfer confirm 2");
+  confirm.add_flag("--another", options->another, "Credit an announced deposit although it resembles a recorded one");
+  confirm.add_option("--amount", options->amount, "Amount of the deposit that arrived (default: the announced amount)");
   step("reverse", TransferAction::reverse,
-       "Take back a confirmed deposit that the bank has reversed. The investor may then owe money.",
+       "Take back a deposit that the bank has reversed, or that will not arrive. The investor may then owe money. A sent "
+       "withdrawal that the bank has refused becomes unsent.",
        "tally transfer reverse 2 --reason 'returned by the bank'");
   add_transfer_step(group, "cancel", "Cancel an announced deposit, or reject a request that waits for approval", options, line)
       .alias("reject")

@@ -1,3 +1,10 @@
+#include "actors/investor/investor.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "actors/unattended_withdrawals.hpp"
+#include "messages/codes.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/operations/answers/investor_closing.hpp"
 
 #include "node/operations/answers/await_event.hpp"
@@ -30,27 +37,78 @@ std::string period_since_last_close(const AccountBooks& books) {
   return zone.date(books.periods.back().closed.seal.to.ns) + ".." + zone.date(books.at.ns);
 }
 
+struct AutomaticPayout {
+  IdempotencyKey key;        // empty: there is none
+  bool is_reported = false;  // another CloseInvestor has followed it
+};
+
+// The investor's last one up to the entry `last`.
+AutomaticPayout last_automatic_payout(NodeAccess& node, const CloseInvestor& command, Offset last) {
+  AutomaticPayout payout;
+  for_each_entry(*node.journal(), node.account(), 1, last, [&](const Entry& entry) {
+    for (const Event& event : entry.events) {
+      if (const auto* due = std::get_if<LeaverPayoutDue>(&event.body); due && due->investor == command.investor)
+        payout = {due->key};
+      const auto* other = std::get_if<CloseInvestor>(&event.body);
+      if (other && other->investor == command.investor && other->key != command.key) payout.is_reported = true;
+    }
+  });
+  return payout;
+}
+
+// Whether the closing was denied only because the account has paid out the rest, or is doing so.
+bool is_overtaken_closing(NodeAccess& node, const CloseInvestor& command, Offset entry, RuleId denial) {
+  if (denial != Code::UNKNOWN_INVESTOR && denial != Code::WITHDRAWAL_IN_PROGRESS) return false;
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  const auto& withdrawal = reading.state<Investor>(command.investor.symbol()).withdrawal;
+  if (withdrawal) return is_supplementary_payout(withdrawal->key);
+  return reading.state<Treasury>(node.account()).leavers.contains(command.investor) &&
+         !last_automatic_payout(node, command, entry).key.empty();
+}
+
+void add_unsent_payouts(NodeAccess& node, const CloseInvestor& command, Offset entry, InvestorClosingResult& result) {
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  for (const auto& [number, payout] : reading.state<Transfers>(node.account()).open) {
+    if (payout.investor != result.investor || payout.status != TransferStatus::collected ||
+        !is_supplementary_payout(payout.key) || number == result.transfer)
+      continue;
+    const AutomaticPayout last = result.paid == Money{} ? last_automatic_payout(node, command, entry) : AutomaticPayout{};
+    if (payout.key == last.key && !last.is_reported) {
+      result.paid = payout.amount;
+      result.transfer = number;
+    } else {
+      result.unsent.push_back({number, payout.amount});
+    }
+  }
+}
+
 }  // namespace
 
 InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& command, const std::string& producer,
                                      std::chrono::milliseconds timeout) {
   const CommandAnswer answer = submit_once(node, command, producer).answer;
-  require_booked(answer, command);
-  InvestorClosingResult result{command.key, command.investor, false, "positions are still open"};
   const Offset from = answer.cascade.front()->offset;
+  const auto denied = denial_in(answer.cascade, command.key);
+  if (!denied || !is_overtaken_closing(node, command, from, denied->rule)) require_booked(answer, command);
+  InvestorClosingResult result{command.key, command.investor, denied && denied->rule == Code::UNKNOWN_INVESTOR};
+  if (!result.closed) result.pending = denied ? "a later payout is under way" : "positions are still open";
   try {
     IdempotencyKey payout = command.key;  // or that of a later command, which took the closing over
-    result.closed = await_event(node, from, timeout, [&](const Message& event) {
-      if (!follow_closing(event, result)) return false;
-      payout = std::get<InvestorClosed>(event).key;
-      return true;
-    });
+    if (!result.closed)
+      result.closed = await_event(node, from, timeout, [&](const Message& event) {
+        if (!follow_closing(event, result)) return false;
+        payout = std::get<InvestorClosed>(event).key;
+        return true;
+      });
     await_event(node, from, {}, [&](const Message& event) {
       const auto* updated = std::get_if<TransferUpdated>(&event);
       if (updated && updated->investor == command.investor && updated->transfer.key == payout)
         result.transfer = updated->transfer.number;
       return result.transfer != 0;
     });
+    if (result.closed) add_unsent_payouts(node, command, from, result);
     const AccountBooks books = account_books(*node.journal(), node.account(), {});
     result.currency = books.account.currency;
     result.minimum_unit = books.account.minimum_unit;

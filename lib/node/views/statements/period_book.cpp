@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/capital.hpp"
+#include "actors/unattended_withdrawals.hpp"
 
 namespace tally {
 namespace {
@@ -199,7 +200,9 @@ void PeriodBook::add_late(PeriodBound& bound, Money amount) const {
 }
 
 void PeriodBook::close(const InvestorClosed& closed) {
-  closed_at = closed.at;
+  const bool is_later = closed_at && is_supplementary_payout(closed.key);
+  if (!is_later) closed_at = closed.at;
+  if (is_later && closed.paid > Money{}) later_payouts.push_back({closed.at, closed.paid});
   if (!flows.empty() && closed.paid > Money{}) flows.back().role = FlowRole::last;
 }
 

@@ -63,6 +63,7 @@ struct PeriodBook {
   std::map<std::uint64_t, std::map<ValuationId, Money>> fact_parts{};
   // The exchange rates at which facts were booked, by number and currency. Number 0 is the opening balance.
   std::map<std::pair<std::uint64_t, std::string>, Price> booking_rates{};
+  std::vector<LaterPayout> later_payouts{};  // not cached, because a statement lists only those of its period
 
   // The details of one period. They are not cached.
   std::map<LineKind, Money> lines;  // at the rates of their booking dates

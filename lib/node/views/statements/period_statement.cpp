@@ -208,6 +208,8 @@ PeriodStatement PeriodLedger::statement(InvestorId investor) const {
   statement.investor_closed_at = book.closed_at;
   statement.paper = paper_;
   if (seal_.layout >= 3) statement.corrections = corrections_.of(investor);
+  for (const LaterPayout& payout : book.later_payouts)
+    if (!statement.closed && payout.at >= seal_.from) statement.later_payouts.push_back(payout);
   return statement;
 }
 

@@ -91,6 +91,12 @@ struct StatementCorrection {
 };
 BOOST_DESCRIBE_STRUCT(StatementCorrection, (), (at, description, reason))
 
+struct LaterPayout {
+  Time at;
+  Money amount;
+};
+BOOST_DESCRIBE_STRUCT(LaterPayout, (), (at, amount))
+
 // Closed periods are sealed with the bytes of their files. A change of the output needs a new layout, and the old ones must stay.
 //   1  the first
 //   2  late amounts count when they were earned; the manager, the fee calculation, money held back, and cash flows in the chart
@@ -135,12 +141,16 @@ struct PeriodStatement {
 
   bool paper = false;  // these two are empty before layout 3
   std::vector<StatementCorrection> corrections{};
+
+  // A closed investor's. These are never part of a sealed statement.
+  Money reserve{};  // of the closing equity; known only if the statement reaches the present
+  std::vector<LaterPayout> later_payouts{};
 };
 BOOST_DESCRIBE_STRUCT(PeriodStatement, (),
                       (account, investor, name, currency, minimum_unit, period, time_zone, from, to, closed, last_entry,
                        entry_hash, note, opening, lines, closing, holdings, high_water_mark, period_return, year_return,
                        inception_return, positions, trades, postings, curve, layout, manager, held_back, fees, investor_closed_at,
-                       paper, corrections))
+                       paper, corrections, reserve, later_payouts))
 
 enum class StatementFormat : std::uint8_t { text, csv, html };
 BOOST_DESCRIBE_ENUM(StatementFormat, text, csv, html)

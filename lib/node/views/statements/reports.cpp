@@ -1,13 +1,31 @@
 #include "node/views/statements/reports.hpp"
 
+#include "actors/treasury/solvency.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/shard_names.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/views/statements/period_ledger.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
 #include "node/views/archived_bars.hpp"
 
 namespace tally {
+namespace {
+
+// A reserve is never booked, so only the treasury's present state has it. `reading` is created on first use.
+PeriodStatement with_reserve(PeriodStatement statement, const ReportSource& source, const AccountBooks& index,
+                             std::optional<ShardReading>& reading) {
+  if (statement.closed || !statement.investor_closed_at || statement.closing <= Money{} || statement.last_entry < index.offset)
+    return statement;
+  if (!reading) reading.emplace(*source.journal, source.account);
+  const TreasuryState& treasury = reading->state<Treasury>(source.account);
+  const Money reserve = solvency_of(treasury, index.at)[treasury.account_index.at(statement.investor)].reserve;
+  statement.reserve = std::min(reserve, statement.closing);
+  return statement;
+}
+
+}  // namespace
 
 ReportSource report_source(const OpenedJournal& opened, const Where& where) {
   ReportSource source{opened.journal.get(), opened.account};
@@ -34,14 +52,17 @@ ReportSource report_source(const OpenedJournal& opened, const Where& where) {
 
 PeriodStatement period_statement(const ReportSource& source, InvestorId investor, std::string_view period) {
   const AccountBooks index = account_books(*source.journal, source.account, {});
-  return PeriodLedger(source, index, {period, LedgerPurpose::statements, investor}).statement(investor);
+  const PeriodLedger ledger(source, index, {period, LedgerPurpose::statements, investor});
+  std::optional<ShardReading> reading;
+  return with_reserve(ledger.statement(investor), source, index, reading);
 }
 
 void for_each_statement(const ReportSource& source, std::string_view period,
                         const std::function<void(const PeriodStatement&)>& visit) {
   const AccountBooks index = account_books(*source.journal, source.account, {});
   const PeriodLedger ledger(source, index, {period});
-  for (const InvestorId investor : ledger.investors()) visit(ledger.statement(investor));
+  std::optional<ShardReading> reading;
+  for (const InvestorId investor : ledger.investors()) visit(with_reserve(ledger.statement(investor), source, index, reading));
 }
 
 ReturnsReport returns_report(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period) {

@@ -48,6 +48,7 @@ class StatementCsv {
     if (statement_.high_water_mark) add_amount("fee_terms", "high_water_mark", "High-water mark", *statement_.high_water_mark);
     add_fees();
     add_memo("held_back", "Held back for a shortfall", statement_.held_back);
+    add_memo("reserve", "Reserved for unposted costs", statement_.reserve);
     add_memo("corrections", "Corrections of earlier periods", statement_.period_return.corrections);
     add_memo("booked_later", "Booked later and included in the returns", statement_.period_return.booked_later);
     add_returns("period", statement_.period_return);

@@ -72,10 +72,12 @@ std::size_t write_statements(const ReportSource& source, std::string_view period
 }
 
 std::string write_final_statement(const ReportSource& source, InvestorId investor, std::string_view period,
-                                  const std::filesystem::path& folder) {
+                                  const std::filesystem::path& folder, std::uint64_t later_payout) {
   const PeriodStatement statement = period_statement(source, investor, period);
   try {
-    return write_investor_files(folder, statement, "final-" + Zone(statement.time_zone).date(statement.to.ns));
+    return write_investor_files(folder, statement,
+                                later_payout != 0 ? "supplement-" + std::to_string(later_payout)
+                                                  : "final-" + Zone(statement.time_zone).date(statement.to.ns));
   } catch (const std::system_error& error) {
     throw Failure("cannot write the final statement to " + folder.string() + ": " + error.code().message() +
                   ". Print it with `tally statement " + std::string(investor.text()) + " --period " + statement.period + '`');

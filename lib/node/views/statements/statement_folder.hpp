@@ -11,8 +11,9 @@ namespace tally {
 // in `folder`. Only the owner can read new folders. Returns the number of investors. Throws Failure if a file cannot be written.
 std::size_t write_statements(const ReportSource& source, std::string_view period, const std::filesystem::path& folder);
 
-// Writes FOLDER/INVESTOR/final-DATE.txt, .csv and .html, and returns that path without an extension.
+// Writes FOLDER/INVESTOR/final-DATE.txt, .csv and .html, and returns that path without an extension. With the number of a later
+// payout's transfer, the name is supplement-NUMBER.
 std::string write_final_statement(const ReportSource& source, InvestorId investor, std::string_view period,
-                                  const std::filesystem::path& folder);
+                                  const std::filesystem::path& folder, std::uint64_t later_payout = 0);
 
 }  // namespace tally

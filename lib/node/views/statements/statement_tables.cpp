@@ -43,6 +43,8 @@ StatementTable holdings_table(const PeriodStatement& statement) {
   for (const StatementLine& line : statement.holdings)
     table.rows.push_back({{line.label, money_text(line.amount, statement.minimum_unit)}});
   table.rows.push_back({{"Closing equity", money_text(statement.closing, statement.minimum_unit)}, StatementRowStyle::total});
+  if (statement.reserve > Money{})
+    table.rows.push_back({{"Of which reserved for unposted costs", money_text(statement.reserve, statement.minimum_unit)}});
   if (statement.held_back > Money{})
     table.rows.push_back({{"Of which held back for a shortfall", money_text(statement.held_back, statement.minimum_unit)}});
   return table;
@@ -144,6 +146,11 @@ std::vector<std::string> statement_footnotes(const PeriodStatement& statement, c
   if (statement.investor_closed_at)
     notes.push_back("Final statement: your account was closed on " + zone.date(statement.investor_closed_at->ns) +
                     ". Any remaining equity and later income are still yours.");
+  for (const LaterPayout& payout : statement.later_payouts)
+    notes.push_back("Supplement: a further payout of " + money_text(payout.amount, statement.minimum_unit) + ' ' +
+                    statement.currency + " was booked on " + zone.date(payout.at.ns) + '.');
+  add_amount("A reserve of ", statement.reserve,
+             " covers borrow fees and interest that the broker has not posted yet. The unused part remains yours.");
   add_amount("Another investor's equity is negative. Until that is covered, ", statement.held_back,
              " of your equity cannot be withdrawn, and may be lost.");
   add_amount("Corrections of earlier periods: ", statement.period_return.corrections,
