@@ -48,4 +48,28 @@ export function task_tests(world) {
     await press(page, 'Reconcile now');
     await page.getByText('Reconciliation is clean').waitFor();
   });
+
+  test('A duplicate deposit needs a second answer, and a later payout links to its supplement', limit, async () => {
+    const page = await world.page('ada');
+    const equity = () => world.json('statement', 'jo').investors[0].virtual_capital;
+    world.tally('transfer', 'announce', 'jo', '400', '--by', 'jo');
+    world.tally('transfer', 'confirm', String(world.json('transfer', 'list', 'jo')[0].number));
+    await visit(page, 'investors/jo');
+    await page.getByRole('button', { name: /deposit…$/i }).click();
+    await fill(page.locator('dialog'), { Amount: '400' });
+    await press(page, 'Review…');
+    await press(page, 'Confirm deposit');
+    await page.getByText('Is this another payment?').waitFor();
+    assert.equal(equity(), '400');
+    await press(page, 'It is another payment');
+    await page.locator('dialog [role=status] > button.main').click();
+    assert.equal(equity(), '800');
+
+    world.tally('investor', 'close', 'jo', '--yes');
+    world.tally('fact', 'charge', '-12', '--investor', 'jo', '--yes');
+    const opened = page.context().waitForEvent('page');
+    await page.getByRole('link', { name: 'Supplement to the final statement' }).click();
+    await (await opened).getByText('a further payout of 12.00').waitFor();
+    for (const amount of ['800.00', '12.00']) await send_from_list(page, `${amount} by jo`);
+  });
 }

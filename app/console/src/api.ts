@@ -771,6 +771,7 @@ export interface InvestorClosingResult {
   minimum_unit: Decimal;
   transfer: Whole;
   period: string;
+  unsent: UnsentPayout[];
 }
 
 export interface InvestorReturn {
@@ -1544,6 +1545,8 @@ export interface StatementRow {
   allocation: AllocationLine[];
   reserve: Decimal;
   unconfirmed_income: Decimal;
+  pending_deposits: Decimal;
+  suspense: Decimal;
   currency: string;
   withdrawable_without_sales: Decimal;
 }
@@ -1780,9 +1783,15 @@ export interface TransferRow {
   approved_by: string;
   expires_at?: Instant;
   note: string;
+  supplement_period: string;
 }
 
 export type TransferStatus = "announced" | "requested" | "approved" | "collected" | "sent" | "confirmed" | "cancelled" | "expired" | "failed" | "reversed";
+
+export interface UnsentPayout {
+  transfer: Whole;
+  amount: Decimal;
+}
 
 export interface UserChange {
   pending_nodes: string[];

@@ -117,6 +117,7 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   CapitalReleased: ({ amount = '0', subscription }) => `Released ${figure(size(amount))} from ${subscription}`,
   WithdrawalRequested: ({ amount }) => `Started to collect cash for a withdrawal of ${figure(amount)}`,
   PayoutRequested: ({ amount }) => `Requested a check that the account can pay out ${figure(amount)}`,
+  PayoutHeld: ({ reason }) => `The payout is on hold: ${reason}`,
   WithdrawalSettled: ({ asked, paid }) => `The withdrawal of ${figure(asked)} ended with ${figure(paid)} debited`,
   WithdrawalCancelled: () => 'Cancelled the withdrawal',
   ApprovalRequested: approval_text,

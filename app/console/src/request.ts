@@ -58,6 +58,7 @@ export type Doing<Result, Args extends unknown[]> = {
   answer: Result | undefined;
   problem: Problem | undefined;
   forget: () => void;
+  mark_as_another?: () => void; // after a denial as a duplicate: the same request then counts as another payment
 };
 
 /** For a button: const deposit = useRequest((key, amount: string) => command({...}, key)). As long as the outcome of the same
@@ -65,7 +66,7 @@ export type Doing<Result, Args extends unknown[]> = {
 export function useRequest<Result, Args extends unknown[]>(
   what: (key: string, ...args: Args) => Promise<Result>,
 ): Doing<Result, Args> {
-  const [state, set_state] = useState<{ busy: boolean; answer?: Result; problem?: Problem }>({ busy: false });
+  const [state, set_state] = useState<{ busy: boolean; answer?: Result; problem?: Problem; args?: string }>({ busy: false });
   const open = useRef<{ key: string; args: string }>();
   const latest = useRef(what);
   latest.current = what;
@@ -82,12 +83,17 @@ export function useRequest<Result, Args extends unknown[]>(
     } catch (thrown) {
       const problem = thrown as Problem;
       if (problem.kind === undefined) open.current = undefined;
-      set_state({ busy: false, problem });
+      set_state({ busy: false, problem, args: wish });
       return undefined;
     }
   }, []);
   const forget = useCallback(() => set_state({ busy: false }), []);
-  return { run, busy: state.busy, answer: state.answer, problem: state.problem, forget };
+  const { busy, answer, problem, args = '' } = state;
+  const mark_as_another = (): void => {
+    open.current = { key: `tally:another:${new_key()}`, args };
+  };
+  const is_duplicate = problem?.rule === 'DEPOSIT_DUPLICATE' || problem?.rule === 'WITHDRAWAL_DUPLICATE';
+  return { run, busy, answer, problem, forget, ...(is_duplicate && { mark_as_another }) };
 }
 
 const outage_retry_ms = 2000;

@@ -6,9 +6,32 @@ import { ms_of } from './time';
 
 export const screen_for = ({ code, is_alert }: StatusProblem): string => (is_alert ? 'alerts' : row_of(code).screen);
 
+export const is_cash_task = ({ code, is_alert }: StatusProblem): boolean =>
+  !is_alert && ['CASH_MISSING', 'CASH_UNASSIGNED', 'MONEY_TO_SEND', 'TRANSFER_OPEN'].includes(code);
+
+// The commands in the remedies of lib/node/operations/cash_tasks.cpp.
+const console_steps: [RegExp, string][] = [
+  [/run `tally transfer sent [^`]*`/g, 'mark it as sent'],
+  [/run `tally transfer confirm \d+ --amount ([\d.]+)[^`]*`/g, 'mark it as seen at the broker, with the amount $1'],
+  [/run `tally transfer confirm [^`]*`/g, 'mark it as seen at the broker'],
+  [/run `tally transfer cancel [^`]*`/g, 'cancel this transfer'],
+  [/run `tally transfer reverse [^`]*`/g, 'reverse the transfer'],
+  [/run `tally undo deposit [^`]*`/g, 'undo the deposit on the Transfers screen'],
+  [/run `tally fact charge ([\d.]+) --investor ([^ `]+)[^`]*`/g, 'book a charge of $1 for $2 on the Account facts screen'],
+  [/run `tally investor withdraw (\S+) (\S+) --date ([\d-]+)[^`]*`/g, 'withdraw $2 on the page of $1, with the value date $3'],
+  [/([Rr])un `tally reconcile[^`]*`/g, '$1econcile'],
+  [/with --another/g, 'as another payment'],
+];
+
+/** A cash task keeps its own remedy, which names the transfer, if the console has each of its steps. */
+function console_remedy(problem: StatusProblem): string {
+  const own = console_steps.reduce((text, [command, step]) => text.replace(command, step), problem.remedy ?? '');
+  return is_cash_task(problem) && !own.includes('`') ? own : row_of(problem.code).remedy;
+}
+
 /** Only operators and auditors get a remedy. `screen` is where to apply it. */
 export function remedy_of(problem: StatusProblem): { text: string | undefined; screen?: string } {
-  const text = problem.remedy && !problem.is_alert ? row_of(problem.code).remedy : undefined;
+  const text = problem.remedy && !problem.is_alert ? console_remedy(problem) : undefined;
   if (!text) return { text: problem.remedy };
   return { text, screen: ['ORDER_IN_DOUBT', 'DRY_RUN', 'ENTRY_MISSED'].includes(problem.code) ? 'now' : screen_for(problem) };
 }

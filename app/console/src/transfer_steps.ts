@@ -9,6 +9,7 @@ export function steps_of(transfer: TransferRow, me: Pick<Me, 'name' | 'role'>): 
   if (me.role !== 'operator') return me.role === 'investor' ? cancel : [];
   if (awaits_approval) return requested_by === me.name ? cancel : ['approve', ...cancel];
   if (status === 'collected') return !requested_by && approved_by === me.name ? [] : ['send'];
+  if (status === 'sent' && kind === 'deposit') return ['confirm', 'reverse'];
   if (status === 'announced' || status === 'sent') return ['confirm', ...cancel];
   return status === 'confirmed' && kind === 'deposit' ? ['reverse'] : [];
 }
@@ -18,6 +19,6 @@ export function status_text({ kind, status, awaits_approval }: TransferRow): str
   if (status === 'announced') return 'Announced, not credited yet';
   if (status === 'approved') return kind === 'withdrawal' ? 'Raising the cash' : 'Approved';
   if (status === 'collected') return 'Ready to be sent';
-  if (status === 'sent') return 'Sent, not yet seen at the broker';
+  if (status === 'sent') return `${kind === 'deposit' ? 'Credited' : 'Sent'}, not yet seen at the broker`;
   return status.charAt(0).toUpperCase() + status.slice(1);
 }

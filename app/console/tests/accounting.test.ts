@@ -38,6 +38,12 @@ test('The approver of a withdrawal that nobody requested is not offered to send 
   assert.deepEqual(steps_of(payout, { name: 'ben', role: 'operator' }), ['send']);
 });
 
+test('A recorded deposit can be confirmed or reversed, but not cancelled', () => {
+  const deposit = { kind: 'deposit', status: 'sent', requested_by: '' } as TransferRow;
+  assert.deepEqual(steps_of(deposit, { name: 'ada', role: 'operator' }), ['confirm', 'reverse']);
+  assert.deepEqual(steps_of(deposit, { name: 'ann', role: 'investor' }), []);
+});
+
 test('The offered periods count back across the new year, and all are valid', () => {
   const periods = recent_periods('2026-02-03T00:00:00Z');
   assert.deepEqual(periods.slice(0, 3), ['2026-02', '2026-01', '2025-12']);

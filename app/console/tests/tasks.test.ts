@@ -57,6 +57,15 @@ test('A remedy leads to a screen if the console can apply it, and investors get 
   assert.deepEqual(remedy_of(row('DRIFT_OPEN')), { text: undefined });
 });
 
+test('A cash task keeps its own remedy, without commands', () => {
+  const shown = (remedy: string) => remedy_of(row('CASH_MISSING', { remedy })).text ?? '';
+  assert.equal(
+    shown('If it is a fee, run `tally fact charge 25 --investor ann --data d`. Run `tally reconcile`.'),
+    'If it is a fee, book a charge of 25 for ann on the Account facts screen. Reconcile.',
+  );
+  assert.match(shown('Run `tally something`.'), /^Compare/);
+});
+
 test('A missed entry is listed once, and only a pause is an obstacle to trading', () => {
   const problems = [row('ENTRY_MISSED', { severity: 'warning', subject: 'trend SPY', subscriptions: ['ann'] })];
   const tasks = ['ann', 'bob'].map((subject) => row('POSITIONS_DIFFER', { severity: 'info', subject }));

@@ -13,6 +13,7 @@
 #include "node/views/position_mismatches.hpp"
 #include "node/views/protection.hpp"
 #include "node/views/recent_bookings.hpp"
+#include "node/views/statements/supplement.hpp"
 
 namespace tally {
 namespace {
@@ -50,10 +51,11 @@ struct TransferRow {
   OperatorId approved_by;
   std::optional<Time> expires_at;
   std::string note;
+  std::string supplement_period{};  // of the statement for a later payout to a closed investor
 };
 BOOST_DESCRIBE_STRUCT(TransferRow, (),
                       (number, kind, status, open, awaits_approval, investor, amount, payee, reference, description, requested_by,
-                       requested_at, approval_reason, approved_by, expires_at, note))
+                       requested_at, approval_reason, approved_by, expires_at, note, supplement_period))
 
 struct ClosedPeriodRow {
   std::string period;
@@ -156,11 +158,16 @@ TransferRow transfer_row_of(const Transfer& transfer) {
 
 Keyed<TransferRow> listed_transfers(QueryContext& query) {
   Keyed<TransferRow> rows;
-  const auto transfers =
+  auto transfers =
       transfer_list(query.account.states(), query.account.account(), investor_filter(query), !query.named.flag("open"));
-  for (const Transfer& transfer : std::views::reverse(transfers))
-    if (may_see_transfer(query.who, transfer))
-      rows.emplace_back(std::to_string(transfer.number), transfer_row_of(for_reader(query.who, transfer)));
+  std::ranges::stable_sort(transfers, {}, &Transfer::requested_at);  // there are two series of numbers
+  const TransfersState& state = query.account.states().state<Transfers>(query.account.account());
+  for (const Transfer& transfer : std::views::reverse(transfers)) {
+    if (!may_see_transfer(query.who, transfer)) continue;
+    TransferRow row = transfer_row_of(for_reader(query.who, transfer));
+    row.supplement_period = supplement_period(query.account.books(), state, transfer);
+    rows.emplace_back(std::to_string(transfer.number), std::move(row));
+  }
   std::ranges::stable_partition(rows, [](const auto& row) { return row.second.open; });
   return rows;
 }

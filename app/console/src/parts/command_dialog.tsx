@@ -25,7 +25,7 @@ export function CommandDialog({
   preview?: PreviewRequest;
   confirm: string;
   done?: string; // shown above the server's own description of the outcome
-  request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget'>;
+  request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget' | 'mark_as_another'>;
   send: () => void;
   close: () => void;
   children: ReactNode;

@@ -18,7 +18,7 @@ export function ConfirmedForm({
   preview?: PreviewRequest; // it must succeed before the user can confirm
   confirm: string; // the label of the second step's button
   send: () => void;
-  request: { busy: boolean; problem: Problem | undefined; forget: () => void };
+  request: { busy: boolean; problem: Problem | undefined; forget: () => void; mark_as_another?: () => void };
   children: ReactNode;
 }): JSX.Element {
   const [reviewing, set_reviewing] = useState(false);
@@ -38,6 +38,25 @@ export function ConfirmedForm({
     request.forget();
     set_reviewing(false);
   };
+  const send_as_another = (): void => {
+    request.mark_as_another?.();
+    send();
+  };
+  if (request.mark_as_another)
+    return (
+      <div className="fields">
+        <p className="summary">{summary}</p>
+        <p className="refused" role="alert">
+          <strong>Is this another payment?</strong> A payment of about this amount is already in this investor’s books, so nothing
+          was booked now. Continue only if the broker’s statement shows both.
+          {request.problem?.rule === 'DEPOSIT_DUPLICATE' && ' Otherwise cancel any open announcement of it.'}
+        </p>
+        <div className="row">
+          <button onClick={back}>Back</button>
+          <button onClick={(event) => event.detail < 2 && send_as_another()}>It is another payment</button>
+        </div>
+      </div>
+    );
   if (!reviewing)
     return (
       <form key="fields" className="fields" onSubmit={submit}>

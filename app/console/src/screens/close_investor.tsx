@@ -14,8 +14,8 @@ import { useWatch } from '../watch';
 const close_investor = (key: string, investor: string): Promise<InvestorClosingResult> =>
   below('/close-investor', { investor }, key);
 
-export function CloseInvestor({ close }: { close: () => void }): JSX.Element {
-  const [investor, set_investor] = useState('');
+export function CloseInvestor({ of = '', close }: { of?: string; close: () => void }): JSX.Element {
+  const [investor, set_investor] = useState(of);
   const chosen = useWatch('investors').rows.find((row) => row.investor === investor);
   const start = useRequest(close_investor);
   const summary = chosen && (
@@ -48,7 +48,7 @@ export function CloseInvestor({ close }: { close: () => void }): JSX.Element {
 function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
   const places = useContext(MoneyPlaces);
   const again = useRequest(() => close_investor(first.key, first.investor));
-  const { investor, closed, pending, paid, remaining, transfer, period } = again.answer ?? first;
+  const { investor, closed, pending, paid, remaining, transfer, period, unsent } = again.answer ?? first;
   // Each query is a journal entry, so it waits for the payout instead of polling.
   const withdrawals = useWatch('investors').rows.find((row) => row.investor === investor)?.withdrawals;
   useEffect(() => {
@@ -71,8 +71,14 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
       {sign(rounded(remaining, places)) !== 0 && (
         <p>
           Their remaining equity is <Amount of={remaining} />.
+          {sign(remaining) > 0 && ' When it can be paid, the overview lists it as money to send, unless it is very small.'}
         </p>
       )}
+      {unsent.map((payout) => (
+        <p key={payout.transfer}>
+          A later payout of <Amount of={payout.amount} /> is not marked as sent yet. It is transfer {payout.transfer}.
+        </p>
+      ))}
       <a className="link" href={to('statements', period)}>
         Final statement
       </a>

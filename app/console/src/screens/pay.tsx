@@ -17,7 +17,7 @@ export function AnnouncedDeposits({ investor, children }: { investor: string; ch
   return (
     <>
       {rows
-        .filter(({ kind }) => kind === 'deposit')
+        .filter(({ status }) => status === 'announced')
         .map(({ number, amount }) => (
           <p key={number} className="lead announced">
             A deposit of <Amount of={amount} /> is announced.{' '}
@@ -59,8 +59,8 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
         If this is the same money, <a href={to('transfers')}>confirm that transfer</a> instead, so that it is credited only once.
       </AnnouncedDeposits>
       <p className="muted">
-        Record a deposit only after the money has arrived at the broker. Deposited money is not traded until you allocate the
-        money to a strategy that the investor follows.
+        The deposit is credited at once. It is not traded until you allocate it to a strategy that the investor follows. Do that
+        only after the money has arrived at the broker.
       </p>
     </Pay>
   ) : (

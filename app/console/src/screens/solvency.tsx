@@ -16,7 +16,8 @@ type Props = { of: StatementRow };
 
 /** Everything that delays or reduces a withdrawal. Nothing is shown if there is no such thing. */
 export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
-  const { investor, shortfall, held_for_costs, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
+  const { investor, shortfall, pending_deposits, suspense, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
+  const total = statement.held_for_costs; // it includes the deposits and the suspense
   const me = useMe();
   const { at } = useRoute();
   const request = useRequest((key, body: Command) => command(body, key));
@@ -38,10 +39,19 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
           <Money of={shortfall_share} /> cannot be withdrawn until another investor’s negative balance is covered.
         </p>
       )}
-      {sign(held_for_costs) > 0 && (
+      {sign(pending_deposits) > 0 && (
+        <p className="muted">
+          Deposits of <Money of={pending_deposits} /> cannot be withdrawn until they are seen at the broker.
+        </p>
+      )}
+      {sign(suspense) > 0 && (
         <p className="refused">
-          <Money of={held_for_costs} /> cannot be withdrawn yet, because a cost from the broker is not yet assigned to an
-          investor, or because a deposit has not yet reached the broker.
+          <Money of={suspense} /> cannot be withdrawn until a difference in the broker’s cash balance is explained.
+        </p>
+      )}
+      {sign(total) > 0 && total !== pending_deposits && total !== suspense && (
+        <p className="refused">
+          In total, <Money of={total} /> cannot be withdrawn until the account’s open costs and transfers are settled.
         </p>
       )}
       {sign(statement.reserve) > 0 && (

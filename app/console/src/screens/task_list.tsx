@@ -6,11 +6,12 @@ import { operates, useMe } from '../me';
 import { to } from '../route';
 import { Explanation, useCondition } from '../status';
 import { ResumeDialog } from '../stop';
-import { screen_for, waiting_in } from '../tasks';
+import { is_cash_task, screen_for, waiting_in } from '../tasks';
 import { steps_of } from '../transfer_steps';
 import { useWatch } from '../watch';
 import { AssignDrift } from './assign_drift';
 import { BrokerDialog, broker_decision } from './broker_dialogs';
+import { CloseInvestor } from './close_investor';
 import { LateEntry, can_enter_late } from './mismatches';
 import { Acknowledge } from './open_alerts';
 import { PayIn } from './pay';
@@ -26,8 +27,8 @@ export function TaskList(): JSX.Element {
   const row_of = (task: StatusProblem): JSX.Element => {
     const { code, subject = '', severity, is_alert } = task;
     const actions = operates(me) && !is_alert ? actions_of(task) : [];
-    // An action replaces the remedy, and a critical problem has it in its banner.
-    const explains = actions.length === 0 && !is_alert && severity === 'warning';
+    // An action replaces the remedy, and a critical problem has it in its banner. A cash task's remedy selects the action.
+    const explains = is_cash_task(task) ? severity !== 'critical' : actions.length === 0 && !is_alert && severity === 'warning';
     return (
       <li key={`${code} ${subject} ${task.text}`} className={severity} data-code={code}>
         <div>
@@ -87,6 +88,7 @@ function useActions(close: () => void): (task: StatusProblem) => Action[] {
         { label: 'Accept', dialog: <LateEntry rows={group} accept close={close} /> },
       ];
     if (code === 'NEGATIVE_EQUITY') return [{ label: 'Record a deposit', dialog: <PayIn investor={subject} close={close} /> }];
+    if (code === 'LEAVER_TO_PAY') return [{ label: 'Pay out', dialog: <CloseInvestor of={subject} close={close} /> }];
     if (code === 'TRADING_HALTED') return [{ label: 'Resume trading', dialog: <ResumeDialog close={close} /> }];
     const decision = broker_decision(code, subject);
     return decision ? [{ label: decision.title, dialog: <BrokerDialog of={decision} close={close} /> }] : [];
@@ -97,7 +99,7 @@ function TaskLink({ of: task }: { of: StatusProblem }): JSX.Element {
   const me = useMe();
   const { code, subject = '' } = task;
   const screen = screen_for(task);
-  const of_subscription = screen === 'investors' && !['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING'].includes(code);
+  const of_subscription = screen === 'investors' && !['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'RESERVE_HELD'].includes(code);
   const owner = useWatch(of_subscription && 'subscriptions').rows.find(({ subscription }) => subscription === subject)?.investor;
   const has_page = ['investors', 'strategies', 'statements'].includes(screen) && !of_subscription && code !== 'STRATEGY_MISSING';
   const href = owner ? to(screen, owner, subject) : has_page && subject ? to(screen, subject) : to(screen);

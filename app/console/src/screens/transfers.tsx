@@ -9,7 +9,7 @@ import { NumberField, useAmount } from '../parts/number_field';
 import { PageButtons, Paged, usePaged } from '../parts/paged';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
-import { moment } from '../time';
+import { moment, ms_of } from '../time';
 import { status_text, steps_of, type Step } from '../transfer_steps';
 import { useWatch } from '../watch';
 import { RecentBookings } from './undo';
@@ -56,10 +56,10 @@ export function InvestorTransfers({ investor }: { investor: string }): JSX.Eleme
 
 function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPolicy, 'approval_expiry_ms'> }): JSX.Element {
   if (!enabled)
-    return <>Operators’ bookings take effect at once. Only investors’ own requests and loss limits’ withdrawals are tracked.</>;
+    return <>Operators’ bookings take effect at once. If the broker reports its cash, they stay open until the money has moved.</>;
   return (
     <>
-      Deposits and withdrawals are tracked until an operator has seen them at the broker.{' '}
+      Deposits and withdrawals are tracked until they are seen at the broker.{' '}
       {approval_above === undefined ? (
         'No second approval is needed.'
       ) : (
@@ -80,11 +80,25 @@ export const step_labels: Record<Step, string> = {
   cancel: 'Cancel',
 };
 
+/** Nothing unless the transfer is a later payout to a closed investor. */
+function SupplementLink({ of: { investor, supplement_period } }: { of: TransferRow }): JSX.Element | null {
+  const { account } = useRoute();
+  const path = ['accounts', account, 'investors', investor, 'statements', supplement_period].map(encodeURIComponent).join('/');
+  return supplement_period ? (
+    <a className="link" href={`/v1/${path}/statement.html`} target="_blank" rel="noreferrer">
+      Supplement to the final statement
+    </a>
+  ) : null;
+}
+
 function TransferList({ rows }: { rows: TransferRow[] }): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const [taking, take] = useState<{ transfer: TransferRow; step: Step }>();
-  const ordered = [...rows].sort((a, b) => Number(b.open) - Number(a.open) || Number(b.number) - Number(a.number));
+  const ordered = [...rows].sort(
+    (a, b) =>
+      Number(b.open) - Number(a.open) || ms_of(b.requested_at) - ms_of(a.requested_at) || Number(b.number) - Number(a.number),
+  );
   return (
     <>
       <ul className="plain transfers">
@@ -94,13 +108,14 @@ function TransferList({ rows }: { rows: TransferRow[] }): JSX.Element {
               <strong>{capitalized(transfer.description)}</strong>
               <p className="muted">
                 {status_text(transfer)}
-                {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number}, requested by{' '}
-                {transfer.requested_by || 'the system'} on {moment(transfer.requested_at)}
+                {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number},{' '}
+                {transfer.requested_by ? `requested by ${transfer.requested_by}` : 'recorded'} on {moment(transfer.requested_at)}
                 {transfer.approved_by && `, approved by ${transfer.approved_by}`}.
                 {transfer.reference && ` Reference: ${transfer.reference}.`}
                 {transfer.awaits_approval && transfer.expires_at && ` Expires on ${moment(transfer.expires_at)}.`}
                 {transfer.note && ` Note: ${sentence(transfer.note)}`}
               </p>
+              <SupplementLink of={transfer} />
             </div>
             <div className="row">
               {!at &&
@@ -122,7 +137,7 @@ const explanations: Record<Step, string> = {
   approve: 'Check the request through a channel other than this console. It is validated again and then executed.',
   send: 'This only records that you ordered the payment at the broker. Tallystick sends no money.',
   confirm: 'Confirm a transfer only when the broker’s statement shows it.',
-  reverse: 'Reverse a deposit if the bank took it back. The investor’s equity can become negative.',
+  reverse: 'Reverse a deposit if the bank took it back, or if it will not arrive. The investor’s equity can become negative.',
   cancel: 'Nothing has been booked for this transfer, so no money moves.',
 };
 
@@ -136,7 +151,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
       key,
     ),
   );
-  const credits = step === 'confirm' && transfer.kind === 'deposit';
+  const credits = step === 'confirm' && transfer.status === 'announced';
   // An approval repeats what the operator saw, so that it cannot apply to anything else.
   const approved = step === 'approve' && transfer.kind === 'withdrawal' && { amount: transfer.amount, payee: transfer.payee };
   const fields =
@@ -149,7 +164,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
           Credit <Amount of={arrived.value} /> to {transfer.investor}?
         </>
       )
-    : `${step_labels[step]}: ${transfer.description}?`;
+    : (step !== 'reverse' || note.trim() !== '') && `${step_labels[step]}: ${transfer.description}?`;
   return (
     <CommandDialog
       title={`Transfer ${transfer.number}`}
@@ -160,9 +175,10 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
       close={close}
     >
       <p>{sentence(capitalized(transfer.description))}</p>
+      <SupplementLink of={transfer} />
       {credits && <NumberField of={arrived}>Amount that arrived</NumberField>}
       <TextField value={note} set={set_note}>
-        Note (optional)
+        {step === 'reverse' ? 'Reason' : 'Note (optional)'}
       </TextField>
       <p className="muted">
         {explanations[step]}
