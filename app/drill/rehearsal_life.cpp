@@ -30,14 +30,14 @@ std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& conf
   }
 
   Money deposit = Money::whole(1);
-  add(1, DepositFunds{{}, manager, deposit});  // a recipient of fees must be an investor
+  add(0, DepositFunds{{}, manager, deposit});  // a recipient of fees must be an investor
   for (const AddSubscription& one : subscriptions) deposit += one.capital;
   for (const AddGroup& one : groups) deposit += one.capital;
-  add(1, DepositFunds{{}, guest, deposit});
+  add(0, DepositFunds{{}, guest, deposit});  // each deposit has time to arrive before it is invested
   for (const AddSubscription& one : subscriptions) add(1, one);
   for (const AddGroup& one : groups) add(1, one);
 
-  add(3, DepositFunds{{}, guest, deposit});
+  add(2, DepositFunds{{}, guest, deposit});
   for (const AddSubscription& one : subscriptions) add(3, AllotCapital{{}, guest, one.subscription, one.capital});
   for (const AddGroup& one : groups) add(3, ChangeGroup{{}, one.group, guest, one.capital});
 

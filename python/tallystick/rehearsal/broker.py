@@ -148,6 +148,7 @@ class MockBroker:
         self.lock = threading.Condition()
         self.markets = {product: Market(bars, plan.bar_length, plan.end) for product, bars in plan.bars.items()}
         self.cash = ODD_BALANCE if rules.has_odd_amounts else Decimal(0)
+        self.in_transit: list[tuple[int, Decimal]] = []  # bank transfers, with the time at which each moves the cash
         self.peak_equity = self.drawdown = Decimal(0)  # the largest since reset_peak()
         self.positions = dict.fromkeys(plan.products, Decimal(0))
         self.orders: list[Order] = []
@@ -227,12 +228,21 @@ class MockBroker:
                 self.end(stop, "canceled")
             self._accept("", product, quantity)
 
-    def transfer(self, amount: Decimal) -> None:
+    def transfer(self, amount: Decimal, delay: int = 0) -> None:
         """A deposit or a withdrawal, which does not reduce the drawdown."""
         with self.lock:
             equity = self.equity()
             self.peak_equity += max(amount, amount * self.peak_equity / equity) if equity >= CENT else amount
-            self.cash += amount
+            self.in_transit.append((self.clock.now() + delay, amount))
+            self.complete_transfers(self.clock.now())
+
+    def complete_transfers(self, until: int) -> None:
+        with self.lock:
+            self.cash += sum(amount for due, amount in self.in_transit if due <= until)
+            self.in_transit = [(due, amount) for due, amount in self.in_transit if due > until]
+
+    def cash_in_transit(self) -> Decimal:
+        return sum((amount for _, amount in self.in_transit), Decimal(0))
 
     def value_of(self, product: str, quantity: Decimal) -> Decimal:
         trade = self.markets[product].last_trade(self.clock.now())
@@ -242,7 +252,7 @@ class MockBroker:
         return quantity * trade[0] * self.plan.products[product].multiplier
 
     def equity(self) -> Decimal:
-        return self.cash + sum(self.value_of(product, held) for product, held in self.positions.items())
+        return self.cash + self.cash_in_transit() + sum(self.value_of(product, held) for product, held in self.positions.items())
 
     def reset_peak(self) -> None:
         self.peak_equity, self.drawdown = self.equity(), Decimal(0)
@@ -353,6 +363,7 @@ class MockBroker:
             for fact in [fact for fact in self._facts_due if self.posting_time(fact) <= moment]:
                 self._facts_due.remove(fact)
                 self._post(fact)
+            self.complete_transfers(moment)
             self.cash += sum(amount for due, amount in self._payments_due if due <= moment)
             self._payments_due = [(due, amount) for due, amount in self._payments_due if due > moment]
             for order in self.open_orders():
@@ -443,7 +454,7 @@ class MockBroker:
         after = {**self.positions, product: self.positions[product] + quantity}
         if self.rules.buying_power is None or after[product] * quantity <= 0:
             return True
-        equity = self.equity() - self.fee(quantity, self.value_of(product, quantity))
+        equity = self.equity() - self.cash_in_transit() - self.fee(quantity, self.value_of(product, quantity))
         return sum(abs(self.value_of(*position)) for position in after.items()) <= self.rules.buying_power * equity
 
     def _track_drawdown(self, equity: Decimal) -> None:

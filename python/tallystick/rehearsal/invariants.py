@@ -273,8 +273,9 @@ def check_final_books(live: AccountRecord, backtest: AccountRecord, broker: Mock
     totals = live.statement["conservation"]
     if not totals["holds"]:
         yield Violation("books", f"the investors' books differ from the account's by {totals['difference']}")
-    if abs(Decimal(totals["account_cash"]) - broker.cash) > 2 * ODD_BALANCE * broker.rules.has_odd_amounts:
-        yield Violation("books", f"the account has {totals['account_cash']} in cash, but the broker has {plain(broker.cash)}")
+    cash = broker.cash + broker.cash_in_transit()
+    if abs(Decimal(totals["account_cash"]) - cash) > 2 * ODD_BALANCE * broker.rules.has_odd_amounts:
+        yield Violation("books", f"the account has {totals['account_cash']} in cash, but the broker has {plain(cash)}")
     for drift in live.statement["drifts"]:
         yield Violation("books", f"reconciliation break {drift['drift']} is open",
                         f"{drift['kind']} {drift['product']}".strip())

@@ -3,22 +3,27 @@
 from __future__ import annotations
 
 import json
+import shlex
 import zlib
 from decimal import Decimal
+from typing import Iterator
 
-from .clock import SECOND
-from .plan import Json
+from .clock import DAY, SECOND
+from .invariants import Observation, Violation
+from .operator_calls import printed_commands
+from .plan import Json, RehearsalError
 from .stack import Stack
 
 COMMAND_DELAY = 10 * SECOND  # after a close, so that its signals come first, as in the backtest
-# The backtest keeps no reserve, so the operator releases it and pays out the rest.
-LEAVER_REMEDIES = {"RESERVE_HELD": "ReleaseReserve", "LEAVER_TO_PAY": "CloseInvestor"}
+BANK_DELAY = 3 * DAY
+INVESTMENTS = {"AddSubscription", "AddGroup", "AllotCapital", "ChangeGroup"}
+CASH_TASKS = {"CASH_MISSING", "CASH_UNASSIGNED", "MONEY_TO_SEND", "TRANSFER_OPEN"}
 
 
-def submit_with_money(stack: Stack, command: Json) -> None:
+def submit_with_money(stack: Stack, command: Json, delay: int = 0) -> None:
     stack.submit(command)
     if command["message"] == "DepositFunds":
-        stack.broker.transfer(Decimal(command["amount"]))
+        stack.broker.transfer(Decimal(command["amount"]), delay)
     if command["message"] == "CloseInvestor":
         stack.departed.add(command["investor"])
 
@@ -28,21 +33,36 @@ class Life:
         self.stack, plan = stack, stack.broker.plan
         self.due = [(close + COMMAND_DELAY + plan.late_bar_wait * (close in plan.incomplete_closes), command)
                     for close, command in plan.life]
+        self._sent: set[str] = set()  # the status may lag
 
     def go_on(self, tasks: list[Json]) -> None:
         """Call it only while the account works. A command that falls into an outage waits for the recovery."""
         while self.due and self.due[0][0] <= self.stack.broker.clock.now():
-            submit_with_money(self.stack, self.due.pop(0)[1])
+            command = self.due.pop(0)[1]
+            if command["message"] in INVESTMENTS:  # the backtest trades the money from now on, so it must have arrived
+                self.stack.broker.complete_transfers(self.stack.broker.clock.now() + BANK_DELAY)
+            submit_with_money(self.stack, command, BANK_DELAY)
         for task in tasks:
-            if message := LEAVER_REMEDIES.get(task["code"]):  # the key makes it a retry if the task is still listed
-                key = f"leaver-{zlib.crc32(task['text'].encode())}"
-                self.stack.submit({"message": message, "key": key, "by": "rehearsal", "investor": task["subject"]})
-        if any(task["code"] == "MONEY_TO_SEND" for task in tasks):
-            self._pay_out()
+            if task["code"] == "RESERVE_HELD":  # the backtest keeps no reserve
+                key = f"leaver-{zlib.crc32(task['text'].encode())}"  # it is a retry if the task is still listed
+                self.stack.submit({"message": "ReleaseReserve", "key": key, "by": "rehearsal", "investor": task["subject"]})
+        if any(task["code"] == "MONEY_TO_SEND" and task["subject"] not in self._sent for task in tasks):
+            self._send_money()
 
-    def _pay_out(self) -> None:
-        for transfer in json.loads(self.stack.operate("transfer", "list")):
-            if transfer["status"] == "collected":
-                self.stack.broker.transfer(-Decimal(transfer["amount"]))
-                for step in ("sent", "confirm"):
-                    self.stack.operate("transfer", step, str(transfer["number"]), "--by", "rehearsal")
+    def check(self, seen: Observation) -> Iterator[Violation]:
+        """Call it only if no recent fault can explain a warning."""
+        for task in seen.tasks if self.stack.broker.plan.life else []:
+            if task["code"] == "LEAVER_TO_PAY" or (task["code"] in CASH_TASKS and task["severity"] != "info"):
+                yield Violation("transfer", f"the status shows {task['code']}", task["text"])
+
+    def _send_money(self) -> None:
+        """The operator confirms nothing, because the broker's balance posts the transfer."""
+        amounts = {str(row["number"]): Decimal(row["amount"]) for row in json.loads(self.stack.operate("transfer", "list"))}
+        for task in json.loads(self.stack.operate("status"))["accounts"][0]["hosted"]["tasks"]:
+            if task["code"] != "MONEY_TO_SEND" or task["subject"] not in amounts.keys() - self._sent:
+                continue
+            self._sent.add(task["subject"])
+            self.stack.broker.transfer(-amounts[task["subject"]], BANK_DELAY)
+            command = printed_commands(task, "tally transfer sent")[0]
+            if (finished := self.stack.run_as_printed(shlex.split(command))).returncode:
+                raise RehearsalError(f"`{command}` failed: {finished.stderr.strip()}")

@@ -160,7 +160,7 @@ class Operator:
         return 0 <= opened - plan.steps[bisect_right(plan.steps, opened) - 1] < CALL_TIME
 
     def _check_drawdown(self) -> Iterator[Violation]:
-        """The broker knows neither accrued income nor the money in transit, so its figure may be a little lower."""
+        """The broker does not know the accrued income, so its figure may be a little lower."""
         limit = Decimal(json.loads(self.stack.operate("risk", "show"))["limits"]["drawdown_max"])
         if self.broker.drawdown < limit * Decimal("0.9"):
             yield Violation("halt", f"the account halted for a drawdown, but has lost only {self.broker.drawdown:.1%}")

@@ -233,6 +233,8 @@ class Run:
         violations = list(self._positions.check(seen, bool(self.report.outages)))
         if self._recovered_by is not None:
             violations += self._operator.attend(seen, self._recent_fault(seen))
+            if not self._recent_fault(seen):
+                violations += self._life.check(seen)
             if seen.has_caught_up:
                 self._life.go_on(seen.tasks)
         for violation in violations:

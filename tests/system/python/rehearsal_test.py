@@ -162,6 +162,12 @@ class DrillTest(ProgramTest):
         with mock.patch.object(MockBroker, "place", refuse_once):
             self.assertIn("operator", {violation.invariant for violation in self.run_plan(plan).violations})
 
+    def test_a_cash_warning_without_a_fault_is_noticed(self):
+        plan, transfer = self.prepare(), MockBroker.transfer
+        plan.life = [(plan.steps[1], {"message": "DepositFunds", "key": "late", "investor": "guest", "amount": "100"})]
+        with mock.patch.object(MockBroker, "transfer", lambda broker, amount, delay: transfer(broker, amount + 7 * bool(delay))):
+            self.assertIn("transfer", {violation.invariant for violation in self.run_plan(plan).violations})
+
     def test_a_remedy_that_changes_nothing_is_noticed(self):
         with mock.patch.object(Stack, "run_as_printed", return_value=CompletedProcess([], 0, "", "")):
             report = self.run_with_fault_at_the_exit(exit_by_hand, "")
