@@ -6,6 +6,7 @@
 #include "messages/catalog.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
 #include "tests/system/account_simulation/generators.hpp"
+#include "tests/system/account_simulation/payment_world.hpp"
 #include "tests/system/account_simulation/runner.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/support/places.hpp"
@@ -78,6 +79,7 @@ void run_with_coverage(SeedRange range, const std::string& test, std::uint64_t s
 
 void check_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
   check_reached(produced_by(generators()), 3);
+  check_reached({"crash", "transfer arrives", "wire fee", "payout held: MARKET_CLOSED"}, seeds / 20);
   check_reached({"exit held back", "exit beside a stalled order", "peak reset", "CLOCK_UNCHECKED"}, 2);
   check_reached(
       {"FillSplit", "CommandDenied", "withdrawal paid in full", "books compared with the true balances", "exports checked"},
@@ -158,6 +160,15 @@ void check_accounting_coverage(const CheckReached& check_reached, std::uint64_t 
                 3);
 }
 
+void check_payment_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
+  check_reached({"posted by the balance", "balance explained by transfers", "When the broker shows it"}, seeds);
+  check_reached({"crash", "payout held: MARKET_CLOSED", "small loss", "large loss", "interest moves", "refund moves",
+                 "payout confirmed early", "LeaverPayoutDue", "DEPOSIT_DUPLICATE", "If the bank took a fee",
+                 "If both are one payment", "If you recorded a wrong amount", "If it will not arrive", "If you have already sent",
+                 "Book a charge", "Book income", "Otherwise run `tally drift resolve"},
+                2);
+}
+
 }  // namespace
 
 TEST_CASE("No investor can spend, lose or withdraw another investor's money, in random histories of a whole account") {
@@ -186,6 +197,12 @@ TEST_CASE("The reconciliation after a manual booking keeps every invariant, in r
   run_with_coverage(
       range, "The reconciliation after*", seeds_for_coverage / 6,
       [](const CheckReached& check_reached, std::uint64_t seeds) { check_reached({"reconciliation after a booking"}, seeds); });
+}
+
+TEST_CASE("The remedies of the cash tasks lead to the true books, in random weeks of slow and faulty payments") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 2);
+  range.scenario = payment_scenario_of;
+  run_with_coverage(range, "The remedies*", seeds_for_coverage / 2, check_payment_coverage);
 }
 
 TEST_CASE("Every command and every venue report has a generator in the account simulation") {

@@ -203,6 +203,11 @@ void AccountingWorld::reconcile() {
   log_.coverage.count("books compared with the true balances");
 }
 
+const Transfer* AccountingWorld::newest_request() const {
+  const auto automatic = transfers_.lower_bound(first_automatic_transfer);
+  return automatic == transfers_.begin() ? nullptr : &std::prev(automatic)->second;
+}
+
 bool AccountingWorld::is_quiet() { return !node_.has_open_intents() && !has_open_withdrawal(); }
 
 bool AccountingWorld::has_open_withdrawal() {

@@ -53,6 +53,7 @@ class AccountingWorld {
   AccrualOracle& accruals() { return accruals_; }
   FeeChecks& fees() { return fees_; }
   HistoryLog& log() { return log_; }
+  const Transfer* newest_request() const;  // null if there is none
   const std::map<std::uint64_t, Transfer>& transfers() const { return transfers_; }
   const std::map<GroupId, GroupUpdated>& groups() const { return groups_; }
   const std::vector<Message>& commands() const { return commands_; }

@@ -56,7 +56,11 @@ void BalanceChecks::check_against_truth(bool with_cash) const {
   }
   // Less than a cent opens no drift. Such a difference still needs a cause, or it is a booking error.
   const bool has_cause = cause_for_drift_ || broker_.has_cause_for_drift() || oracle_.input_was_quarantined();
-  if (with_cash && (has_cause ? abs(ours.cash - truth.cash) >= one_cent : ours.cash != truth.cash))
+  const Money excess = truth.cash - ours.cash;
+  const bool is_in_range = -transfers_.pending_deposits() - one_cent < excess && excess < transfers_.pending_payouts() + one_cent;
+  Money in_transit;
+  for (const auto& [booking, amount] : broker_.in_transit()) in_transit += amount;
+  if (with_cash && (!is_in_range || (!has_cause && excess != -in_transit)))
     violate(invariant, "the cash is", ours.cash, "instead of", truth.cash);
 }
 

@@ -3,20 +3,22 @@
 // The account cannot know a change before it is reported. After every input, the books plus drifts are therefore compared with
 // the sum of the reported changes. Their difference may move only when a reconciliation finds something, or when cash changed
 // hands in a trade that is still a position drift. After a reconciliation with a current account state, they must equal the true
-// balances.
+// balances, apart from the transfers in transit. Another difference may hide only within the range of the pending transfers.
 #pragma once
 
-#include "tests/system/account_simulation/oracle.hpp"
+#include "tests/system/account_simulation/transfer_checks.hpp"
 
 namespace tally::account_simulation {
 
 class BalanceChecks {
  public:
-  BalanceChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+  BalanceChecks(const ModelBroker& broker, const Oracle& oracle, const TransferChecks& transfers)
+      : broker_(broker), oracle_(oracle), transfers_(transfers) {}
 
   void take(const Message& event);
   // The account could not apply a bust or correction, so only a reconciliation will find its effect.
   void miss_revision() { missed_revision_ = cause_for_drift_ = positions_may_move_ = cash_may_move_ = true; }
+  void expect_drift() { cause_for_drift_ = true; }
 
   // Call between inputs, while no entity is stopped.
   void check_against_reports();
@@ -27,6 +29,7 @@ class BalanceChecks {
 
   const ModelBroker& broker_;
   const Oracle& oracle_;
+  const TransferChecks& transfers_;
   Balances difference_;
   bool positions_may_move_ = false;
   bool cash_may_move_ = false;

@@ -142,10 +142,31 @@ void trade_silently(World& world, Random& random) {
   world.broker().change_silently(product, quantity, -market_value(product, world.broker().price(product), quantity));
 }
 
-void complete_transfers(World& world, Random&) {
-  if (!world.broker().has_transfers_in_transit()) return;
-  world.log().note("transfers arrive");
-  world.broker().complete_transfers();
+void complete_transfers(World& world, Random& random) {
+  for (const auto& [booking, amount] : std::map(world.broker().in_transit())) {
+    if (random.chance(50)) continue;
+    world.log().note("transfer arrives", amount);
+    world.broker().complete_transfer(booking);
+    if (!world.scenario().wire_fees || random.chance(60)) continue;
+    world.log().note("wire fee");
+    world.broker().change_silently({}, {}, -Money::whole(25));
+  }
+  if (random.chance(30)) world.confirm_moved_transfers();
+}
+
+// Later steps may open the market again.
+void withdraw_in_closed_market(World& world, Random& random) {
+  const auto found = world.oracle().subscriptions().find(some_subscription(world, random));
+  if (found == world.oracle().subscriptions().end()) return;
+  const InvestorId investor = found->second.investor;
+  InstrumentReported report = instrument_report(world, found->second.product);
+  report.trades = false;
+  world.report(report);
+  const Money amount = multiple_of(fraction_of(world.oracle().equity(investor), 9, 10), one_cent);
+  world.command(WithdrawFunds{world.next_key(), investor, amount, true});
+  if (random.chance(30)) return;
+  world.advance(200 * ns_per_s);
+  open_every_market(world);
 }
 
 }  // namespace
@@ -173,6 +194,7 @@ std::vector<Generator> broker_generators() {
       {"dividend, funding or fee", 4, Usage::off_book, {"VenueFactReported"}, book_cash_fact},
       {"unreported cash movement", 1, Usage::off_book, {}, change_cash_silently},
       {"unreported trade", 1, Usage::off_book, {}, trade_silently},
+      {"withdraw in a closed market", 1, Usage::sometimes, {}, withdraw_in_closed_market},
       {"transfers arrive", 3, Usage::always, {}, complete_transfers},
   };
 }

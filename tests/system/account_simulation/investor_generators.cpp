@@ -74,6 +74,11 @@ void withdraw(World& world, Random& random) {
   world.command(WithdrawFunds{world.next_key(), investor, amount_around(random, available), immediate});
 }
 
+void crash_during_payout(World& world, Random& random) {
+  world.node().crash_after(1 + random.below(25));
+  withdraw(world, random);
+}
+
 void withdraw_everything(World& world, Random& random) {
   for (const InvestorId investor : universe().investors)
     if (random.chance(70)) world.command(WithdrawFunds{world.next_key(), investor, Money::whole(10'000'000), true});
@@ -160,6 +165,7 @@ std::vector<Generator> investor_generators() {
   return {
       {"deposit", 5, Usage::always, {"DepositFunds"}, deposit},
       {"withdraw", 12, Usage::always, {"WithdrawFunds"}, withdraw},
+      {"crash during a payout", 2, Usage::sometimes, {}, crash_during_payout},
       {"withdraw everything", 1, Usage::sometimes, {"WithdrawFunds"}, withdraw_everything},
       {"cancel a withdrawal", 3, Usage::always, {"CancelWithdrawal"}, cancel_withdrawal},
       {"add a subscription", 3, Usage::always, {"AddSubscription"}, add_subscription},

@@ -31,8 +31,8 @@ std::vector<OpeningRow> some_opening_lots(AccountingWorld& world, InvestorId inv
 
 // Returns whether the import is booked.
 bool approve_import(AccountingWorld& world, const ImportBalances& command, Random& random) {
-  if (world.transfers().empty() || world.transfers().rbegin()->second.key != command.key) return true;
-  const std::uint64_t number = world.transfers().rbegin()->first;
+  if (!world.newest_request() || world.newest_request()->key != command.key) return true;
+  const std::uint64_t number = world.newest_request()->number;
   const InvestorId investor = command.rows.front().investor;
   if (random.chance(20)) world.command(CancelTransfer{world.next_key(), command.by, number});
   world.command(command);
@@ -109,10 +109,8 @@ void close_some_investor(AccountingWorld& world, Random& random) {
         if (const auto* done = std::get_if<InvestorClosed>(&event.body)) closed = closed || done->investor == investor;
   }
   if (!closed) return;
-  if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor})) {
-    world.command(CloseInvestor{world.next_key(), universe().operator_name, investor});
+  if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor}))
     for (int round = 0; round < 4; ++round) world.fill_and_deliver();
-  }
   check_closed(world, investor);
 }
 
@@ -130,8 +128,8 @@ void write_off_debtor(AccountingWorld& world, Random& random) {
   const Money total = world.oracle().total_equity(), owed = -world.oracle().equity(debtor);
   const WriteOffShortfall command{world.next_key(), universe().operator_name, debtor, "cannot be collected"};
   if (!world.command(command)) return;
-  if (!world.transfers().empty() && world.transfers().rbegin()->second.key == command.key)
-    world.command(AdvanceTransfer{world.next_key(), OperatorId("write-off-approver"), world.transfers().rbegin()->first});
+  if (world.newest_request() && world.newest_request()->key == command.key)
+    world.command(AdvanceTransfer{world.next_key(), OperatorId("write-off-approver"), world.newest_request()->number});
   world.command(command);
   if (owed <= Money{} || world.oracle().total_equity() != total || (total > owed && world.oracle().equity(debtor) != Money{}))
     violate("a write-off moves exactly the shortfall to the other investors", debtor, "owed", owed, "and has",

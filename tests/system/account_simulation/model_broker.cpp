@@ -203,19 +203,18 @@ bool ModelBroker::revise(const ExecutionId& execution, std::optional<Price> pric
 
 void ModelBroker::change_silently(ProductId product, Quantity quantity, Money amount) {
   cause_for_drift_ = true;
+  silent_amounts_.insert(abs(amount));
   apply(product, quantity, amount);
 }
 
 void ModelBroker::transfer(Money amount) { mark_reported(apply({}, {}, amount)); }
 
-void ModelBroker::delay_transfer(Money amount) {
-  change_silently({}, {}, -amount);
-  in_transit_.push_back(amount);
+void ModelBroker::delay_transfer(const BookingKey& booking, Money amount) {
+  apply({}, {}, -amount);
+  in_transit_[booking] = amount;
 }
 
-void ModelBroker::complete_transfers() {
-  for (const Money amount : std::exchange(in_transit_, {})) change_silently({}, {}, amount);
-}
+void ModelBroker::complete_transfer(const BookingKey& booking) { apply({}, {}, in_transit_.extract(booking).mapped()); }
 
 // ---- reports
 

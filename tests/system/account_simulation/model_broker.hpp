@@ -3,10 +3,13 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "tests/system/account_simulation/scenario.hpp"
 
 namespace tally::account_simulation {
+
+using BookingKey = std::pair<InvestorId, IdempotencyKey>;  // of a deposit or a payout
 
 struct Balances {
   Money cash;
@@ -86,9 +89,11 @@ class ModelBroker {
 
   // ---- deposits (positive) and withdrawals
   void transfer(Money amount);
-  void delay_transfer(Money amount);  // one that was just made does not show in the balance yet
-  void complete_transfers();
-  bool has_transfers_in_transit() const { return !in_transit_.empty(); }
+  void delay_transfer(const BookingKey& booking, Money amount);  // one that was just made does not show in the balance yet
+  void complete_transfer(const BookingKey& booking);
+  const std::map<BookingKey, Money>& in_transit() const { return in_transit_; }
+  // Whether an unreported change happens to have the amount of this transfer in transit.
+  bool has_change_like(const BookingKey& booking) const { return silent_amounts_.contains(abs(in_transit_.at(booking))); }
 
   // ---- reports
   std::vector<BrokerReport>& outbox() { return outbox_; }
@@ -143,7 +148,8 @@ class ModelBroker {
   std::vector<BrokerTrade> trades_;
   std::vector<VenueFactReported> facts_;
   std::vector<VenueStateRequested> queries_;
-  std::vector<Money> in_transit_;
+  std::map<BookingKey, Money> in_transit_;
+  std::set<Money> silent_amounts_;
   std::vector<BrokerReport> outbox_;
   bool cause_for_drift_ = false;
 };

@@ -3,6 +3,7 @@
 #include <ostream>
 
 #include "tests/system/account_simulation/accounting_world.hpp"
+#include "tests/system/account_simulation/payment_world.hpp"
 #include "tests/system/account_simulation/world.hpp"
 #include "tests/support/seed_rotation.hpp"
 
@@ -31,6 +32,8 @@ std::optional<Violation> run_scenario(const Scenario& scenario, HistoryLog& log)
   try {
     if (scenario.accounting)
       AccountingWorld(scenario, log).run();
+    else if (scenario.payments)
+      PaymentWorld(scenario, log).run();
     else
       World(scenario, log).run();
     return std::nullopt;

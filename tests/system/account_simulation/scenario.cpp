@@ -51,7 +51,9 @@ Scenario scenario_of(std::uint64_t seed) {
   scenario.reconcile_overlap_ms = random.chance(50) ? 60'000 : 0;
   const bool off_book = random.chance(70);
   const bool failures = random.chance(15);
-  scenario.slow_transfers = off_book && random.chance(25);
+  scenario.slow_transfers = random.chance(40);
+  scenario.wire_fees = off_book && random.chance(50);
+  scenario.confirms_early = off_book && random.chance(25);
 
   const auto add_steps = [&](std::string_view name, int count) {
     const auto index = std::ranges::find(generators(), name, &Generator::name) - generators().begin();

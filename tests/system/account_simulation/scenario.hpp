@@ -15,16 +15,19 @@ namespace tally::account_simulation {
 using account::Random;
 
 struct Step {
-  std::size_t generator = 0;  // index in generators() or accounting_generators()
+  std::size_t generator = 0;  // index in generators(), accounting_generators() or payment_generators()
   std::uint64_t seed = 0;
 };
 
 struct Scenario {
   std::uint64_t seed = 0;
   bool accounting = false;      // weeks of facts and fees at a reliable broker; it ignores the venue's settings
+  bool payments = false;        // weeks of deposits and payouts; it uses only `wire_fees`
   bool spot = false;            // a cash venue, which allows neither shorts nor credit; otherwise a margin venue
   bool reports_cash = true;     // the broker's account state includes its balance
   bool slow_transfers = false;  // deposits and withdrawals may reach the broker late
+  bool wire_fees = false;
+  bool confirms_early = false;  // the operator confirms each payout at once, even if it has not left
   bool has_guarantor = false;
   bool closes_out = false;
   bool checks_bookings = false;

@@ -24,7 +24,9 @@ bool SimulatedNode::has_open_intents() {
 }
 
 std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
-  const auto append = [this](const Entry& entry) { journal_.append(shard(), entry); };
+  const auto append = [this](const Entry& entry) {
+    if (!may_crash_ || --*entries_until_crash_ >= 0) journal_.append(shard(), entry);
+  };
   return std::make_unique<DeterministicHost>(account_program(), shard(), append, &journal_);
 }
 
@@ -52,7 +54,12 @@ void SimulatedNode::sequence(Message input) {
       capture_quote(product.product, messages);
   host_->watches().complete(input, messages);
   messages.push_back(std::move(input));
+  may_crash_ = entries_until_crash_ && !has_injected_failure_ && stopped().empty();
   host_->submit(std::move(messages), clock_);
+  if (!std::exchange(may_crash_, false) || *entries_until_crash_ > 0) return;
+  entries_until_crash_.reset();
+  has_crashed_ = true;
+  recover();
 }
 
 void SimulatedNode::submit(Message input) {
@@ -106,16 +113,27 @@ void SimulatedNode::restart(bool from_new_snapshot) {
     rows.pop_back();
   }
 
-  host_ = make_host();
-  host_->recover();
+  recover();
   for (const Journal::SnapshotRow& row : rows)
     if (host_->cell(row.entity).state_bytes() != row.state)
       violate("a restart restores every entity", text_of(row.entity), "has another state");
+}
+
+void SimulatedNode::recover() {
+  host_ = make_host();
+  has_injected_failure_ = false;
+  host_->recover();
   host_->watch_prices();
   host_->watches().see(market_.marks());
 }
 
+void SimulatedNode::end_injected_failure() {
+  has_injected_failure_ = false;
+  host_->on_fault(nullptr);
+}
+
 void SimulatedNode::inject_failure(const EntityRef& entity, std::uint32_t times) {
+  has_injected_failure_ = true;
   host_->on_fault([entity, times, input = Offset{}](const EntityRef& running, Offset offset, std::uint32_t attempt) mutable {
     if (running != entity) return std::string();
     if (input == 0) input = offset;

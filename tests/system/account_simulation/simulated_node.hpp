@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <utility>
 
 #include "actors/host/deterministic/deterministic_host.hpp"
 #include "node/account/admission/subscription_names.hpp"
@@ -31,11 +32,15 @@ class SimulatedNode {
 
   // Replaces the host with one that recovers from the journal, and checks that it has the same state.
   void restart(bool from_new_snapshot);
+  // The node dies after this many more journal entries, even within a cascade, and recovers from them. An injected failure
+  // postpones that. If take_crash() returns true, the caller must submit ShardStarted.
+  void crash_after(std::int64_t entries) { entries_until_crash_ = entries; }
+  bool take_crash() { return std::exchange(has_crashed_, false); }
   // Starts with a clock that is ahead. Its timers fire until the broker corrects it.
   void start_with_wrong_clock(std::int64_t ahead_ns);
   // The entity throws this many times on its next input. Three failures stop it.
   void inject_failure(const EntityRef& entity, std::uint32_t times);
-  void end_injected_failure() { host_->on_fault(nullptr); }
+  void end_injected_failure();
   const auto& stopped() const { return host_->core().state().stopped; }
 
   template <class E>
@@ -51,6 +56,7 @@ class SimulatedNode {
 
  private:
   std::unique_ptr<DeterministicHost> make_host();
+  void recover();
   void sequence(Message input);
   void capture_quote(ProductId product, std::vector<Message>& captured) const;
 
@@ -60,6 +66,10 @@ class SimulatedNode {
   MarketView market_;
   std::optional<QuoteStatus> quote_status_;
   SubscriptionNames names_;
+  std::optional<std::int64_t> entries_until_crash_;
+  bool may_crash_ = false;  // during the present input
+  bool has_crashed_ = false;
+  bool has_injected_failure_ = false;
   std::unique_ptr<DeterministicHost> host_;
 };
 

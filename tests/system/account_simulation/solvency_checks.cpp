@@ -12,15 +12,20 @@ constexpr Money rounding_tolerance = Money::from_units(5 * one_cent.units());
 
 void SolvencyChecks::take(const Message& event) {
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) {
-    if (transfer->amount < Money{}) return check_payout(transfer->investor, -transfer->amount);
-    unconfirmed_deposits_ += transfer->amount;
+    if (transfer->amount < Money{}) return check_payout(transfer->investor, transfer->key, -transfer->amount);
+    request_before_booking_ = last_request_;
+  }
+  if (const auto* step = std::get_if<TransferUpdated>(&event);
+      step && !step->by.empty() && step->transfer.is_recorded_deposit()) {
+    books_unverified_ = true;
     request_before_booking_ = last_request_;
   }
   if (const auto* payout = std::get_if<PayoutRequested>(&event))
-    request_before_payout_.try_emplace(payout->investor, last_request_);
-  if (const auto* settled = std::get_if<WithdrawalSettled>(&event)) request_before_payout_.erase(settled->investor);
+    request_before_payout_.try_emplace({payout->investor, payout->key}, last_request_);
+  if (const auto* settled = std::get_if<WithdrawalSettled>(&event))
+    request_before_payout_.erase({settled->investor, settled->key});
   if (const auto* held = std::get_if<PayoutHeld>(&event); held && held->action == PayoutHoldAction::deny)
-    request_before_payout_.erase(held->investor);
+    request_before_payout_.erase({held->investor, held->key});
   if (const auto* split = std::get_if<FillSplit>(&event)) take_fill(*split);
   if (const auto* request = std::get_if<VenueStateRequested>(&event)) last_request_ = request->request;
   if (const auto* confirmed = std::get_if<ConfirmPrice>(&event)) jumps_.erase(confirmed->product);
@@ -46,10 +51,10 @@ void SolvencyChecks::take(const Message& event) {
     if (unpriced && resolved->resolution == DriftResolution::explained_by_fills) books_unverified_ = true;
   }
   if (std::holds_alternative<VenueStateFolded>(event)) comparing_ = true;
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->severity == Severity::critical) {
-    if (alert->rule.text() == "CASH_MISSING") cash_alerted_ = true;
-    if (alert->rule.text() == "NEGATIVE_EQUITY") alerted_.emplace(alert->subject);
-  }
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CASH_MISSING")
+    cash_alerted_ = true;
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "NEGATIVE_EQUITY")
+    alerted_[InvestorId(alert->subject)] = alert->severity;
   if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount == Money{})
     alerted_.erase(shortfall->investor);
 }
@@ -59,11 +64,20 @@ void SolvencyChecks::take(const Message& event) {
 void SolvencyChecks::take_new_fact(const VenueFactReported& fact) {
   if (fact.quantity != Quantity{} || oracle_.entity_has_stopped()) return;
   for (const auto& [subscription, amount] : oracle_.shares_of(fact))
-    unassigned_.push_back({oracle_.subscriptions().at(subscription).investor, fact.product, false, amount});
+    unassigned_.push_back({oracle_.subscriptions().at(subscription).investor, fact.product, false, amount, fact});
 }
 
 void SolvencyChecks::take_fill(const FillSplit& split) {
+  // A late report of an earlier fill changes who held the product at the time of a cost.
+  std::map<ExecutionId, VenueFactReported> later;
+  for (const UnassignedShare& share : unassigned_)
+    if (share.fact && share.product == split.batch.product && split.at < share.fact->at)
+      later.emplace(share.fact->execution, *share.fact);
+  std::erase_if(unassigned_, [&](const UnassignedShare& share) { return share.fact && later.contains(share.fact->execution); });
+  for (const auto& [id, fact] : later) take_new_fact(fact);
+
   const BrokerTrade& trade = *broker_.trade(split.execution);
+  prices_[trade.report.product].insert(trade.report.last_price);
   if (trade.foreign_fee == Money{} || oracle_.entity_has_stopped()) return;
   for (const SplitRow& row : split.rows) {
     const Money traded = abs(market_value(trade.report.product, trade.report.last_price, row.quantity));
@@ -78,7 +92,7 @@ Money SolvencyChecks::own_equity(InvestorId investor) const {
   return oracle_.equity(investor) + std::min(pending, Money{});
 }
 
-// An operator's assignment is taken on trust until the broker's balance has been compared with it.
+// An operator's assignment or confirmation is taken on trust until the broker's balance has been compared with it.
 Money SolvencyChecks::account_equity() const {
   Money books;
   for (const auto& [investor, book] : oracle_.investors()) books += oracle_.equity(investor);
@@ -94,7 +108,7 @@ void SolvencyChecks::take_price_jump(ProductId product, Price before) {
     if (oracle_.holds(investor, product)) jump.holders.insert(investor);
 }
 
-void SolvencyChecks::check_payout(InvestorId investor, Money amount) const {
+void SolvencyChecks::check_payout(InvestorId investor, const IdempotencyKey& key, Money amount) const {
   // The account may value a position at its last fill, which is a market price too.
   Money tolerance = rounding_tolerance;
   for (const auto& [subscription, book] : oracle_.subscriptions()) {
@@ -106,9 +120,9 @@ void SolvencyChecks::check_payout(InvestorId investor, Money amount) const {
   if (account_equity() < -tolerance)
     violate("nobody is paid more than the account's equity at the broker", investor, "was paid", amount, "which leaves",
             account_equity());
-  if (cash_compared_ && reported_request_ <= std::max(request_before_booking_, request_before_payout_.at(investor)))
+  if (cash_compared_ && reported_request_ <= std::max(request_before_booking_, request_before_payout_.at({investor, key})))
     violate("a payout follows a reconciliation that began after its request and the last booking", investor, "was paid", amount);
-  if (cash_missing_) violate("nobody is paid while cash is missing", investor, "was paid", amount);
+  if (cash_missing_) violate("nobody is paid while more than 1 % is missing", investor, "was paid", amount);
   for (const ProductDefined& definition : universe().products)
     if (oracle_.has_position_drift(definition.product) && oracle_.holds(investor, definition.product))
       violate("a holder is not paid while a position drift is open", investor, "holds", definition.product);
@@ -121,20 +135,33 @@ void SolvencyChecks::check_payout(InvestorId investor, Money amount) const {
 
 void SolvencyChecks::check_cash_comparison(const ReconciliationCompleted& completed) {
   Money shortage = oracle_.total().cash - broker_.balances().cash;
-  if (shortage <= Money{} && !broker_.has_transfers_in_transit() && oracle_.open_drifts().empty()) unconfirmed_deposits_ = {};
   for (const auto& [number, drift] : oracle_.open_drifts()) {
     if (drift.kind == DriftKind::position) return;
     if (drift.kind == DriftKind::cash && drift.currency.empty() && drift.origin)
       shortage += drift.amount - drift.origin->unexplained;
   }
   books_unverified_ = false;
-  if (shortage - unconfirmed_deposits_ < one_cent) return;
+  shortage -= transfers_.pending_deposits();
+  if (shortage < one_cent) return;
   if (completed.clean || !cash_alerted_) violate("missing cash fails the reconciliation", "the broker lacks", shortage);
-  cash_missing_ = true;
+  note_peak_equity();
+  cash_missing_ = shortage > fraction_of(peak_equity_, 1, 100);
+}
+
+// The account measures a loss against its equity when it found the loss, at the prices that it had recorded.
+void SolvencyChecks::note_peak_equity() {
+  Money equity = oracle_.total().cash;
+  for (const auto& [product, quantity] : oracle_.total().positions) {
+    std::set<Price>& prices = prices_[product];
+    prices.insert(broker_.price(product));
+    equity += market_value(product, quantity > Quantity{} ? *prices.rbegin() : *prices.begin(), quantity);
+  }
+  peak_equity_ = std::max(peak_equity_, equity);
 }
 
 void SolvencyChecks::check_statement(const AccountStatement& statement) {
   comparing_ = false;
+  note_peak_equity();
   std::erase_if(unassigned_, [&](const UnassignedShare& share) {
     return std::ranges::none_of(oracle_.open_drifts(), [&](const auto& open) {
       const DriftDetected& drift = open.second;
@@ -147,7 +174,9 @@ void SolvencyChecks::check_statement(const AccountStatement& statement) {
     const Money shortfall = std::max(-oracle_.equity(line.investor), Money{});
     if (line.shortfall != shortfall)
       violate("a shortfall appears on the statement", line.investor, "shows", line.shortfall, "instead of", shortfall);
-    if (shortfall > Money{} && !alerted_.contains(line.investor) && !oracle_.input_was_quarantined())
+    const auto alert = alerted_.find(line.investor);
+    const bool is_alerted = alert != alerted_.end() && (alert->second == Severity::critical || shortfall < Money::whole(1));
+    if (shortfall > Money{} && !is_alerted && !oracle_.input_was_quarantined())
       violate("negative equity raises an alert at once", line.investor, "owes", shortfall);
 
     // The most that an immediate withdrawal could pay.

@@ -2,13 +2,14 @@
 #pragma once
 
 #include "node/views/statement.hpp"
-#include "tests/system/account_simulation/oracle.hpp"
+#include "tests/system/account_simulation/transfer_checks.hpp"
 
 namespace tally::account_simulation {
 
 class SolvencyChecks {
  public:
-  SolvencyChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+  SolvencyChecks(const ModelBroker& broker, const Oracle& oracle, const TransferChecks& transfers)
+      : broker_(broker), oracle_(oracle), transfers_(transfers) {}
 
   // Call after the oracle and the broker have taken the event.
   void take(const Message& event);
@@ -32,27 +33,31 @@ class SolvencyChecks {
     ProductId product;
     bool in_other_asset = false;
     Money amount;  // negative: a cost
+    std::optional<VenueFactReported> fact{};
   };
 
   void take_fill(const FillSplit& split);
-  void check_payout(InvestorId investor, Money amount) const;
+  void note_peak_equity();
+  void check_payout(InvestorId investor, const IdempotencyKey& key, Money amount) const;
   Money own_equity(InvestorId investor) const;  // less the investor's share of unassigned costs
   Money account_equity() const;
 
   const ModelBroker& broker_;
   const Oracle& oracle_;
+  const TransferChecks& transfers_;
   std::map<ProductId, PriceJump> jumps_;
   std::vector<UnassignedShare> unassigned_;
-  std::set<InvestorId> alerted_;  // of negative equity
+  std::map<InvestorId, Severity> alerted_;  // of negative equity
   std::uint64_t last_request_ = 0;
   std::uint64_t reported_request_ = 0;  // the newest that the broker has answered
   std::uint64_t request_before_booking_ = 0;
-  std::map<InvestorId, std::uint64_t> request_before_payout_;
+  std::map<BookingKey, std::uint64_t> request_before_payout_;
   bool cash_compared_ = false;
-  Money unconfirmed_deposits_;
+  std::map<ProductId, std::set<Price>> prices_;  // so far
+  Money peak_equity_;                            // of the books, at the best of those prices
   std::set<std::uint64_t> unpriced_drifts_;
-  bool comparing_ = false;  // the current input is an account state
-  bool cash_missing_ = false;
+  bool comparing_ = false;     // the current input is an account state
+  bool cash_missing_ = false;  // more than 1 % of the equity
   bool cash_alerted_ = false;
   bool books_unverified_ = false;
 };

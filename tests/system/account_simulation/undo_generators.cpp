@@ -218,8 +218,8 @@ std::vector<AccountingGenerator> undo_generators() {
 }
 
 void approve_reversal(AccountingWorld& world) {
-  if (world.transfers().empty()) return;
-  const Transfer& newest = world.transfers().rbegin()->second;
+  if (!world.newest_request()) return;
+  const Transfer& newest = *world.newest_request();
   if (newest.kind == TransferKind::reversal && newest.status == TransferStatus::requested && !newest.command.deposit)
     world.command(undo_steps::approval_of(newest, world.next_key()));
 }

@@ -22,8 +22,8 @@ World::World(const Scenario& scenario, HistoryLog& log)
       node_(now_),
       oracle_(broker_),
       mandates_(broker_, oracle_),
-      balances_(broker_, oracle_),
-      solvency_(broker_, oracle_),
+      balances_(broker_, oracle_, transfers_),
+      solvency_(broker_, oracle_, transfers_),
       isolation_(oracle_),
       views_(node_.journal(), oracle_) {}
 
@@ -54,7 +54,6 @@ void World::start() {
   settling_ = true;
   AccountConfigured account{
       universe().account, VenueId("broker"), "USD", one_cent, scenario_.reconcile_every_ms, scenario_.reconcile_overlap_ms};
-  account.cash_transit_ms = 600'000;  // settle() outlasts it, because a surplus cannot be assigned during a withdrawal's transit
   if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
   node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules, true});
   node_.submit(account);
@@ -75,7 +74,8 @@ void World::start() {
 bool World::is_settled() {
   const auto waits = [](const InvestorStatement& investor) { return investor.pending_withdrawal.has_value(); };
   const auto unassigned = [](const auto& drift) { return drift.second.kind != DriftKind::target_residual; };
-  return fully_reconciled_ && std::ranges::none_of(oracle_.open_drifts(), unassigned) &&
+  const bool is_posted = transfers_.pending_deposits() + transfers_.pending_payouts() == Money{} || !scenario_.reports_cash;
+  return fully_reconciled_ && is_posted && std::ranges::none_of(oracle_.open_drifts(), unassigned) &&
          std::ranges::none_of(statement().investors, waits);
 }
 
@@ -86,10 +86,11 @@ void World::settle() {
   random_ = Random(scenario_.seed);
   while (!node_.stopped().empty()) resume(EntityRef(node_.stopped().begin()->first));
   node_.end_injected_failure();
-  broker_.complete_transfers();
+  for (const auto& [booking, amount] : std::map(broker_.in_transit())) broker_.complete_transfer(booking);
 
   for (int round = 0; round < rounds_max; ++round) {
     let_broker_catch_up();
+    confirm_moved_transfers();
     fully_reconciled_ = false;
     command(RequestReconciliation{next_key(), "operator"});
     let_broker_catch_up();
@@ -142,7 +143,7 @@ void World::report(Message report) {
 }
 
 void World::deliver(std::size_t outbox_index) {
-  confirm_payouts();
+  if (scenario_.confirms_early) confirm_payouts_early();
   // Delivering a predecessor appends to the outbox, and may remove lost trades from it, so the report is found again by a mark.
   const std::uint64_t mark = broker_.outbox()[outbox_index].delivery = ++deliveries_;
   while (const std::optional<std::size_t> earlier = broker_.predecessor_of(outbox_index)) {
@@ -184,13 +185,21 @@ void World::miss_revision(const IdempotencyKey& key) {
   broker_.mark_unknown(revision->second);
 }
 
-// A loss limit's payout is an open transfer, which the books count as still at the broker until an operator confirms it.
-// This operator confirms it at once, so a slow payment must show as a drift like any other withdrawal.
-void World::confirm_payouts() {
+// A slow payment must then show as a drift.
+void World::confirm_payouts_early() {
   if (!node_.stopped().empty()) return;
-  const auto open = node_.state<Transfers>(node_.shard()).open;
-  for (const auto& [number, transfer] : open)
+  for (const auto& [number, transfer] : std::map(node_.state<Transfers>(node_.shard()).open)) {
+    if (transfer.status != TransferStatus::collected) continue;
+    if (broker_.in_transit().contains({transfer.investor, transfer.key})) balances_.expect_drift();
     submit(AdvanceTransfer{next_key(), universe().operator_name, number, TransferAction::confirm});
+  }
+}
+
+void World::confirm_moved_transfers() {
+  if (!node_.stopped().empty()) return;
+  for (const auto& [number, transfer] : std::map(node_.state<Transfers>(node_.shard()).open))
+    if (transfer.status >= TransferStatus::collected && !broker_.in_transit().contains({transfer.investor, transfer.key}))
+      submit(AdvanceTransfer{next_key(), universe().operator_name, number, TransferAction::confirm});
 }
 
 void World::let_broker_catch_up() {
@@ -267,6 +276,7 @@ void World::observe(const Message* input) {
     const AccountStatement& now = statement();
     views_.check_statement(now);
     if (!entries.empty()) views_.check_tables_and_topics(now);
+    transfers_.check_at_rest();
     balances_.check_against_reports();
     solvency_.check_statement(now);
     mandates_.check_loss_limits();
@@ -278,6 +288,9 @@ void World::observe(const Message* input) {
     isolation_.skip();
   }
   for (const Message* event : events) perform_effect(*event);
+  if (!node_.take_crash()) return;
+  log_.note("crash");
+  submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
 }
 
 void World::take_event(const Message& event, Time at) {
@@ -291,6 +304,7 @@ void World::take_event(const Message& event, Time at) {
   if (const auto* denial = std::get_if<CommandDenied>(&event)) miss_revision(denial->key);
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
     miss_revision(IdempotencyKey(alert->subject));
+  transfers_.take(event);
   mandates_.take(event);
   if (scenario_.closes_out) close_outs_.take(event);
   entries_.take(event, at);
@@ -328,7 +342,7 @@ void World::perform_effect(const Message& event) {
   const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event);
   if (transfer && scenario_.slow_transfers && !settling_ && random_.chance(25)) {
     log_.note("transfer in transit", transfer->amount);
-    broker_.delay_transfer(transfer->amount);
+    broker_.delay_transfer({transfer->investor, transfer->key}, transfer->amount);
   }
 }
 

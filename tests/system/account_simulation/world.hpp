@@ -36,6 +36,7 @@ class World {
   void advance(std::int64_t ns);
   void restart(bool from_new_snapshot);
   void resume(const EntityRef& entity);
+  void confirm_moved_transfers();
   void check_exports();
 
   // ---- state
@@ -61,7 +62,7 @@ class World {
   // Reads the new journal entries, checks them, and passes their effects to the broker. `input` is null if there was none.
   void observe(const Message* input);
   void take_event(const Message& event, Time at);
-  void confirm_payouts();
+  void confirm_payouts_early();
   void check_reconciliation(const VenueStateReported& state, std::span<const Message* const> events);
   void perform_effect(const Message& event);
   void miss_revision(const IdempotencyKey& key);
@@ -74,6 +75,7 @@ class World {
   ModelBroker broker_;
   SimulatedNode node_;
   Oracle oracle_;
+  TransferChecks transfers_{broker_, oracle_};
   MandateChecks mandates_;
   BalanceChecks balances_;
   SolvencyChecks solvency_;

@@ -1,0 +1,17 @@
+// An operator who follows the remedies of the account's tasks to the letter, in any order.
+//
+// The operator decides each condition from the broker's statement, and runs the command as it is printed. A sentence that the
+// operator does not know fails the history, and so does a denial that offers no way forward.
+#pragma once
+
+#include "tests/system/account_simulation/payment_world.hpp"
+
+namespace tally::account_simulation {
+
+// Reads the tasks again after each remedy. Stops early if all of them wait.
+void work_on_tasks(PaymentWorld& world, std::int64_t remedies_max);
+
+// Runs a `tally` command about `subject`. If the account suspects a duplicate, the operator answers truthfully.
+void run_command_line(PaymentWorld& world, const std::string& line, Movement* subject);
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,98 @@
+// Weeks of deposits and payouts through a slow bank. Prices are constant and trades are free, so only payments change equity.
+#pragma once
+
+#include "node/core/health.hpp"
+#include "tests/system/account_simulation/generators.hpp"
+#include "tests/system/account_simulation/payment_bank.hpp"
+
+namespace tally::account_simulation {
+
+class PaymentWorld {
+ public:
+  PaymentWorld(const Scenario& scenario, HistoryLog& log) : scenario_(scenario), log_(log) {}
+
+  void run();
+
+  // ---- actions
+  IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
+  // Returns the denial. The command's booking and its new transfer belong to `subject`.
+  std::optional<CommandDenied> command(Message command, Movement* subject = nullptr);
+  void reconcile();
+  void pass_hours(std::int64_t hours);
+  void move_now(Movement& movement);
+  // It moves within nine days, and may cost a wire fee.
+  void send_through_bank(Movement& transfer);
+  // The operator has paid the withdrawal with this key before the account has booked it.
+  void expect_payout(const IdempotencyKey& key, Movement& payout) { payouts_[key] = &payout; }
+  void set_broker_reachable(bool is_reachable);
+  // The operator works until no task is left. The books must then equal the bank's record.
+  void settle();
+
+  // ---- state
+  Time now() const { return now_; }
+  bool is_weekend() const { return (now_.ns / ns_per_day + 3) % 7 >= 5; }
+  Random& random() { return random_; }
+  PaymentBank& bank() { return bank_; }
+  SimulatedNode& node() { return node_; }
+  HistoryLog& log() { return log_; }
+  std::vector<HealthProblem> tasks();
+  InvestorStatement statement_for(InvestorId investor);
+  const std::set<std::uint64_t>& open_transfers() const { return open_transfers_; }
+  Movement& movement_of(std::uint64_t transfer) const;
+  bool has_left(InvestorId investor) const { return leavers_.contains(investor); }
+  static InvestorId manager() { return universe().investors.back(); }  // bears the losses, and never withdraws
+
+ private:
+  void open_account();
+  void show_market();
+  void submit(const Message& input);
+  void observe();
+  void deliver_reports();
+  void take_event(const Message& event);
+  void take_booking(const InvestorLedgerUpdated& booked);
+  void take_transfer(const TransferUpdated& updated);
+  void fill(const OrderCommanded& order);
+  void check_comparison();
+  void check_holds(const AccountStatement& statement);
+  void check_settled();
+
+  const Scenario& scenario_;
+  HistoryLog& log_;
+  Time now_{1'704'196'800 * ns_per_s};  // a Tuesday noon
+  Random random_{0};
+  PaymentBank bank_;
+  SimulatedNode node_{now_};
+  AccountMirror mirror_{node_.journal(), node_.shard()};
+  Offset observed_ = 0;
+  std::uint64_t keys_ = 0;
+
+  Quantity position_;
+  std::deque<Message> inputs_;  // that wait for the node
+  std::optional<VenueStateRequested> query_;
+  bool is_reachable_ = true;
+  bool is_market_closed_ = false;
+
+  Movement* subject_ = nullptr;
+  std::optional<CommandDenied> denial_;
+  std::map<IdempotencyKey, Movement*> payouts_;
+  std::map<std::uint64_t, Movement*> transfers_;
+  std::set<const Movement*> unlisted_;  // booked payouts without a transfer
+  std::set<std::uint64_t> open_transfers_;
+  std::set<InvestorId> leavers_;
+  std::set<IdempotencyKey> cut_by_holds_;  // withdrawals of more than was available
+  bool was_compared_ = false;              // by the last input
+  bool was_explained_ = true;              // by whole transfers, at that comparison
+  Money compared_equity_;                  // of the books, at that comparison
+  Money missing_;                          // at the previous comparison
+};
+
+struct PaymentGenerator {
+  int weight = 1;
+  Usage usage = Usage::always;
+  void (*generate)(PaymentWorld&, Random&) = nullptr;
+};
+
+const std::vector<PaymentGenerator>& payment_generators();
+Scenario payment_scenario_of(std::uint64_t seed);
+
+}  // namespace tally::account_simulation

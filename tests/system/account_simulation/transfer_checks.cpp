@@ -1,0 +1,46 @@
+#include "tests/system/account_simulation/transfer_checks.hpp"
+
+namespace tally::account_simulation {
+
+void TransferChecks::take(const Message& event) {
+  if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event)) {
+    pending_[{booked->investor, booked->key}] = booked->amount;
+    if (booked->amount < Money{} && has_balance_) unlisted_payouts_.insert({booked->investor, booked->key});
+  }
+  if (const auto* step = std::get_if<TransferUpdated>(&event)) {
+    const BookingKey booking{step->investor, step->transfer.key};
+    if (step->transfer.status == TransferStatus::collected) unlisted_payouts_.erase(booking);
+    if (step->transfer.status == TransferStatus::confirmed && !step->by.empty()) pending_.erase(booking);
+    if (!step->transfer.is_open() && pending_.contains(booking) && !oracle_.input_was_quarantined())
+      violate("a transfer is pending until it is posted", booking.second, "has ended without evidence");
+  }
+  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash) {
+    has_balance_ = true;
+    is_unexplained_ = completed->range->match == BalanceMatch::none;
+    for (const PendingTransfer& posted : completed->range->posted) take_posting(posted);
+  }
+  const auto* resolved = std::get_if<DriftResolved>(&event);
+  if (resolved && resolved->kind == DriftKind::cash && resolved->resolution == DriftResolution::assigned && is_unexplained_)
+    for (const auto& [booking, amount] : pending_) fitted_.insert(booking);
+}
+
+void TransferChecks::take_posting(const PendingTransfer& posted) {
+  const BookingKey booking{posted.investor, posted.key};
+  pending_.erase(booking);
+  if (broker_.in_transit().contains(booking) && !broker_.has_change_like(booking) && !fitted_.contains(booking))
+    violate("the balance posts only transfers that have moved", posted.key, "is still in transit");
+}
+
+void TransferChecks::check_at_rest() const {
+  if (!unlisted_payouts_.empty() && !oracle_.input_was_quarantined())
+    violate("every booked payout has a transfer", unlisted_payouts_.begin()->second, "has none");
+}
+
+Money TransferChecks::pending_total(int direction) const {
+  Money total;
+  for (const auto& [booking, amount] : pending_)
+    if (sign(amount) == direction) total += abs(amount);
+  return total;
+}
+
+}  // namespace tally::account_simulation

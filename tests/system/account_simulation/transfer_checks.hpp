@@ -1,0 +1,32 @@
+// An independent list of the pending deposits and payouts, and the checks of how they enter and leave the account's list.
+#pragma once
+
+#include "tests/system/account_simulation/oracle.hpp"
+
+namespace tally::account_simulation {
+
+class TransferChecks {
+ public:
+  TransferChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+
+  void take(const Message& event);
+  // Call between inputs, while no entity is stopped.
+  void check_at_rest() const;
+
+  Money pending_deposits() const { return pending_total(1); }
+  Money pending_payouts() const { return pending_total(-1); }
+
+ private:
+  Money pending_total(int direction) const;
+  void take_posting(const PendingTransfer& posted);
+
+  const ModelBroker& broker_;
+  const Oracle& oracle_;
+  std::map<BookingKey, Money> pending_;  // a payout is negative
+  std::set<BookingKey> unlisted_payouts_;
+  std::set<BookingKey> fitted_;  // an operator has assigned an inexact difference, so the rest of it equals such transfers
+  bool is_unexplained_ = false;
+  bool has_balance_ = false;
+};
+
+}  // namespace tally::account_simulation
