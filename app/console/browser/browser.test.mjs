@@ -93,7 +93,7 @@ test('A withdrawal refuses a decimal comma, and moves no money before it is conf
   await page.getByText('Withdraw 12.50 USD from the funds of bob?').waitFor();
   assert.equal(withdrawn(), before);
   await page.getByRole('button', { name: 'Confirm withdrawal' }).click();
-  await page.getByText('Collected 12.50').waitFor();
+  await page.getByText('Withdrawal requested').waitFor();
   assert.equal((withdrawn() - before).toFixed(2), '12.50');
 });
 
@@ -152,7 +152,8 @@ test('Two investors see nothing of each other', { timeout: 300_000 }, async () =
     page.on('websocket', (socket) => socket.on('framereceived', (frame) => heard.push(String(frame.payload))));
     await page.reload();
     await page.locator('nav a').first().waitFor();
-    for (const link of await page.locator('nav a').evaluateAll((all) => all.map((one) => one.href))) {
+    await visit(page, 'investors');
+    for (const link of await page.locator('nav a, footer a').evaluateAll((all) => all.map((one) => one.href))) {
       await visit(page, link.split('#/demo/')[1]);
       assert.ok(!new RegExp(`\\b${other}\\b`).test(await page.locator('body').innerText()), `${name} sees ${other} at ${link}`);
     }
@@ -176,7 +177,7 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   await confirm(page, { 'Display name': '<i>安</i>' });
   await page.getByRole('heading', { name: '<i>安</i>' }).waitFor();
 
-  await open('transfers');
+  await open('money');
   await page.getByRole('button', { name: 'Policy…' }).click();
   await page.getByLabel('Track deposits').check();
   await confirm(page, {});

@@ -7,7 +7,8 @@ import { eventually, visit } from './fixture.mjs';
 const options = { timeout: 120_000 };
 
 async function download(page, label) {
-  const button = page.getByRole('button', { name: `Download CSV: ${label}`, exact: true });
+  await page.getByText('Export', { exact: true }).click();
+  const button = page.getByRole('button', { name: `${label} (CSV)`, exact: true });
   const [file] = await Promise.all([page.waitForEvent('download'), button.click()]);
   const lines = readFileSync(await file.path(), 'utf8')
     .slice(1)
@@ -38,7 +39,7 @@ export function chart_tests(world) {
     await page.getByRole('button', { name: 'Return', exact: true }).click();
     await page.getByLabel('Benchmark').selectOption({ index: 1 });
     await shows(page.getByRole('img', { name: /^Return curve/ }), '--series-0');
-    const curve = await download(page, 'Equity of ann');
+    const curve = await download(page, 'Equity curve');
     const equity = world.json('statement', 'ann').investors[0].virtual_capital;
     assert.ok(Math.abs(curve.at(-1)[1] - equity) <= 0.005, `${curve.at(-1)} does not end at ${equity}`);
 

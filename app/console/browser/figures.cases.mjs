@@ -8,7 +8,7 @@ const unsigned = (text) => text.replace(/^-/, '');
 const leaves = (value) => (value && typeof value === 'object' ? Object.values(value).flatMap(leaves) : [String(value)]);
 
 export function figure_tests(world) {
-  test('Every figure on the money screens comes from the command line or a read of trades', { timeout: 300_000 }, async () => {
+  test('Every figure on the money screens comes from the command line or the API', { timeout: 300_000 }, async () => {
     world.tally('investor', 'deposit', 'ann', '90000');
     const statement = world.json('statement');
     const returns = world.json('returns');
@@ -31,8 +31,9 @@ export function figure_tests(world) {
       },
       risk: {
         '.room-left': [risk.usage.gross_exposure, risk.usage.drawdown, risk.usage.daily_loss],
-        '.source-pnl': [...statement.sources.map(({ net }) => net), ...exposures],
+        '.source-pnl': statement.sources.map(({ net }) => net),
       },
+      strategies: { table: [...statement.sources.map(({ net }) => net), ...exposures] },
     };
     const page = await world.page('ada');
     // The command line has no list of trades, so tests/system/python/trades_test.py checks these reads.
@@ -43,7 +44,7 @@ export function figure_tests(world) {
     };
     const paths = ['trades/open', 'investors/ann/trades', `sources/${held.source}/trades`, `sources/${held.source}/statistics`];
     const served = [(await read('investors/ann/statement')).row.withdrawable_without_sales];
-    for (const path of paths) served.push(await read(path));
+    for (const path of ['positions', 'investors', 'performance/sources', ...paths]) served.push(await read(path));
     const record = world.json('returns', '--source', held.source);
     const printed = new Set(leaves([statement, returns, risk, history, monthly, record, served]).map(unsigned));
     for (const [screen, places] of Object.entries(screens)) {

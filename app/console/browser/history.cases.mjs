@@ -22,6 +22,7 @@ export function history_tests(world) {
     for (const amount of amounts) world.tally('investor', 'deposit', 'ivy', String(amount));
     world.add_user(world.data, 'ivy', 'investor', 'ivy');
     const page = await world.page('ivy');
+    await page.getByRole('link', { name: 'Activity' }).click();
     const newest = await column(page, 'Cash movements', 3, (cells) => cells.length === 20);
     await page.getByRole('button', { name: 'Older' }).click();
     const oldest = await column(page, 'Cash movements', 3, (cells) => cells.length === 5);
@@ -42,7 +43,7 @@ export function history_tests(world) {
     const fills = await (await page.request.get(`${world.url}v1/accounts/demo/fills?investor=ann&limit=1000`)).json();
     const expected = fills.rows.filter(({ at }) => at >= '2024-01-02T02' && at < '2024-01-02T05');
     assert.ok(expected.length > 0 && expected.length < fills.rows.length);
-    const matches = (cells) => cells.join() === expected.map(({ subscription }) => subscription).join();
+    const matches = (cells) => cells.join() === expected.map(({ investor }) => investor).join();
     await column(page, 'Fills', 2, matches);
     await page.reload();
     await column(page, 'Fills', 2, matches);

@@ -15,6 +15,8 @@ async function photograph(page, name, path, settle_ms = 1500) {
 const world = new World();
 try {
   await world.begin('2400');
+  const names = { ann: 'Ann Smith', bob: 'Bob Okafor', fay: 'Fay Lindqvist' };
+  for (const [investor, name] of Object.entries(names)) world.tally('investor', 'name', investor, name);
   const page = await world.page('ada');
   const screens = { now: 'now', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts' };
   for (const [name, path] of Object.entries(screens)) await photograph(page, name, path);

@@ -1,7 +1,7 @@
 // The pages of investors and providers, the menu, and the tree of a drill.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fill, press, shows, visit } from './fixture.mjs';
+import { confirm, fill, press, shows, visit } from './fixture.mjs';
 
 const limit = { timeout: 300_000 };
 
@@ -19,9 +19,10 @@ export function role_tests(world) {
   test('An investor starts with their performance, and has the time bar only on the technical screens', limit, async () => {
     const page = await world.page('ann');
     const [header, bar] = [page.locator('header .status'), page.getByRole('group', { name: 'Time', exact: true })];
-    await shows(page.locator('main'), /Total return .*% Change on 2 Jan 2024 .*% Allocation .* Monthly returns 2024 Jan \S+ %/);
-    for (const screen of ['why', 'actors']) {
-      await visit(page, screen);
+    await shows(page.locator('main'), /Total return .*% Change on 2 Jan 2024 .*% Deposits .* Holdings .* Statements/);
+    for (const screen of ['Trade trace', 'Actors']) {
+      await visit(page, 'investors');
+      await page.getByRole('link', { name: screen }).click();
       await bar.waitFor();
       await shows(header, /Node .* Leader/);
     }
@@ -30,6 +31,7 @@ export function role_tests(world) {
     await visit(page, 'investors');
     await bar.waitFor({ state: 'detached' });
     assert.doesNotMatch(await header.innerText(), /Node|Leader/);
+    await page.getByRole('link', { name: 'Performance' }).click();
     await page.getByRole('link', { name: 'Jan', exact: true }).click();
     await shows(page.locator('main option:checked'), /Jan 2024/);
     await fill(page, { Period: 'Other dates…', 'First day': '2024-01-01', 'Last day': '2024-01-02' });
@@ -39,6 +41,31 @@ export function role_tests(world) {
     await visit(page, 'investors?at=900');
     await press(bar, 'Back to live');
     await bar.waitFor({ state: 'detached' });
+  });
+
+  test('An investor’s page fits in 1,600 px on a phone, with the payment instructions as plain text', limit, async () => {
+    const text = 'Example Bank\nIBAN DE00 1234 5678\n<b>Reference:</b> your name';
+    const manager = await world.page('ada');
+    await visit(manager, 'transfers');
+    await manager.waitForURL(/#\/demo\/money/);
+    await press(manager, 'Payment instructions…');
+    await confirm(manager, { 'Bank details': text });
+    const page = await world.page('ann', { viewport: { width: 375, height: 800 } });
+    assert.equal(await page.locator('.payment-instructions p').innerText(), text);
+    await page.getByRole('img', { name: /^Equity curve/ }).waitFor();
+    assert.ok((await page.evaluate(() => document.documentElement.scrollHeight)) <= 1600);
+  });
+
+  test('The list of strategies has each provider’s results, and leads to its deliveries', limit, async () => {
+    const page = await world.page('ada');
+    await visit(page, 'strategies');
+    const row = page.getByRole('row', { name: /^crossing/ });
+    await row.locator('.sparkline').waitFor();
+    const listed = await row.locator('data').evaluateAll((all) => all.map(({ value }) => value));
+    assert.equal(listed.length, 4);
+    await row.getByRole('link').click();
+    for (const figure of listed.slice(1)) await page.locator(`.figures data[value="${figure}"]`).first().waitFor();
+    await shows(page.getByRole('table', { name: 'Deliveries' }), /Accepted/);
   });
 
   test('An operator has node names and the time bar only on the technical screens, or at a past moment', limit, async () => {
@@ -83,7 +110,7 @@ export function role_tests(world) {
       if (delayed) await route.fulfill({ json: phases });
       else delayed = route;
     });
-    const [link, tree] = [page.locator('#menu a[href$="/drills"]'), page.locator('.tree')];
+    const [link, tree] = [page.locator('.screen-tabs a[href$="/drills"]'), page.locator('.tree')];
     assert.ok(await link.isHidden());
     await visit(page, 'drills/77');
     await link.waitFor();

@@ -6,15 +6,23 @@ import { eventually, log_in, visit } from './fixture.mjs';
 
 const widths = [375, 1100, 1440];
 
-/** `details` are screens that the menu does not list. The roles share most screens, so they divide the themes and widths. */
+/** `details` are screens outside the menu and its tabs. The roles share most screens, so they divide the themes and widths. */
 const visitors = [
   {
     name: 'ada',
     theme: 'light',
     axe_width: 1440,
-    details: ['investors/ann/ann-btc', 'why/ann-btc%231', 'actors?actor=subscription/ann-btc', 'journal/900', 'people/ada'],
+    details: [
+      'now?position=BTC-USD',
+      'investors/ann/ann-btc',
+      'strategies/crossing',
+      'why/ann-btc%231',
+      'actors?actor=subscription/ann-btc',
+      'journal/900',
+      'people/ada',
+    ],
   },
-  { name: 'ann', theme: 'dark', axe_width: 375, details: ['investors/ann/ann-btc'] },
+  { name: 'ann', theme: 'dark', axe_width: 375, details: ['investors/ann/ann-btc', 'why', 'actors'] },
   { name: 'pat', theme: 'dark', axe_width: 1440, details: [] },
 ];
 
@@ -28,10 +36,13 @@ export function screen_tests(world) {
       await page.getByRole('button', { name: 'Log in' }).waitFor();
       problems.push(...(await accessibility_problems(page)));
       await log_in(page, name);
-      const menu = await page.locator('#menu li a').evaluateAll((links) => links.map(({ hash }) => hash.replace('#/demo/', '')));
-      assert.ok(menu.length > 1);
-      for (const path of [...menu, ...details]) {
+      const paths_of = (links) => page.locator(links).evaluateAll((all) => all.map(({ hash }) => hash.replace('#/demo/', '')));
+      const menu = await paths_of('#menu li a');
+      assert.ok(menu.length > 1 && menu.length <= 14);
+      const paths = new Set([...menu, ...details]);
+      for (const path of paths) {
         await visit(page, path);
+        if (menu.includes(path)) for (const tab of await paths_of('main .tabs a')) paths.add(tab);
         for (const width of widths) {
           await page.setViewportSize({ width, height: 900 });
           await eventually(async () => (await layout_problems(page)).join(), `${path} at ${width} px`); // charts resize later

@@ -8,7 +8,7 @@ const press = (page, name) => page.getByRole('button', { name, exact: true }).cl
 
 async function send_from_list(page, hasText) {
   await visit(page, 'now');
-  await page.locator('#menu a', { hasText: 'Transfers' }).locator('.task-count').waitFor();
+  await page.locator('#menu a', { hasText: 'Money' }).locator('.task-count').waitFor();
   const row = page.locator('.tasks li', { hasText });
   for (const step of ['Mark as sent…', 'Seen at the broker…']) {
     await press(row, step);
@@ -44,7 +44,7 @@ export function task_tests(world) {
     await confirm(page, { Investor: 'ida' });
     assert.equal(equity(), '0');
     await send_from_list(page, '600.00 by ida');
-    await visit(page, 'reconciliation');
+    await visit(page, 'money');
     await press(page, 'Reconcile now');
     await page.getByText('Reconciliation is clean').waitFor();
   });

@@ -67,11 +67,15 @@ export function user_tests(world) {
     const [url, message] = [await dialog.getByLabel('Webhook URL').inputValue(), await dialog.locator('pre').innerText()];
     const send = async (body) => (await fetch(url, { method: 'POST', body })).status;
     const exit = message.replace('{{strategy.prev_market_position}}', 'long').replace(/{{.*?}}/g, 'flat');
-    assert.deepEqual([await send(message), await send(exit)], [400, 200]);
+    const partial_exit = message.replace(/{{.*?}}/g, 'long');
+    assert.deepEqual([await send(message), await send(partial_exit), await send(exit)], [400, 200, 200]);
     await press(dialog, 'Done');
-    await shows(page.getByRole('table', { name: 'Deliveries for charts' }), /Refused.*placeholder.*Accepted BTC-USD flat/);
+    await page.getByRole('link', { name: 'Deliveries and results of charts' }).click();
+    const outcomes = /Ignored.*Partial exits.*Refused.*placeholder.*Accepted BTC-USD flat/;
+    await shows(page.getByRole('table', { name: 'Deliveries' }), outcomes);
     assert.deepEqual(await layout_problems(page), []);
 
+    await visit(page, 'people/paul');
     await press(page, 'Reset password…');
     await dialog.getByLabel('Also revoke').check();
     await press(dialog, 'Create link');

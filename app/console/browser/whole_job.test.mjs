@@ -54,7 +54,7 @@ async function invite_investor(fixture, manager) {
 }
 
 async function book(manager, fields) {
-  await visit(manager, 'facts');
+  await visit(manager, 'money');
   await press(manager, 'Book…');
   await confirm(manager, fields);
 }
@@ -98,8 +98,9 @@ test('A manager takes a new account from its first product to its first month en
 
   // 8,000 × 1 % ÷ 5 % buys 15 shares at 101. They are worth 103 on 26 January.
   await strategy.play_prices(manager, '2024-01-26');
-  await shows(investor.getByRole('region', { name: 'Allocation' }), /ACME 1,545\.00 15\.4 %/);
   await shows(equity(investor), /^10,030\.00/);
+  await visit(investor, 'investors?show=performance');
+  await shows(investor.getByRole('region', { name: 'Allocation' }), /ACME 1,545\.00 15\.4 %/);
   await shows(
     investor.getByRole('table', { name: 'Open positions' }),
     /ACME trend Long 15 .* 101\.00 103\.00 \+30\.00 \+1\.98 % 95\.95 no order/,
@@ -109,12 +110,13 @@ test('A manager takes a new account from its first product to its first month en
   await manager.getByRole('table', { name: 'Live result and backtest' }).waitFor();
   await shows(manager.locator('main'), /^(?!.*Net P&L.*Net P&L).*Net P&L \+30\.00/);
 
+  await visit(investor, 'investors');
   await book(manager, { 'Ex-date': '2024-01-25', Product: 'ACME', 'Amount per share': '0.40', 'Pay date': '2024-01-29' });
   await shows(equity(investor), /^10,036\.00/);
 
   await book(manager, { Kind: 'Account charge', Date: '2024-01-26', 'Amount charged': '250' });
   await shows(equity(investor), /^9,786\.00/);
-  await visit(manager, 'undo');
+  await visit(manager, 'money');
   await press(manager.locator('tr', { hasText: 'charge' }), 'Undo…');
   await confirm(manager, { Reason: 'It belongs to another account' });
   await shows(equity(investor), /^10,036\.00/);
@@ -123,6 +125,7 @@ test('A manager takes a new account from its first product to its first month en
   await shows(investor.getByRole('region', { name: 'Equity', exact: true }), /7,036\.00 USD Total return \+36\.00 \+0\.36 %/);
 
   await strategy.play_prices(manager, '2024-02-05');
+  await visit(investor, 'investors?show=activity');
   await shows(investor.getByRole('table', { name: 'Bookings' }), /29 Jan 2024 Dividend ACME/);
   await visit(manager, 'now');
   await task(manager, 'PERIOD_TO_CLOSE').getByRole('link').click();
@@ -130,19 +133,24 @@ test('A manager takes a new account from its first product to its first month en
 
   // The shares ended January at 105.50.
   await shows((await open_statement(investor, 'Jan 2024 (closed)')).locator('body'), /Ann Smith.*Closing equity 7,073\.50/);
-  await visit(manager, 'reconciliation');
+  await visit(manager, 'money');
   await press(manager, 'Reconcile now');
   await manager.getByText('Reconciliation is clean').waitFor();
+  await shows(manager.locator('main'), /Broker last checked: \d Feb 2024 .* No differences/);
   await visit(manager, 'now');
   await eventually(async () => (await manager.locator('.tasks li').allInnerTexts()).join(), 'tasks remain');
 
-  await visit(manager, 'investors');
+  await visit(manager, 'risk');
   const dialogs = { 'Protective stop…': { 'signal source': 'trend' }, 'Close-out…': {}, 'Guarantor…': { Investor: 'ann-smith' } };
   for (const [button, fields] of Object.entries(dialogs)) {
     await press(manager, button);
     await confirm(manager, fields);
   }
-  await shows(manager.locator('main'), /Protective stop, by ada.* Close-out, by ada.* The guarantor ann-smith/);
-  await visit(investor, 'investors');
+  await shows(manager.locator('main'), /Protective stop, by ada.* Close-out, by ada.* The guarantor Ann Smith/);
+  await visit(investor, 'investors?show=performance');
   await shows(investor.getByRole('table', { name: 'Open positions' }), /At broker ACME .* 95\.95 \S+ % 75\.75 15/);
+  await visit(manager, 'now');
+  await shows(manager.locator('dl.figures'), /Open orders 1/);
+  await manager.getByRole('link', { name: 'ACME' }).click();
+  await shows(manager.getByRole('table', { name: 'Investors in ACME' }), /Ann Smith trend Long 15/);
 });

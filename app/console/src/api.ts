@@ -710,6 +710,8 @@ export interface HoldingRow {
   multiplier: Decimal;
   group?: string;
   auto_convert: boolean;
+  reason: string;
+  needs_attention: boolean;
 }
 
 export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command" | "conversion" | "protective_stop";
@@ -802,6 +804,8 @@ export interface InvestorRow {
   income: Decimal;
   receivable: Decimal;
   payable: Decimal;
+  other_pnl: Decimal;
+  fee_income: Decimal;
 }
 
 export interface InvestorToClose {
@@ -1085,6 +1089,18 @@ export interface Overview {
   open_alerts: number;
   open_transfers: number;
   foreign_cash: CurrencyAmount[];
+  reconciled_at?: Instant;
+  suspense: Decimal;
+  open_orders: number;
+}
+
+export interface PaymentInstructions {
+  text: string;
+}
+
+export interface PaymentInstructionsChange {
+  base: string;
+  text: string;
 }
 
 export type PaymentKind = "deposit" | "withdrawal" | "reversal" | "allocation" | "release";
@@ -1202,6 +1218,8 @@ export interface PositionRow {
   drift: Decimal;
   broker?: Decimal;
   differs: boolean;
+  unrealized: Decimal;
+  holders: number;
 }
 
 export interface PositionStop {
@@ -1495,6 +1513,13 @@ export interface SourcePnlRow {
   strategy: boolean;
 }
 
+export interface SourceReturn {
+  source: string;
+  time_weighted?: Decimal;
+  max_drawdown?: Decimal;
+  curve: Decimal[];
+}
+
 export interface SourceStatistics {
   trades?: Whole;
   win_rate?: Decimal;
@@ -1547,8 +1572,9 @@ export interface StatementRow {
   unconfirmed_income: Decimal;
   pending_deposits: Decimal;
   suspense: Decimal;
-  currency: string;
+  fee_income: Decimal;
   withdrawable_without_sales: Decimal;
+  currency: string;
 }
 
 export interface StatusProblem {
@@ -1873,6 +1899,7 @@ export interface Reads {
   "investors/{investor}/performance": PerformanceReport;
   "sources/{source}/performance": PerformanceReport;
   "performance/investors": InvestorReturn[];
+  "performance/sources": SourceReturn[];
   "sources/{source}/equity": EquityChartPoint[];
   "trades/open": OpenTradeRow[];
   "investors/{investor}/trades": ClosedTradeRow[];

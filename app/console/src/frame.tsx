@@ -1,12 +1,14 @@
 // The frame around every screen: menu, account, search, status, Halt and the time bar.
 import { useEffect, useRef, useState } from 'react';
 import type { AccountHere } from './api';
+import { ExportList, ExportMenu } from './parts/csv_download';
+import { InvestorNames } from './parts/investor_name';
 import { useFetched } from './request';
 import { places_of } from './decimal';
 import { Mark } from './login';
 import { Help, useKeys } from './keys';
 import { useMe } from './me';
-import { Menu } from './menu';
+import { Menu, ScreenTabs } from './menu';
 import { AccountZone } from './parts/calendar';
 import { Currency, MoneyPlaces } from './parts/figures';
 import { Empty, Loading, Refused } from './parts/shown';
@@ -30,6 +32,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const screens = screens_of(me.role);
   const screen = screens.find(({ name }) => name === route.screen) ?? screens[0];
   const [open, set_open] = useState<'search' | 'help' | 'menu'>();
+  const [export_list, set_export_list] = useState<HTMLElement | null>(null);
   const main = useRef<HTMLElement>(null);
   const close = (): void => set_open(undefined);
   useKeys(screens, set_open);
@@ -39,6 +42,10 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
     () => set_loading(!all.some(({ account, caught_up }) => account === route.account && caught_up)),
     [all, route.account],
   );
+
+  useEffect(() => {
+    if (route.screen === 'money') go({}, true); // replaces an old address
+  }, [route]);
 
   const first = all[0]?.account;
   useEffect(() => {
@@ -80,6 +87,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         <button className="find" onClick={() => set_open('search')}>
           Search<kbd>/</kbd>
         </button>
+        <ExportMenu list={set_export_list} />
         <TradingMode />
         <StatusIndicator nodes={screen?.node_names} />
         <Stop />
@@ -121,11 +129,16 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
       </nav>
       <main id="main" ref={main} tabIndex={-1}>
         <StatusBanners />
+        <ScreenTabs groups={menu_of(me.role)} current={screen} />
         {route.account && screen ? (
           <MoneyPlaces.Provider value={unit && unit !== '0' ? places_of(unit) : 2}>
             <Currency.Provider value={currency}>
               <AccountZone.Provider value={time_zone || 'UTC'}>
-                <screen.view key={`${route.account}/${screen.name}`} />
+                <ExportList.Provider value={export_list}>
+                  <InvestorNames>
+                    <screen.view key={`${route.account}/${screen.name}`} />
+                  </InvestorNames>
+                </ExportList.Provider>
               </AccountZone.Provider>
             </Currency.Provider>
           </MoneyPlaces.Provider>

@@ -1,46 +1,41 @@
-// The links to a role's screens, in groups.
-import { useEffect, useState } from 'react';
+// The links to a role's screens: the menu, and the tabs of an entry that has several screens.
 import { to } from './route';
-import type { Screen, ScreenGroup } from './screens';
+import type { MenuEntry, Screen } from './screens';
 import { TaskCount } from './status';
 
-type Props = { current: Screen | undefined; close: () => void };
+type Props = { groups: MenuEntry[][]; current: Screen | undefined };
 
-export const Menu = ({ groups, ...rest }: Props & { groups: ScreenGroup[] }): JSX.Element => (
+const contains = ({ screens }: MenuEntry, screen: Screen | undefined): boolean => screens.some((each) => each === screen);
+
+export const Menu = ({ groups, current, close }: Props & { close: () => void }): JSX.Element => (
   <>
-    {groups.map((group) =>
-      group.title ? <Group key={group.title} of={group} {...rest} /> : <Links key="" screens={group.screens} {...rest} />,
-    )}
+    {groups.map((entries) => (
+      <ul key={entries[0]?.title}>
+        {entries.map((entry) => (
+          <li key={entry.title}>
+            <a href={to(entry.screens[0].name)} aria-current={contains(entry, current) ? 'page' : undefined} onClick={close}>
+              {entry.title}
+              <TaskCount screens={entry.screens.map(({ name }) => name)} />
+              <kbd>g {entry.screens[0].key}</kbd>
+            </a>
+          </li>
+        ))}
+      </ul>
+    ))}
   </>
 );
 
-/** A collapsed group opens when the user arrives at one of its screens. */
-function Group({ of: { title, collapsed, screens }, current, close }: Props & { of: ScreenGroup }): JSX.Element {
-  const [open, set_open] = useState(!collapsed);
-  const inside = screens.find((screen) => screen === current);
-  useEffect(() => {
-    if (inside) set_open(true);
-  }, [inside]);
+export function ScreenTabs({ groups, current }: Props): JSX.Element | null {
+  const entry = groups.flat().find((each) => contains(each, current));
+  if (!entry || entry.screens.length === 1) return null;
   return (
-    <details open={open} onToggle={(event) => set_open(event.currentTarget.open)}>
-      <summary>
-        {title} {!open && screens.map(({ name }) => <TaskCount key={name} screen={name} />)}
-      </summary>
-      <Links screens={screens} current={current} close={close} />
-    </details>
+    <nav className="tabs screen-tabs" aria-label={entry.title}>
+      {entry.screens.map(({ name, title }) => (
+        <a key={name} href={to(name)} aria-current={name === current?.name ? 'page' : undefined}>
+          {title}
+          <TaskCount screens={[name]} />
+        </a>
+      ))}
+    </nav>
   );
 }
-
-const Links = ({ screens, current, close }: Props & { screens: Screen[] }): JSX.Element => (
-  <ul>
-    {screens.map(({ name, title, key }) => (
-      <li key={name}>
-        <a href={to(name)} aria-current={name === current?.name ? 'page' : undefined} onClick={close}>
-          {title}
-          <TaskCount screen={name} />
-          <kbd>g {key}</kbd>
-        </a>
-      </li>
-    ))}
-  </ul>
-);

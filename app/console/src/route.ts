@@ -9,13 +9,18 @@ export type Route = {
   query: URLSearchParams; // the screen's own choices, without `at`
 };
 
+/** The screens that Money has replaced. Bookmarks and the table of problem codes still name them. */
+export const current_screen = (name: string): string =>
+  ['transfers', 'undo', 'facts', 'reconciliation'].includes(name) ? 'money' : name;
+
 export function read(hash: string): Route {
   const [path = '', asked = ''] = hash.replace(/^#\/?/, '').split('?', 2);
   const [account = '', screen = '', ...rest] = path.split('/').map(decoded);
   const query = new URLSearchParams(asked);
   const at = query.get('at') ?? undefined;
   query.delete('at');
-  return { account, screen, rest: rest.filter((part) => part !== ''), at, query };
+  if (screen === 'facts' || screen === 'transfers') query.set('show', screen);
+  return { account, screen: current_screen(screen), rest: rest.filter((part) => part !== ''), at, query };
 }
 
 export function write({ account, screen, rest, at, query }: Route): string {

@@ -20,7 +20,11 @@ export function Search({ close }: { close: () => void }): JSX.Element {
   const all = useMemo<Hit[]>(
     () => [
       ...screens_of(me.role).map(({ name, title }) => ({ name: title, what: 'screen', href: to(name) })),
-      ...investors.rows.map(({ investor }) => ({ name: investor, what: 'investor', href: to('investors', investor) })),
+      ...investors.rows.map(({ investor, name }) => ({
+        name: name || investor,
+        what: name ? `investor ${investor}` : 'investor',
+        href: to('investors', investor),
+      })),
       ...holdings.rows.map(({ subscription, investor, source, product }) => ({
         name: subscription,
         what: `${investor} follows ${source} on ${product}`,

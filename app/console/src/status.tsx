@@ -4,6 +4,8 @@ import type { ClusterNodeRow, StatusProblem } from './api';
 import { banners_of, condition_of, label_of, type Condition } from './condition';
 import { useLatestStatus } from './latest_status';
 import { operates, sees_all, useMe } from './me';
+import { with_names } from './names';
+import { useNames } from './parts/investor_name';
 import { to, useRoute } from './route';
 import { capitalized, sentence } from './rules';
 import { Resume } from './stop';
@@ -108,9 +110,10 @@ export function StatusBanners(): JSX.Element | null {
 }
 
 /** The number beside a screen's link in the menu. */
-export function TaskCount({ screen }: { screen: string }): JSX.Element | null {
+export function TaskCount({ screens }: { screens: string[] }): JSX.Element | null {
   const me = useMe();
-  const count = count_for(screen, waiting_in(useCondition()));
+  const waiting = waiting_in(useCondition());
+  const count = screens.reduce((total, screen) => total + count_for(screen, waiting), 0);
   return count > 0 && sees_all(me) ? (
     <span className="task-count" title="Waiting for an operator">
       {count}
@@ -121,9 +124,10 @@ export function TaskCount({ screen }: { screen: string }): JSX.Element | null {
 /** The server puts the commands of a remedy between backticks. */
 export function Explanation({ of }: { of: StatusProblem }): JSX.Element {
   const remedy = remedy_of(of).text;
+  const name_of = useNames();
   return (
     <>
-      {with_code(sentence(capitalized(of.text)))}
+      {with_code(sentence(capitalized(with_names(of.text, name_of))))}
       {remedy && <span className="remedy">{with_code(remedy)}</span>}
     </>
   );

@@ -2,9 +2,11 @@
 import type { AccountStatus, StatusProblem } from './api';
 import { problem_rows } from './codes';
 import { type Condition, row_of } from './condition';
+import { current_screen } from './route';
 import { ms_of } from './time';
 
-export const screen_for = ({ code, is_alert }: StatusProblem): string => (is_alert ? 'alerts' : row_of(code).screen);
+export const screen_for = ({ code, is_alert }: StatusProblem): string =>
+  is_alert ? 'alerts' : current_screen(row_of(code).screen);
 
 export const is_cash_task = ({ code, is_alert }: StatusProblem): boolean =>
   !is_alert && ['CASH_MISSING', 'CASH_UNASSIGNED', 'MONEY_TO_SEND', 'TRANSFER_OPEN'].includes(code);
@@ -16,8 +18,8 @@ const console_steps: [RegExp, string][] = [
   [/run `tally transfer confirm [^`]*`/g, 'mark it as seen at the broker'],
   [/run `tally transfer cancel [^`]*`/g, 'cancel this transfer'],
   [/run `tally transfer reverse [^`]*`/g, 'reverse the transfer'],
-  [/run `tally undo deposit [^`]*`/g, 'undo the deposit on the Transfers screen'],
-  [/run `tally fact charge ([\d.]+) --investor ([^ `]+)[^`]*`/g, 'book a charge of $1 for $2 on the Account facts screen'],
+  [/run `tally undo deposit [^`]*`/g, 'undo the deposit on the Money screen'],
+  [/run `tally fact charge ([\d.]+) --investor ([^ `]+)[^`]*`/g, 'book a charge of $1 for $2 on the Money screen'],
   [/run `tally investor withdraw (\S+) (\S+) --date ([\d-]+)[^`]*`/g, 'withdraw $2 on the page of $1, with the value date $3'],
   [/([Rr])un `tally reconcile[^`]*`/g, '$1econcile'],
   [/with --another/g, 'as another payment'],

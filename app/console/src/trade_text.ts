@@ -25,3 +25,13 @@ export function levels_of(trades: OpenTradeRow[]): Level[] {
   else if (sizing_stop) levels.push({ name: 'Sizing stop (no order)', price: sizing_stop, since });
   return levels;
 }
+
+export type PlacedLevel = { y: number; beyond?: 'above' | 'below' };
+
+/** The candles, from `low` to `high`, set the axis. A level more than half of their range away is marked at its edge. */
+export function place_level(level: number, low: number, high: number): PlacedLevel {
+  const reach = (high - low) / 2;
+  if (reach > 0 && level > high + reach) return { y: high, beyond: 'above' };
+  if (reach > 0 && level < low - reach) return { y: low, beyond: 'below' };
+  return { y: level };
+}

@@ -33,3 +33,13 @@ test('Names go into the path, the rest behind it, and the moment last', () => {
     '/v1/accounts/demo/orders?open=true',
   );
 });
+
+test('The addresses of the screens that Money replaced lead to it, with their fact and moment', () => {
+  const moved = {
+    undo: 'money',
+    reconciliation: 'money',
+    transfers: 'money?show=transfers',
+    'facts/7?at=12': 'money/7?show=facts&at=12',
+  };
+  for (const [old, now] of Object.entries(moved)) assert.equal(write(read(`#/demo/${old}`)), `#/demo/${now}`);
+});

@@ -13,7 +13,7 @@ const row = (code: string, rest: Partial<StatusProblem> = {}): StatusProblem => 
 test('The menu counts each task at its screen, including those that are not listed', () => {
   const tasks = [row('MONEY_TO_SEND', { more: 4 }), row('NODE_LOST', { is_alert: true })];
   const waiting = waiting_in({ current: true, problems: [row('NODE_LOST')], tasks });
-  const counts = ['now', 'transfers', 'cluster', 'alerts', 'fees'].map((screen) => count_for(screen, waiting));
+  const counts = ['now', 'money', 'cluster', 'alerts', 'fees'].map((screen) => count_for(screen, waiting));
   assert.deepEqual(counts, [7, 5, 1, 1, 0]);
 });
 
@@ -51,7 +51,7 @@ test('A task that prevents every entry is an obstacle, but a margin alert that h
 
 test('A remedy leads to a screen if the console can apply it, and investors get none', () => {
   const remedy = 'Run `tally something`.';
-  assert.equal(remedy_of(row('DRIFT_OPEN', { remedy })).screen, 'reconciliation');
+  assert.equal(remedy_of(row('DRIFT_OPEN', { remedy })).screen, 'money');
   assert.doesNotMatch(remedy_of(row('DRIFT_OPEN', { remedy })).text ?? '', /tally/);
   assert.deepEqual(remedy_of(row('NODE_LOST', { remedy })), { text: remedy });
   assert.deepEqual(remedy_of(row('DRIFT_OPEN')), { text: undefined });
@@ -61,7 +61,7 @@ test('A cash task keeps its own remedy, without commands', () => {
   const shown = (remedy: string) => remedy_of(row('CASH_MISSING', { remedy })).text ?? '';
   assert.equal(
     shown('If it is a fee, run `tally fact charge 25 --investor ann --data d`. Run `tally reconcile`.'),
-    'If it is a fee, book a charge of 25 for ann on the Account facts screen. Reconcile.',
+    'If it is a fee, book a charge of 25 for ann on the Money screen. Reconcile.',
   );
   assert.match(shown('Run `tally something`.'), /^Compare/);
 });

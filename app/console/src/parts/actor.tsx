@@ -1,10 +1,8 @@
 // One actor, beside the screen: its state now or at the moment the time bar shows, what it heard and said, what restarted it.
 // It is opened by ?actor=KIND/KEY in the address, on any screen.
 import { useEffect, useRef } from 'react';
-import type { ActorRow } from '../api';
 import { event_text } from '../event_text';
 import { go, here, useRoute, write } from '../route';
-import { troubled } from '../tree';
 import { useWatch } from '../watch';
 import { EntryLink } from './entry_link';
 import { Paged, usePaged } from './paged';
@@ -45,20 +43,6 @@ export function close_actor(): void {
 const lives: Record<string, string> = { running: 'running', passive: 'idle', 'at rest': '' };
 /** How it is, in a word; of a past moment only whether it had stopped is known. */
 export const life_of = (state: string): string => lives[state] ?? state;
-
-export function ActorLink({ actor }: { actor: ActorRow }): JSX.Element {
-  const { entity, state, restarts } = actor;
-  return (
-    <a className="actor-link" href={beside(entity)}>
-      <span>{duty_of(entity)}</span>
-      <span className="muted">
-        {entity}
-        {life_of(state) && <span className={troubled(actor) ? 'loss' : ''}> · {life_of(state)}</span>}
-        {restarts !== '0' && <> · restarted {restarts === '1' ? 'once' : `${restarts} times`}</>}
-      </span>
-    </a>
-  );
-}
 
 export function ActorPanel(): JSX.Element | null {
   const { query } = useRoute();

@@ -4,7 +4,7 @@ import { grouped, price } from '../decimal';
 import { moment, ms_of, zone_name } from '../time';
 import { tick_label, time_ticks } from '../time_axis';
 import { candle_index, type MarkKind, type TradeMark } from '../trade_marks';
-import type { Level } from '../trade_text';
+import { place_level, type Level } from '../trade_text';
 import { figure_text, line, value_axis, type Colours, type Drawing, type Options, type Series } from './chart_canvas';
 
 export type PlacedMark = TradeMark & { index: number };
@@ -71,11 +71,18 @@ function candle_tooltip({ candles, indicators }: CandleChart, marks: PlacedMark[
   };
 }
 
-/** A line runs from the entry's candle to the right edge. */
+/** A line runs from the entry's candle to the right edge. A distant level is only an arrow at that edge. */
 function level_series({ candles }: CandleChart, { name, price: level, since }: Level, colour: Colours): Series {
-  const data = [Math.max(0, candle_index(candles, since)), Math.max(candles.length, 20)].map((x) => ({ x, y: Number(level) }));
-  const style = { borderDash: name === 'Stop' ? [] : [5, 4], pointHoverRadius: 0, order: 1, yAxisID: 'y' };
-  return line(`${name} ${price(level)}`, colour(name === 'Entry' ? 'ink' : 'danger'), data, style);
+  const prices = candles.flatMap(({ low, high }) => [Number(low), Number(high)]);
+  const { y, beyond } = place_level(Number(level), Math.min(...prices), Math.max(...prices));
+  const [label, ink, end] = [`${name} ${price(level)}`, colour(name === 'Entry' ? 'ink' : 'danger'), Math.max(candles.length, 20)];
+  if (beyond) {
+    const arrow = { pointStyle: 'triangle', pointRotation: beyond === 'below' ? 180 : 0, pointRadius: 7 } as const;
+    const hollow = { ...arrow, backgroundColor: colour('sheet'), yAxisID: 'y' }; // a filled one is an entry
+    return line(`${label}, ${beyond} the chart`, ink, [{ x: end, y }], hollow);
+  }
+  const data = [Math.max(0, candle_index(candles, since)), end].map((x) => ({ x, y }));
+  return line(label, ink, data, { borderDash: name === 'Stop' ? [] : [5, 4], pointHoverRadius: 0, order: 1, yAxisID: 'y' });
 }
 
 export function draw_candles(chart: CandleChart, marks: PlacedMark[], levels: Level[], colour: Colours): Drawing {

@@ -1,5 +1,6 @@
-// The download button of a table. Rows are rendered off screen with the table's own columns, so the file matches the screen.
-import { useEffect, useState, type ReactNode } from 'react';
+// A page's one export control. Each table and chart adds its entry to it. A table's rows are rendered off screen with its own
+// columns, so the file matches the screen.
+import { createContext, useContext, useEffect, useRef, useState, type ReactNode } from 'react';
 import { createPortal } from 'react-dom';
 import { download_csv, fields_of, type Field } from '../csv';
 import type { Problem } from '../wire';
@@ -10,15 +11,42 @@ type Job<Row> = { rows: Row[]; done: number; lines: Field[][]; body: HTMLTableSe
 
 const rows_at_once = 1000;
 
-export function CsvButton({ label, download, busy }: { label: string; download: () => void; busy?: boolean }): JSX.Element {
+export const ExportList = createContext<HTMLElement | null>(null);
+
+/** `list` receives the element for ExportList. The control is hidden while that element is empty. */
+export function ExportMenu({ list }: { list: (element: HTMLElement | null) => void }): JSX.Element {
+  const menu = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    const dismiss = (event: Event): void => {
+      const inside = event.target instanceof Node && menu.current?.contains(event.target);
+      if (!menu.current?.open || (inside && (event as KeyboardEvent).key !== 'Escape')) return;
+      menu.current.open = false;
+      if (inside) menu.current.querySelector('summary')?.focus();
+    };
+    const listeners = new AbortController();
+    for (const type of ['pointerdown', 'keyup', 'hashchange']) addEventListener(type, dismiss, { signal: listeners.signal });
+    return () => listeners.abort();
+  }, []);
   return (
-    <div className="csv">
-      <button type="button" className="quiet" aria-label={`Download CSV: ${label}`} disabled={busy} onClick={download}>
-        {busy ? 'Preparing…' : 'Download CSV'}
-      </button>
-    </div>
+    <details ref={menu} className="export">
+      <summary>Export</summary>
+      <div ref={list} />
+    </details>
   );
 }
+
+export function ExportEntry({ children }: { children: ReactNode }): JSX.Element | null {
+  const list = useContext(ExportList);
+  return list && createPortal(children, list);
+}
+
+export const CsvButton = ({ label, download, busy }: { label: string; download: () => void; busy?: boolean }): JSX.Element => (
+  <ExportEntry>
+    <button type="button" disabled={busy} onClick={download}>
+      {label} ({busy ? 'preparing…' : 'CSV'})
+    </button>
+  </ExportEntry>
+);
 
 export function CsvOfRows<Row>({
   label,
@@ -64,7 +92,7 @@ export function CsvOfRows<Row>({
   return (
     <>
       <CsvButton label={label} download={start} busy={loading || job !== undefined} />
-      {problem && <Refused problem={problem} />}
+      <ExportEntry>{problem && <Refused problem={problem} />}</ExportEntry>
       {job &&
         createPortal(
           <>

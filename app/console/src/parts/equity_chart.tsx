@@ -63,7 +63,7 @@ export function EquityChart({ investor }: { investor?: string }): JSX.Element {
           points.length === 0 ? (
             <Empty>The chart starts with the first deposit and the first price.</Empty>
           ) : (
-            <Plot points={points} view={view} benchmark={view === 'Return' ? benchmark : ''} name={investor ?? 'account'} />
+            <Plot points={points} view={view} benchmark={view === 'Return' ? benchmark : ''} />
           )
         }
       </Charted>
@@ -71,9 +71,9 @@ export function EquityChart({ investor }: { investor?: string }): JSX.Element {
   );
 }
 
-type PlotProps = { points: EquityChartPoint[]; view: View; benchmark: string; name: string };
+type PlotProps = { points: EquityChartPoint[]; view: View; benchmark: string };
 
-function Plot({ points, view, benchmark, name }: PlotProps): JSX.Element {
+function Plot({ points, view, benchmark }: PlotProps): JSX.Element {
   const places = useContext(MoneyPlaces);
   const { at } = useRoute();
   const selected = useWatch(at !== undefined && 'span').at;
@@ -119,7 +119,7 @@ function Plot({ points, view, benchmark, name }: PlotProps): JSX.Element {
     <>
       <ChartCanvas
         draw={draw}
-        height={260}
+        height={innerWidth < 600 ? 200 : 260}
         description={`${view} curve, ending at ${result ?? 'no value'} on ${moment(last.at)}`}
       />
       <div className="chart-foot">
@@ -133,7 +133,7 @@ function Plot({ points, view, benchmark, name }: PlotProps): JSX.Element {
             </>
           )}
         </p>
-        <CsvButton label={`Equity of ${name}`} download={() => download_csv(`Equity of ${name}`, rows())} />
+        <CsvButton label="Equity curve" download={() => download_csv('Equity curve', rows())} />
       </div>
     </>
   );

@@ -5,19 +5,24 @@ import { grouped, sign } from '../decimal';
 import { to } from '../route';
 import { exit_reason_text } from '../trade_text';
 import { Gain, Money, Price, Quantity, Share } from './figures';
+import { InvestorName } from './investor_name';
 import { Paged, usePaged } from './paged';
 import { Table, type Column } from './table';
 import './trades.css';
 import { When } from './when';
 
-type Owner = { investor?: string; source?: string };
+type Owner = { investor?: string; source?: string; product?: string; subscription?: string };
 type Trade = OpenTradeRow | ClosedTradeRow;
 
 const side = ({ direction }: Trade): string => (direction > 0 ? 'Long' : 'Short');
 const present = <Row,>(columns: (Column<Row> | false)[]): Column<Row>[] => columns.filter((one): one is Column<Row> => !!one);
 
 /** A phone has no room for some columns, and shows them as a second line. The download omits that line. */
-const OnPhone = ({ children }: { children: React.ReactNode }): JSX.Element => <small className="phone-only">{children}</small>;
+export const OnPhone = ({ children }: { children: React.ReactNode }): JSX.Element => (
+  <small className="phone-only">{children}</small>
+);
+
+const holder = ({ investor }: OpenTradeRow): React.ReactNode => investor && <InvestorName of={investor} />;
 
 const product_column = (names_investor: boolean): Column<Trade> => ({
   head: 'Product',
@@ -27,7 +32,7 @@ const product_column = (names_investor: boolean): Column<Trade> => ({
       <OnPhone>
         {side(row)} {row.quantity && <Quantity of={row.quantity} />}
       </OnPhone>
-      {names_investor && 'investor' in row && <OnPhone>{row.investor}</OnPhone>}
+      {names_investor && 'investor' in row && <OnPhone>{holder(row)}</OnPhone>}
     </>
   ),
 });
@@ -101,7 +106,7 @@ function open_columns(rows: OpenTradeRow[], { investor, source }: Owner): Column
   const detail = { figure: true, wide: true };
   return present<OpenTradeRow>([
     product_column(!investor),
-    has_amounts && !investor && { head: 'Investor', cell: (row) => row.investor, wide: true },
+    has_amounts && !investor && { head: 'Investor', cell: holder, wide: true },
     !source && { head: 'Source', cell: (row) => row.source, wide: true },
     ...entry_columns(has_amounts),
     !!(investor ?? source) && { head: 'Opened', cell: (row) => <When at={row.opened_at} date seconds={false} />, wide: true },
@@ -139,15 +144,15 @@ function open_columns(rows: OpenTradeRow[], { investor, source }: Owner): Column
   ]);
 }
 
-export function OpenPositions(owner: Owner): JSX.Element {
+export function OpenPositions({ label = 'Open positions', ...owner }: Owner & { label?: string }): JSX.Element {
   const positions = usePaged('trades/open', owner, 20);
   return (
     <section className="trade-table">
-      <h2>Open positions</h2>
+      <h2>{label}</h2>
       <Paged of={positions} empty="No open positions." by_name>
         {({ rows, all }) => (
           <Table
-            label="Open positions"
+            label={label}
             rows={rows}
             all={all}
             id={(row) => `${row.product} ${row.direction} ${row.subscription}`}

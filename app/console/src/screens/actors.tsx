@@ -6,6 +6,7 @@ import { ActorPanel, beside } from '../parts/actor';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
+import { InvestorName } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { SupervisionTree } from '../parts/supervision_tree';
 import { Table } from '../parts/table';
@@ -57,7 +58,7 @@ function InvestorActors({ investor }: { investor: string }): JSX.Element {
         {sees_all(me) ? (
           <h1>
             <Breadcrumb href={to('actors')} title="Actors" />
-            {investor}
+            <InvestorName of={investor} />
           </h1>
         ) : (
           <h1>My actors</h1>

@@ -1,7 +1,9 @@
 // Every alert of the account, below those that wait to be acknowledged.
 import { operates, useMe } from '../me';
+import { with_names } from '../names';
 import { Ended } from '../parts/alert_ended';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
+import { useNames } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
@@ -12,6 +14,7 @@ import { OpenAlerts } from './open_alerts';
 export function Alerts(): JSX.Element {
   const me = useMe();
   const recent = useWatch('alerts').rows;
+  const name_of = useNames();
   const filters = useHistoryFilters([{ name: 'rule', label: 'Rule', known: recent.map(({ rule }) => rule) }]);
   const alerts = usePaged('alerts', filters.named);
   return (
@@ -44,7 +47,7 @@ export function Alerts(): JSX.Element {
                   cell: (row) => (
                     <>
                       <Ended of={[row]} />
-                      {row.text}
+                      {with_names(row.text, name_of)}
                     </>
                   ),
                   grow: true,

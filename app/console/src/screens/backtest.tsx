@@ -338,18 +338,16 @@ function Tried({ of: { note, rows } }: { of: Trials }): JSX.Element {
   return (
     <>
       <p className="lead">{note}</p>
-      <div className="sideways">
-        <Table<Trials['rows'][number]>
-          label="Trials"
-          rows={rows}
-          id={(row) => row.run ?? row.step ?? JSON.stringify(row)}
-          columns={columns.map((name, index) => ({
-            head: name.replace(/_/g, ' '),
-            cell: (row) => <span className="figure">{short(row[name] ?? '')}</span>,
-            figure: index > 0,
-          }))}
-        />
-      </div>
+      <Table<Trials['rows'][number]>
+        label="Trials"
+        rows={rows}
+        id={(row) => row.run ?? row.step ?? JSON.stringify(row)}
+        columns={columns.map((name, index) => ({
+          head: name.replace(/_/g, ' '),
+          cell: (row) => <span className="figure">{short(row[name] ?? '')}</span>,
+          figure: index > 0,
+        }))}
+      />
     </>
   );
 }

@@ -4,6 +4,7 @@ import { sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
 import { AccountDay } from '../parts/calendar';
 import { Money, Quantity } from '../parts/figures';
+import { InvestorName } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { Table, type Column } from '../parts/table';
 
@@ -22,7 +23,7 @@ export function Bookings({ of, empty }: { of: { fact: string } | { investor: str
   const bookings = usePaged('bookings', of, 'fact' in of ? 100 : 20);
   const subject: Column<BookingRow> =
     'fact' in of
-      ? { head: 'Holder', cell: (row) => row.subscription || row.investor, grow: true }
+      ? { head: 'Investor', cell: (row) => <InvestorName of={row.investor} />, grow: true }
       : { head: 'Kind', cell: (row) => `${kind_title(row.kind)} ${row.product}`, grow: true };
   return (
     <Paged of={bookings} empty={empty}>

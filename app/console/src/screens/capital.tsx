@@ -1,6 +1,7 @@
 // Dialogs that move an investor's cash into a subscription and back, and that add a subscription.
 import { useEffect, useState } from 'react';
 import type { CommandTold } from '../api';
+import { InvestorName, useNames } from '../parts/investor_name';
 import { command, useRequest } from '../request';
 import { useStrategies } from '../request_strategy';
 import { useProducts } from '../configuration';
@@ -24,7 +25,7 @@ export function PutToWork({ investor, free, subscriptions, close }: Props & { su
       title="Allocate capital"
       summary={(amount) => (
         <>
-          Allocate {amount} of the cash of {investor} for trading in subscription {subscription}?
+          Allocate {amount} of the cash of <InvestorName of={investor} /> for trading in subscription {subscription}?
         </>
       )}
       confirm="Confirm allocation"
@@ -62,7 +63,7 @@ export function TakeBack({
       title={`Release capital from ${subscription}`}
       summary={(amount) => (
         <>
-          Move {amount} from subscription {subscription} back to the free cash of {investor}?
+          Move {amount} from subscription {subscription} back to the free cash of <InvestorName of={investor} />?
         </>
       )}
       confirm="Confirm release"
@@ -84,6 +85,7 @@ export const SizingNote = (): JSX.Element => (
 );
 
 export function Follow({ investor, free, close }: Props): JSX.Element {
+  const investor_name = useNames()(investor);
   const known = useWatch('subscriptions').rows;
   const configured = useProducts().answer?.products ?? [];
   const priced = useWatch('prices').rows;
@@ -121,8 +123,8 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   };
   const summary = source && product && capital.value && risk.value && leverage.value && (
     <>
-      Allocate <Amount of={capital.value} /> of the cash of {investor} to copy the {product} signals of {source}, with a risk
-      fraction of {percent(risk.value, 7)} and a maximum leverage of {leverage.value}×?
+      Allocate <Amount of={capital.value} /> of the cash of <InvestorName of={investor} /> to copy the {product} signals
+      of {source}, with a risk fraction of {percent(risk.value, 7)} and a maximum leverage of {leverage.value}×?
       {stops_unknown &&
         (stop_required
           ? ' Entries without a stop ratio will be denied.'
@@ -130,7 +132,7 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
     </>
   );
   return (
-    <Dialog title={`New subscription for ${investor}`} close={close}>
+    <Dialog title={`New subscription for ${investor_name}`} close={close}>
       <ConfirmedForm summary={summary} confirm="Confirm subscription" send={() => void send()} request={follow}>
         <SourceField value={source} set={set_source}>
           Signal source (strategy or signal provider)

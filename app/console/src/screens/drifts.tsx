@@ -1,10 +1,11 @@
 // Reconciliation with the broker, and the differences that wait to be assigned.
 import { useContext, useEffect, useRef, useState } from 'react';
 import type { DriftRow as Drift, ReconciliationReport } from '../api';
+import { differences_of, no_differences } from '../differences';
 import { below, useRequest } from '../request';
 import { operates, useMe } from '../me';
-import { Currency } from '../parts/figures';
-import { Refused, Shown } from '../parts/shown';
+import { Currency, MoneyPlaces } from '../parts/figures';
+import { Refused } from '../parts/shown';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
@@ -14,6 +15,9 @@ export function Reconciliation(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const drifts = useWatch('drifts');
+  const overview = useWatch('').row;
+  const places = useContext(MoneyPlaces);
+  const differences = overview ? differences_of(overview, places) : [];
   const compare = useRequest((key) => below<ReconciliationReport>('/reconciliations', {}, key));
   const open = drifts.rows.filter((drift) => drift.open);
   // A result is out of date once a break contradicts it, whichever console or reconciliation changed that break.
@@ -24,15 +28,27 @@ export function Reconciliation(): JSX.Element {
     if (compare.answer && (compare.answer.clean ? change > 0 : change < 0)) compare.forget();
   }, [open.length, compare.answer, compare.forget]);
   return (
-    <>
-      <header className="head">
-        <h1>Reconciliation</h1>
+    <section aria-label="Reconciliation">
+      <div className="broker-check">
+        {overview && (
+          <ul className="health">
+            <li className={overview.reconciled_at ? '' : 'bad'}>
+              Broker last checked: {overview.reconciled_at ? <When at={overview.reconciled_at} date seconds={false} /> : 'never'}
+            </li>
+            {overview.reconciled_at && differences.length === 0 && <li>{no_differences}</li>}
+            {differences.map((text) => (
+              <li key={text} className="bad">
+                {text}
+              </li>
+            ))}
+          </ul>
+        )}
         {operates(me) && !at && (
           <button onClick={() => void compare.run()} disabled={compare.busy}>
             {compare.busy ? 'Waiting for the broker…' : 'Reconcile now'}
           </button>
         )}
-      </header>
+      </div>
       {compare.problem && <Refused problem={compare.problem} />}
       <div role="status">
         {compare.answer?.lines.map((line) => (
@@ -41,10 +57,8 @@ export function Reconciliation(): JSX.Element {
           </p>
         ))}
       </div>
-      <Shown watch={{ ...drifts, rows: open }} empty="No reconciliation break is open.">
-        {({ rows }) => <Drifts open={rows} />}
-      </Shown>
-    </>
+      {open.length > 0 && <Drifts open={open} />}
+    </section>
   );
 }
 
@@ -57,9 +71,8 @@ function Drifts({ open }: { open: Drift[] }): JSX.Element {
     <section className="drifts">
       <h2>Reconciliation breaks</h2>
       <p className="muted">
-        A reconciliation break is a difference between the broker’s records and the account’s. Withdrawals of the affected
-        investors are delayed or reduced until an operator decides who bears a difference from the broker’s records. Reconcile
-        with the broker again before you assign a difference, because a difference caused by a delayed fill disappears by itself.
+        Withdrawals can be delayed or reduced until you decide who bears a break. Reconcile again first, because a break that a
+        delayed fill caused disappears by itself.
       </p>
       <ul className="plain">
         {open.map((drift) => (

@@ -1,6 +1,7 @@
 // Dividends, splits, charges and settlements: the register, each one's allocation, and the dialogs that book and reverse them.
 import { useState } from 'react';
 import type { FactKind, FactListRow, FactToBook } from '../api';
+import { Shown } from '../parts/shown';
 import { below, useRequest } from '../request';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
 import { operates, useMe } from '../me';
@@ -9,7 +10,7 @@ import { AccountDay, DatedText } from '../parts/calendar';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { InvestorField } from '../parts/name_fields';
 import { NumberField } from '../parts/number_field';
-import { Paged, usePaged } from '../parts/paged';
+import { Paged, type Page } from '../parts/paged';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { read_number } from '../typed_number';
@@ -19,24 +20,13 @@ import { ReverseBooking } from './undo';
 
 const title_of = ({ fact }: FactListRow): string => `${kind_title(fact.kind)}${fact.product && ` of ${fact.product}`}`;
 
-export function Facts(): JSX.Element {
-  const me = useMe();
-  const { at, rest } = useRoute();
-  const facts = usePaged('facts', {}, 1000);
-  const [booking, set_booking] = useState(false);
-  const chosen = facts.watch.rows.find(({ number }) => number === rest[0]);
-  if (chosen) return <FactPage of={chosen} />;
+export function Facts({ facts }: { facts: Page<FactListRow> }): JSX.Element {
   return (
     <>
-      <header className="head">
-        <h1>Account facts</h1>
-        {operates(me) && !at && <button onClick={() => set_booking(true)}>Book…</button>}
-      </header>
       <p className="lead muted">
         Dividends, interest, charges, splits and expiries are allocated to the investors who held the position at their effective
         time. To book a whole file, use <code>tally fact import</code>.
       </p>
-      {booking && <BookFact close={() => set_booking(false)} />}
       <Paged of={facts} empty="Nothing has been booked yet.">
         {({ rows, all }) => (
           <Table
@@ -44,7 +34,7 @@ export function Facts(): JSX.Element {
             all={all}
             rows={[...rows].sort((a, b) => Number(b.number) - Number(a.number))}
             id={(row) => row.number}
-            href={(row) => to('facts', row.number)}
+            href={(row) => to('money', row.number)}
             columns={[
               { head: 'No.', cell: (row) => row.number, figure: true, wide: true },
               { head: 'Effective', cell: (row) => <AccountDay at={row.fact.effective_at} /> },
@@ -57,6 +47,15 @@ export function Facts(): JSX.Element {
         )}
       </Paged>
     </>
+  );
+}
+
+export function Fact({ facts: { watch }, number }: { facts: Page<FactListRow>; number: string }): JSX.Element {
+  const rows = watch.rows.filter((row) => row.number === number);
+  return (
+    <Shown watch={{ ...watch, rows }} empty={`Fact ${number} is not among the recent ones. See tally fact show.`}>
+      {() => rows[0] && <FactPage of={rows[0]} />}
+    </Shown>
   );
 }
 
@@ -90,7 +89,7 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
   );
 }
 
-function BookFact({ close }: { close: () => void }): JSX.Element {
+export function BookFact({ close }: { close: () => void }): JSX.Element {
   const [kind, set_kind] = useState<FactKind>('dividend');
   const [typed, set_typed] = useState<Record<string, string>>({});
   const book = useRequest((key, body: FactToBook) => below<Outcome>('/facts', body, key));

@@ -1,6 +1,7 @@
 // Fee terms and each investor's accrued fees and high-water marks.
 import { useState } from 'react';
 import type { FactKind, FeeTerms } from '../api';
+import { InvestorName, useNames } from '../parts/investor_name';
 import { command, useRequest } from '../request';
 import { percent, sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
@@ -57,7 +58,7 @@ export function Fees(): JSX.Element {
               {rows.map((row) => (
                 <li key={`${row.investor} ${row.kind} ${row.source}`}>
                   <strong>
-                    {fee_title(row)}, {row.investor || 'all investors'}
+                    {fee_title(row)}, {row.investor ? <InvestorName of={row.investor} /> : 'all investors'}
                   </strong>
                   <span>{terms_text(row)}</span>
                 </li>
@@ -76,7 +77,7 @@ export function Fees(): JSX.Element {
               id={(row) => `${row.investor} ${row.kind} ${row.source}`}
               href={(row) => to('investors', row.investor)}
               columns={[
-                { head: 'Investor', cell: (row) => row.investor },
+                { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
                 { head: 'Fee', cell: fee_title, grow: true },
                 { head: 'Rate', cell: (row) => percent(row.rate, 7), figure: true, wide: true },
                 {
@@ -96,16 +97,16 @@ export function Fees(): JSX.Element {
   );
 }
 
-/** The fees that one investor pays. Nothing is shown if there are none. */
-export function InvestorFees({ investor }: { investor: string }): JSX.Element | null {
-  const terms = useWatch('fees/terms', { investor }).rows;
+/** The fees that one investor pays. */
+export function InvestorFees({ investor }: { investor: string }): JSX.Element {
+  const terms = useWatch('fees/terms', { investor });
   const balances = useWatch('fees/balances', { investor }).rows;
   const followed = useWatch('subscriptions', { investor }).rows.map(({ source }) => source);
-  const paid = terms.filter(({ source }) => !source || followed.includes(source));
-  if (paid.length === 0) return null;
+  const paid = terms.rows.filter(({ source }) => !source || followed.includes(source));
   return (
     <section>
       <h2>Fees</h2>
+      {terms.offset !== undefined && paid.length === 0 && <p className="muted">No fees are set.</p>}
       <ul className="plain terms-list">
         {paid.map((row) => {
           const balance = balances.find(({ kind, source }) => kind === row.kind && source === row.source);
@@ -133,7 +134,8 @@ export function InvestorFees({ investor }: { investor: string }): JSX.Element | 
 }
 
 function useInvestorChoices(none: string): [string, string][] {
-  return [['', none], ...useWatch('investors').rows.map(({ investor }): [string, string] => [investor, investor])];
+  const name_of = useNames();
+  return [['', none], ...useWatch('investors').rows.map(({ investor }): [string, string] => [investor, name_of(investor)])];
 }
 
 function SetFee({ close }: { close: () => void }): JSX.Element {

@@ -2,16 +2,14 @@
 import type { HoldingRow as Holding, SubscriptionStatement } from '../api';
 import { negative, sign, size } from '../decimal';
 import { useMe } from '../me';
-import { ActorLink } from '../parts/actor';
 import { Gain, Money, Price, Quantity } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
 import { Shown } from '../parts/shown';
 import { PlainTable } from '../parts/table';
-import { ClosedTrades } from '../parts/trades';
+import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
-import { why_held } from '../why_held';
 import { ClosePosition } from './close_position';
 import { trace_address } from './intent_timeline';
 import { TermsOf } from './terms';
@@ -20,8 +18,8 @@ import { SourceRecord } from './track_record';
 type Props = { line: SubscriptionStatement; holding: Holding | undefined; investor: string; open: boolean };
 
 export function HoldingRow({ line, holding, investor, open }: Props): JSX.Element {
-  const why = holding && why_held(holding);
-  const explains = open || why?.worry || sign(line.position) === 0; // the table of open positions shows the rest
+  const held = sign(line.position);
+  const explains = holding?.reason && (open || holding.needs_attention || !held);
   return (
     <article className={`holding${open ? ' open' : ''}`}>
       <div>
@@ -36,8 +34,12 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
             {!line.active && line.source !== 'delivered' && ', disabled'}
           </span>
         </h3>
-        {explains && <p className={why?.worry ? 'loss' : 'muted'}>{why?.sentence}</p>}
-        {open && why?.more && <p className="muted">{why.more}</p>}
+        {held !== 0 && (
+          <p className="muted">
+            {held > 0 ? 'Long' : 'Short'} <Quantity of={size(line.position)} />, market value <Money of={line.market_value} />
+          </p>
+        )}
+        {explains && <p className={holding.needs_attention ? 'loss' : 'muted'}>{holding.reason}</p>}
       </div>
       <div className="right">
         <Money of={line.virtual_capital} />
@@ -50,21 +52,13 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
 
 function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holding }): JSX.Element {
   const me = useMe();
-  const { account, at } = useRoute();
+  const { at } = useRoute();
   const fills = useWatch('fills', { subscription: line.subscription, limit: '12' });
-  const actors = useWatch('actors');
-  const involved = [
-    `signal/${line.product}`,
-    `subscription/${line.subscription}`,
-    `netting_book/${line.product}`,
-    `risk_authority/${account}`,
-    `broker_session/${account}`,
-    `investor/${holding.investor}`,
-  ].flatMap((entity) => actors.rows.find((row) => row.entity === entity) ?? []); // an investor sees only their own
   return (
     <div className="behind">
       <section className="whole-row">
         <PriceChart product={line.product} subscription={line.subscription} />
+        {sign(line.position) !== 0 && <OpenPositions investor={holding.investor} subscription={line.subscription} />}
       </section>
       <section>
         <h4>P&amp;L of this subscription</h4>
@@ -164,14 +158,6 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
           <SourceRecord source={line.source} title={`Record of ${line.source}`} />
           <ClosedTrades source={line.source} label={`Trades of ${line.source}`} />
         </div>
-      )}
-      {involved.length > 0 && (
-        <section className="actors">
-          <h4>Server components involved{at && ' at the selected time'}</h4>
-          {involved.map((actor) => (
-            <ActorLink key={actor.entity} actor={actor} />
-          ))}
-        </section>
       )}
     </div>
   );

@@ -5,6 +5,7 @@ import { base_version, reload_notice } from '../configuration';
 import { percent } from '../decimal';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
+import { InvestorName } from '../parts/investor_name';
 import { NumberField, useNumber, usePercentage } from '../parts/number_field';
 import { below, command, useRequest } from '../request';
 import { useRoute } from '../route';
@@ -51,7 +52,11 @@ export function StandingInstructions({ investor }: { investor?: string }): JSX.E
             {row.text}
           </p>
         ))}
-      {view.guarantor && <p>The guarantor {view.guarantor} bears a shortfall first.</p>}
+      {view.guarantor && (
+        <p>
+          The guarantor <InvestorName of={view.guarantor} /> bears a shortfall first.
+        </p>
+      )}
       {edits && view.allows_debt && !(close_out.enabled && view.guarantor) && (
         <p>
           This account allows shorts or leverage, so one investor can lose more than they have, at the others’ cost.

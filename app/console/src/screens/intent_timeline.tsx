@@ -4,6 +4,7 @@ import { minus, sign } from '../decimal';
 import { useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { Money, Price, Quantity } from '../parts/figures';
+import { InvestorName } from '../parts/investor_name';
 import { Shown } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
@@ -125,7 +126,7 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
         )}{' '}
         changed the {wish.product} target position of{' '}
         <a className="link" href={to('investors', wish.investor, wish.subscription)}>
-          {wish.investor}
+          <InvestorName of={wish.investor} />
         </a>{' '}
         {turn(wish.target, minus(wish.target, wish.wanted))}. Status: {outcome(wish)}.
       </p>

@@ -2,12 +2,12 @@
 import { useState } from 'react';
 import { operates, useMe } from '../me';
 import { Gain, Money, Share } from '../parts/figures';
+import { InvestorName } from '../parts/investor_name';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { CloseInvestor } from './close_investor';
-import { StandingInstructions } from './instructions';
 import { Investor } from './investor';
 import { NewInvestor } from './new_investor';
 import { OpeningBalances } from './opening_balances';
@@ -51,7 +51,7 @@ function Everybody(): JSX.Element {
             id={(row) => row.investor}
             href={(row) => to('investors', row.investor)}
             columns={[
-              { head: 'Investor', cell: (row) => (row.name ? <bdi title={row.investor}>{row.name}</bdi> : row.investor) },
+              { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
               { head: 'Equity', cell: (row) => <Money of={row.virtual_capital} />, figure: true },
               {
                 head: 'P&L',
@@ -61,27 +61,16 @@ function Everybody(): JSX.Element {
               },
               {
                 head: 'Return',
-                title: 'Time-weighted, so deposits and withdrawals do not change it',
+                title: 'Time-weighted, so deposits, withdrawals and fees received do not change it',
                 cell: (row) => <Share of={returns.get(row.investor)} />,
                 figure: true,
-                wide: true,
               },
               { head: 'Deposits', cell: (row) => <Money of={row.deposits} />, figure: true, wide: true },
               { head: 'Withdrawals', cell: (row) => <Money of={row.withdrawals} />, figure: true, wide: true },
-              { head: 'Commissions', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
-              {
-                head: 'Other',
-                title: 'Dividends, interest and other income, less costs and fees',
-                cell: (row) => <Gain of={row.income} />,
-                figure: true,
-                wide: true,
-              },
-              { head: 'Withdrawable free cash', cell: (row) => <Money of={row.withdrawable} />, figure: true, wide: true },
             ]}
           />
         )}
       </Shown>
-      {investors.rows.length > 0 && <StandingInstructions />}
     </>
   );
 }

@@ -1,6 +1,7 @@
 // The subscriptions whose position differs from their source's direction, and the late entry for those that missed a signal.
 import { useState } from 'react';
 import type { PositionMismatch } from '../api';
+import { InvestorName, useNames } from '../parts/investor_name';
 import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
@@ -40,8 +41,9 @@ export function Mismatches(): JSX.Element {
             rows={rows}
             id={(row) => row.subscription}
             columns={[
-              { head: 'Subscription', cell: (row) => row.subscription },
-              { head: 'Source', cell: (row) => `${row.source}: ${direction_of(row)} ${row.product}`, wide: true },
+              { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
+              { head: 'Product', cell: (row) => row.product },
+              { head: 'Source', cell: (row) => `${row.source}: ${direction_of(row)}`, wide: true },
               { head: 'Position', cell: (row) => <Quantity of={row.position} way />, figure: true, wide: true },
               { head: 'Reason', cell: reason_of, grow: true },
               {
@@ -76,10 +78,11 @@ export function LateEntry({
     if (refusals.length > 0) throw refusals[0];
     return true;
   });
+  const name_of = useNames();
   const [row] = rows;
   if (!row) return null;
-  const whom = rows.length === 1 ? row.subscription : `${rows.length} subscriptions`;
-  const investors = [...new Set(rows.map(({ investor }) => investor))].join(', ');
+  const whom = rows.length === 1 ? name_of(row.investor) : `${rows.length} subscriptions`;
+  const investors = [...new Set(rows.map(({ investor }) => name_of(investor)))].join(', ');
   const entry = row.entry_size ? 'Complete the entry in' : `Go ${direction_of(row)}`;
   return (
     <Dialog title={`${accept ? 'Missed' : 'Late'} entry for ${whom}`} close={close}>

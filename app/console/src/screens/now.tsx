@@ -1,19 +1,22 @@
 // The account at a glance: does anything need somebody, and how do money, positions, orders and alerts stand?
+import { useContext } from 'react';
 import type { AlertRow, Overview } from '../api';
 import { sign } from '../decimal';
-import { operates, useMe } from '../me';
+import { differences_of, no_differences } from '../differences';
+import { with_names } from '../names';
 import { ActorPanel } from '../parts/actor';
 import { Ended } from '../parts/alert_ended';
-import { Gain, Money, Price, Quantity, Share } from '../parts/figures';
+import { Gain, Money, MoneyPlaces, Price, Quantity, Share } from '../parts/figures';
+import { useNames } from '../parts/investor_name';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
 import { EquityChart } from '../parts/equity_chart';
-import { to, useRoute } from '../route';
+import { to, useRoute, write } from '../route';
 import { useCondition } from '../status';
 import { obstacle_of, trading_obstacle } from '../tasks';
-import { clock, moment } from '../time';
+import { moment } from '../time';
 import { useWatch } from '../watch';
 import { FirstSteps } from './first_steps';
 import { Mismatches } from './mismatches';
@@ -22,7 +25,6 @@ import { TaskList } from './task_list';
 
 export function Now(): JSX.Element {
   const { at } = useRoute();
-  const me = useMe();
   const overview = useWatch('');
   const performance = useWatch('performance').row;
   return (
@@ -32,16 +34,6 @@ export function Now(): JSX.Element {
           <>
             <header className="head">
               <h1>{at && overview.at ? `${row.account} as of ${moment(overview.at)}` : row.account}</h1>
-              {operates(me) && !at && (
-                <>
-                  <a className="button" href={to('reconciliation')}>
-                    Reconcile…
-                  </a>
-                  <a className="button" href={to('undo')}>
-                    Undo…
-                  </a>
-                </>
-              )}
             </header>
             <dl className="figures">
               <div className="first">
@@ -75,25 +67,22 @@ export function Now(): JSX.Element {
                 </dd>
               </div>
               <div>
-                <dt title="Open orders, without the protective stops">Working orders</dt>
+                <dt title="Including the protective stops that rest at the broker">Open orders</dt>
                 <dd>
-                  <a href={to('orders')}>{row.working_orders}</a>
+                  <a href={to('orders')}>{row.open_orders}</a>
                 </dd>
               </div>
             </dl>
-            <Health of={row} />
             {!at && <FirstSteps of={row} />}
+            <section aria-label="Equity curve">
+              <EquityChart />
+            </section>
+            <Health of={row} />
             {at ? <OpenAlerts /> : <TaskList />}
             <Mismatches />
-            <OpenPositions />
+            <Positions />
             <div className="two">
-              <div>
-                <section aria-label="Equity curve">
-                  <EquityChart />
-                </section>
-                <Positions />
-                <Working />
-              </div>
+              <Working />
               <Alerts />
             </div>
             <ActorPanel />
@@ -115,6 +104,7 @@ function obstacle_in(row: Overview, of_status: string | undefined): string | und
 function Health({ of: row }: { of: Overview }): JSX.Element {
   const { at } = useRoute();
   const { current, broker, problems, tasks } = useCondition();
+  const differences = differences_of(row, useContext(MoneyPlaces));
   if (!at && !current)
     return (
       <>
@@ -134,30 +124,24 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
     {
       good: row.conservation_holds,
       text: row.conservation_holds ? (
-        'Investors’ balances add up to the account total'
+        'Investors’ balances add up'
       ) : (
         <>
           Investors’ balances differ from the account total by <Quantity of={row.difference} way /> {row.currency}
         </>
       ),
     },
-    {
-      good: row.open_drifts === 0,
-      text:
-        row.open_drifts === 0
-          ? 'No differences from the broker’s records'
-          : `Unresolved differences from the broker’s records: ${row.open_drifts}`,
-    },
-    ...(sign(row.cash_missing) > 0 ? [{ good: false, text: <CashMissing of={row} /> }] : []),
+    ...differences.map((text) => ({ good: false, text: <a href={to('money')}>{text}</a> })),
+    ...(differences.length === 0 && row.reconciled_at ? [{ good: true, text: no_differences }] : []),
     ...(sign(row.shortfall) > 0 ? [{ good: false, text: <Shortfall of={row} /> }] : []),
     {
       good: row.stopped_entities === 0,
       text:
         row.stopped_entities === 0
           ? 'All actors are running'
-          : `Stopped actors: ${row.stopped_entities} (resume them on the Actors screen)`,
+          : `Stopped actors: ${row.stopped_entities} (resume them under System, Actors)`,
     },
-    ...(row.prices_at ? [{ good: !present('PRICES_STALE'), text: `Last price at ${clock(row.prices_at)}` }] : []),
+    ...(row.prices_at ? [{ good: !present('PRICES_STALE'), text: `Last price: ${moment(row.prices_at)}` }] : []),
   ];
   return (
     <ul className="health" aria-label="Health">
@@ -173,13 +157,6 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
   );
 }
 
-const CashMissing = ({ of: row }: { of: Overview }): JSX.Element => (
-  <>
-    <Money of={row.cash_missing} /> {row.currency} is missing at the broker, so nobody can withdraw. Compare the broker’s
-    statement with the recorded deposits and withdrawals.
-  </>
-);
-
 const Shortfall = ({ of: row }: { of: Overview }): JSX.Element => (
   <>
     Investors with negative equity owe the account <Money of={row.shortfall} /> {row.currency}. Until a deposit covers the debt,
@@ -187,20 +164,29 @@ const Shortfall = ({ of: row }: { of: Overview }): JSX.Element => (
   </>
 );
 
+const reveal = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'center' });
+
 function Positions(): JSX.Element {
   const positions = useWatch('positions');
+  const route = useRoute();
+  const open = route.query.get('position');
+  const toggle = (position: string): string =>
+    write({ ...route, query: new URLSearchParams(position === open ? {} : { position }) });
   return (
-    <section>
-      <h2>Net positions</h2>
+    <section className="positions">
+      <h2>Positions</h2>
       <Shown watch={positions} empty="The account holds nothing at the broker.">
         {({ rows }) => (
           <Table
             label="Positions"
             rows={rows}
             id={(row) => row.product}
+            href={(row) => toggle(row.product)}
+            chosen={(row) => row.product === open}
             columns={[
               { head: 'Product', cell: (row) => row.product },
-              { head: 'Investor positions', cell: (row) => <Quantity of={row.subscriptions} way />, figure: true },
+              { head: 'Investors', cell: (row) => row.holders, figure: true },
+              { head: 'Net position', cell: (row) => <Quantity of={row.subscriptions} way />, figure: true },
               {
                 head: 'Broker position',
                 figure: true,
@@ -220,12 +206,19 @@ function Positions(): JSX.Element {
                   </>
                 ),
                 figure: true,
+                wide: true,
               },
               { head: 'Market value', cell: (row) => <Money of={row.value} />, figure: true, wide: true },
+              { head: 'Unrealized P&L', cell: (row) => <Gain of={row.unrealized} />, figure: true },
             ]}
           />
         )}
       </Shown>
+      {open && (
+        <div key={open} ref={reveal} className="holders">
+          <OpenPositions product={open} label={`Investors in ${open}`} />
+        </div>
+      )}
     </section>
   );
 }
@@ -242,7 +235,7 @@ function Working(): JSX.Element {
             rows={rows}
             id={(row) => row.order}
             columns={[
-              { head: 'Sent', cell: (row) => <When at={row.commanded_at} entry={row.offset} /> },
+              { head: 'Sent', cell: (row) => <When at={row.commanded_at} date seconds={false} entry={row.offset} /> },
               {
                 head: 'Order',
                 cell: (row) => (
@@ -266,6 +259,7 @@ const names_subject = ({ text, subject }: AlertRow): boolean =>
   text.startsWith(subject) || text.split(/[\s,:]+/).includes(subject);
 
 function Alerts(): JSX.Element {
+  const name_of = useNames();
   const alerts = useWatch('alerts');
   return (
     <section>
@@ -279,14 +273,14 @@ function Alerts(): JSX.Element {
         {({ rows }) => (
           <ol className="alerts">
             {together(rows)
-              .slice(0, 12)
+              .slice(0, 5)
               .map(({ first, subjects }) => (
                 <li key={`${first.offset}/${first.number}`} className={first.severity}>
                   <When at={first.at} date seconds={false} entry={first.offset} />
                   <span>
                     <Ended of={subjects.map((subject) => ({ ...first, subject }))} />
                     {!names_subject(first) && <strong>{subjects.join(', ')} </strong>}
-                    {first.text.replace(/[:\s]+$/, '')}
+                    {with_names(first.text, name_of).replace(/[:\s]+$/, '')}
                   </span>
                 </li>
               ))}

@@ -39,7 +39,9 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
       ) : (
         <div className="fields">
           <p>Import the cash and positions that your investors already have at the broker, with one row for each lot.</p>
-          <pre className="example">{example}</pre>
+          <pre className="example" tabIndex={0}>
+            {example}
+          </pre>
           <label>
             CSV file
             <input

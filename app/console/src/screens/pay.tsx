@@ -2,6 +2,7 @@
 import { useState, type ReactNode } from 'react';
 import type { CommandTold, StatementRow } from '../api';
 import { compare, sign } from '../decimal';
+import { InvestorName, useNames } from '../parts/investor_name';
 import { below, command, useRequest, type Doing } from '../request';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
@@ -10,9 +11,10 @@ import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
 import { to } from '../route';
 import { useWatch } from '../watch';
+import { PaymentInstructionsText } from './payment_instructions';
 
 /** Nothing if the investor has announced none. */
-export function AnnouncedDeposits({ investor, children }: { investor: string; children?: ReactNode }): JSX.Element {
+function AnnouncedDeposits({ investor, children }: { investor: string; children: ReactNode }): JSX.Element {
   const { rows } = useWatch('transfers', { investor, open: 'true' });
   return (
     <>
@@ -20,8 +22,7 @@ export function AnnouncedDeposits({ investor, children }: { investor: string; ch
         .filter(({ status }) => status === 'announced')
         .map(({ number, amount }) => (
           <p key={number} className="lead announced">
-            A deposit of <Amount of={amount} /> is announced.{' '}
-            {children ?? 'It is credited when the manager sees it at the broker.'}
+            A deposit of <Amount of={amount} /> is announced. {children}
           </p>
         ))}
     </>
@@ -30,6 +31,7 @@ export function AnnouncedDeposits({ investor, children }: { investor: string; ch
 
 export function PayIn({ investor, close }: { investor: string; close: () => void }): JSX.Element {
   const me = useMe();
+  const name = useNames()(investor);
   const [reference, set_reference] = useState('');
   const [date, set_date] = useState('');
   const deposit = date ? { message: 'AmendBooks', kind: 'deposit', date } : { message: 'DepositFunds' };
@@ -40,10 +42,10 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
   );
   return operates(me) ? (
     <Pay
-      title={`Record a deposit for ${investor}`}
+      title={`Record a deposit for ${name}`}
       summary={(amount) => (
         <>
-          Record a deposit of {amount} for {investor}
+          Record a deposit of {amount} for {name}
           {date && ` with the value date ${date}`}?
         </>
       )}
@@ -56,7 +58,7 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
         Value date (empty: today)
       </DateField>
       <AnnouncedDeposits investor={investor}>
-        If this is the same money, <a href={to('transfers')}>confirm that transfer</a> instead, so that it is credited only once.
+        If this is the same money, <a href={to('money')}>confirm that transfer</a> instead, so that it is credited only once.
       </AnnouncedDeposits>
       <p className="muted">
         The deposit is credited at once. It is not traded until you allocate it to a strategy that the investor follows. Do that
@@ -75,6 +77,7 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       <p className="muted">
         Enter the amount that you are sending to the brokerage account. An operator credits your deposit when the money arrives.
       </p>
+      <PaymentInstructionsText />
       <TextField value={reference} set={set_reference}>
         Reference of your bank transfer (optional)
       </TextField>
@@ -102,7 +105,7 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
       title="Withdraw funds"
       summary={(amount, value) => (
         <>
-          Withdraw {amount} from the funds of {investor}
+          Withdraw {amount} from the funds of <InvestorName of={investor} />
           {payee && ` to ${payee}`}?
           {date
             ? ` It is recorded as paid on ${date}. Nothing is sold or sent.`

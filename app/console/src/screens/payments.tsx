@@ -5,8 +5,11 @@ import { CheckField } from '../parts/command_dialog';
 import { Money } from '../parts/figures';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
+import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
+import { day } from '../time';
+import { useWatch } from '../watch';
 
 const descriptions: Record<PaymentRow['kind'], string> = {
   deposit: 'Deposit',
@@ -15,6 +18,26 @@ const descriptions: Record<PaymentRow['kind'], string> = {
   allocation: 'Allocated to',
   release: 'Released from',
 };
+
+export function LatestPayments({ investor }: { investor: string }): JSX.Element {
+  const payments = useWatch('payments', { investor, external: 'true', limit: '3' });
+  return (
+    <Shown watch={payments} empty="No recent deposits or withdrawals.">
+      {({ rows }) => (
+        <ul className="plain">
+          {rows.map((row) => (
+            <li key={row.cursor}>
+              <span>
+                {descriptions[row.kind]} <span className="muted">{day(row.at)}</span>
+              </span>
+              <Money of={row.amount} way />
+            </li>
+          ))}
+        </ul>
+      )}
+    </Shown>
+  );
+}
 
 export function Payments({ investor }: { investor: string }): JSX.Element {
   const [allocations, set_allocations] = useState(false);

@@ -15,7 +15,7 @@ import { reach, Role, role_text } from './role';
 import { SecondFactor } from './second_factor';
 import { UserActions } from './user_access';
 import { scope_of, user_path } from './user_changes';
-import { Deliveries, Expiry, Webhook } from './webhook';
+import { Expiry, sources_of, Webhook } from './webhook';
 
 type Props = { name: string; person: PersonRow | undefined; again: () => void };
 
@@ -53,21 +53,21 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
   );
 }
 
-/** An operator may also send signals, with a restricted token. */
 function Provider({ person }: { person: PersonRow }): JSX.Element | null {
-  const { account } = useRoute();
-  const logins = [person, ...person.tokens].filter((login) => login.role === 'provider' && login.account === account);
-  if (logins.length === 0) return null;
+  const sources = sources_of(person, useRoute().account);
+  if (sources.length === 0) return null;
   return (
-    <>
-      <section className="user-section">
-        <h2>Webhook</h2>
-        <Webhook />
-      </section>
-      {[...new Set(logins.map(({ of }) => of))].map((source) => (
-        <Deliveries key={source} source={source} title={`Deliveries for ${source}`} />
-      ))}
-    </>
+    <section className="user-section">
+      <h2>Webhook</h2>
+      <p className="lead links">
+        {sources.map((source) => (
+          <a key={source} href={to('strategies', source)}>
+            Deliveries and results of {source}
+          </a>
+        ))}
+      </p>
+      <Webhook />
+    </section>
   );
 }
 

@@ -7,13 +7,14 @@ import { Gain, Money, Share } from '../parts/figures';
 import { MonthlyReturns } from '../parts/monthly_returns';
 import { Shown } from '../parts/shown';
 import { PlainTable } from '../parts/table';
+import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { to } from '../route';
 import { moment } from '../time';
 import { useWatch } from '../watch';
 
 export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?: string }): JSX.Element {
   const performance = useWatch('investors/{investor}/performance', { investor: have.investor });
-  const { total, today, months = [] } = performance.row ?? {};
+  const { total, today } = performance.row ?? {};
   return (
     <div className="portfolio">
       <section aria-label="Equity">
@@ -23,7 +24,9 @@ export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?
         </p>
         <dl className="changes">
           <div>
-            <dt title="The percentage is time-weighted, so deposits and withdrawals do not change it">Total return</dt>
+            <dt title="The percentage is time-weighted, so deposits, withdrawals and fees received do not change it">
+              {sign(have.fee_income) === 0 ? 'Total return' : 'P&L with fees received, return without'}
+            </dt>
             <dd>
               <Gain of={have.result} /> <Share of={total?.time_weighted} />
             </dd>
@@ -36,19 +39,42 @@ export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?
               <Gain of={today?.profit} /> <Share of={today?.time_weighted} />
             </dd>
           </div>
+          {Object.entries({ Deposits: have.deposits, Withdrawals: have.withdrawals, 'Fees received': have.fee_income })
+            .filter(([, amount]) => sign(amount) !== 0)
+            .map(([name, amount]) => (
+              <div key={name}>
+                <dt>{name}</dt>
+                <dd>
+                  <Money of={amount} />
+                </dd>
+              </div>
+            ))}
         </dl>
-      </section>
-      <Allocation lines={have.allocation} />
-      <section aria-label="Monthly returns">
-        <h2>Monthly returns</h2>
-        <Shown watch={performance} empty="There are no returns yet.">
-          {() => <MonthlyReturns months={months} href={(period) => to('statements', period)} />}
-        </Shown>
       </section>
       <section aria-label="Equity curve">
         <EquityChart investor={have.investor} />
       </section>
     </div>
+  );
+}
+
+export function Performance({ of: have }: { of: StatementRow }): JSX.Element {
+  const performance = useWatch('investors/{investor}/performance', { investor: have.investor });
+  return (
+    <>
+      <section aria-label="Monthly returns">
+        <h2>Monthly returns</h2>
+        <Shown watch={performance} empty="There are no returns yet.">
+          {({ row }) => row && <MonthlyReturns months={row.months} href={(period) => to('statements', period)} />}
+        </Shown>
+      </section>
+      <div className="two">
+        <EquityBreakdown of={have} />
+        <Allocation lines={have.allocation} />
+      </div>
+      <OpenPositions investor={have.investor} />
+      <ClosedTrades investor={have.investor} />
+    </>
   );
 }
 
@@ -73,7 +99,7 @@ const Allocation = ({ lines }: { lines: AllocationLine[] }): JSX.Element => (
   </section>
 );
 
-export const EquityBreakdown = ({ of: have }: { of: StatementRow }): JSX.Element => (
+const EquityBreakdown = ({ of: have }: { of: StatementRow }): JSX.Element => (
   <section className="breakdown">
     <h2>Equity breakdown</h2>
     <PlainTable label="Equity breakdown" className="sum">
@@ -95,16 +121,11 @@ export const EquityBreakdown = ({ of: have }: { of: StatementRow }): JSX.Element
 );
 
 /** The parts of the equity that are not cash in the account's currency. */
-const Unpaid = ({ of: { receivable, payable, foreign_cash } }: { of: StatementRow }): JSX.Element => (
+const Unpaid = ({ of: { receivable, foreign_cash } }: { of: StatementRow }): JSX.Element => (
   <ul className="muted unpaid">
     {sign(receivable) !== 0 && (
       <li>
         Includes <Money of={receivable} /> that is not paid yet.
-      </li>
-    )}
-    {sign(payable) !== 0 && (
-      <li>
-        After <Money of={payable} /> that is still owed.
       </li>
     )}
     {foreign_cash.map(({ currency, amount }) => (

@@ -1,8 +1,9 @@
 // How much room is left under each limit, what is open, and who won and lost.
 import { useContext } from 'react';
 import type { RiskRow } from '../api';
-import { compare, money, negative, percent, size } from '../decimal';
+import { money, negative, percent } from '../decimal';
 import { Gain, Money, MoneyPlaces, Price, Quantity } from '../parts/figures';
+import { InvestorName } from '../parts/investor_name';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
@@ -24,14 +25,12 @@ export function Risk(): JSX.Element {
               <ChangeLimits />
             </header>
             <Room of={row} />
-            <div className="two">
-              <section>
-                <h2>Exposure by product</h2>
-                <Open of={row} />
-              </section>
-              <Profit />
-            </div>
+            <section>
+              <h2>Exposure by product</h2>
+              <Open of={row} />
+            </section>
             <StandingInstructions />
+            <Profit />
             <SourcePnl />
           </>
         )
@@ -117,11 +116,9 @@ const Open = ({ of: row }: { of: RiskRow }): JSX.Element => (
   />
 );
 
-/** Bars beside the amounts: the longest is who won or lost most. */
 function Profit(): JSX.Element {
   const { at } = useRoute();
   const investors = useWatch('investors');
-  const most = investors.rows.reduce((best, { result }) => (compare(size(result), best) > 0 ? size(result) : best), '0');
   return (
     <section>
       <h2>P&amp;L by investor{!at && ', to date'}</h2>
@@ -133,17 +130,12 @@ function Profit(): JSX.Element {
             id={(row) => row.investor}
             href={(row) => to('investors', row.investor)}
             columns={[
-              { head: 'Investor', cell: (row) => row.investor },
-              {
-                head: 'Realized',
-                cell: (row) => <Gain of={row.realized} />,
-                figure: true,
-                wide: true,
-                title: 'P&L of closed trades, before fees',
-              },
-              { head: 'Fees', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },
-              { head: 'Total', cell: (row) => <Gain of={row.result} />, figure: true },
-              { head: '', cell: (row) => <Bar part={bar_length(row.result, most) ?? 0} />, grow: true },
+              { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
+              { head: 'Realized', cell: (row) => <Gain of={row.realized} />, figure: true, wide: true },
+              { head: 'Unrealized', cell: (row) => <Gain of={row.unrealized} />, figure: true, wide: true },
+              { head: 'Commissions', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },
+              { head: 'Income and fees', cell: (row) => <Gain of={row.other_pnl} />, figure: true, wide: true },
+              { head: 'Net P&L', cell: (row) => <Gain of={row.result} />, figure: true },
             ]}
           />
         )}
@@ -151,10 +143,3 @@ function Profit(): JSX.Element {
     </section>
   );
 }
-
-const Bar = ({ part }: { part: number }): JSX.Element => (
-  <svg className="bar" viewBox="0 0 200 10" preserveAspectRatio="none" aria-hidden>
-    <rect className={part < 0 ? 'lost' : 'won'} x={part < 0 ? 100 + part * 100 : 100} width={Math.abs(part) * 100} height={10} />
-    <path d="M100,0V10" />
-  </svg>
-);

@@ -8,20 +8,20 @@ import { below, useRequest } from '../request';
 import { useWatch } from '../watch';
 import { says } from './signal_parts';
 
-export function SendSignalButton(): JSX.Element {
+export function SendSignalButton({ source = '' }: { source?: string }): JSX.Element {
   const [open, set_open] = useState(false);
   return (
     <>
       <button onClick={() => set_open(true)}>Send signal…</button>
-      {open && <SendSignal close={() => set_open(false)} />}
+      {open && <SendSignal preset={source} close={() => set_open(false)} />}
     </>
   );
 }
 
 const directions = Object.entries({ 0: 'Flat (close the position)', 1: 'Long', '-1': 'Short' });
 
-function SendSignal({ close }: { close: () => void }): JSX.Element {
-  const [source, set_source] = useState('');
+function SendSignal({ preset, close }: { preset: string; close: () => void }): JSX.Element {
+  const [source, set_source] = useState(preset);
   const [chosen, choose] = useState('');
   const [direction, set_direction] = useState(0);
   const stop = usePercentage('0.01');

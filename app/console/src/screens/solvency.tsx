@@ -29,7 +29,7 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
       {sign(shortfall) > 0 && (
         <p className="refused">
           <strong>
-            {investor} has lost more than all their funds and owes the account <Money of={shortfall} />.
+            {statement.name || investor} has lost more than all their funds and owes the account <Money of={shortfall} />.
           </strong>{' '}
           An investor with negative equity cannot open positions until a deposit covers the debt.
         </p>
@@ -107,7 +107,8 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
 
 /** The highest leverage and risk fraction that the investor may choose. */
 export function Ceiling({ of: statement }: Props): JSX.Element | null {
-  const { investor, leverage_ceiling, risk_ceiling } = statement;
+  const { leverage_ceiling, risk_ceiling } = statement;
+  const name = statement.name || statement.investor;
   const me = useMe();
   const { at } = useRoute();
   const [open, set_open] = useState(false);
@@ -121,8 +122,8 @@ export function Ceiling({ of: statement }: Props): JSX.Element | null {
     <div className="row ceiling">
       <span className="muted">
         {limits.length > 0
-          ? `The operator allows ${investor} ${limits.join(' and ')}.`
-          : `${investor} can lower the leverage and risk that an operator has set, but cannot raise them.`}
+          ? `The operator allows ${name} ${limits.join(' and ')}.`
+          : `${name} can lower the leverage and risk that an operator has set, but cannot raise them.`}
       </span>
       {editable && <button onClick={() => set_open(true)}>Edit ceiling…</button>}
       {open && <CeilingDialog of={statement} close={() => set_open(false)} />}
@@ -145,7 +146,7 @@ function CeilingDialog({ of: statement, close }: Props & { close: () => void }):
     if (ready && (await change.run(edits))) close();
   };
   return (
-    <Dialog title={`Leverage and risk ceiling for ${investor}`} close={close}>
+    <Dialog title={`Leverage and risk ceiling for ${statement.name || investor}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <NumberField of={leverage}>Highest leverage</NumberField>
         <NumberField of={risk}>Highest risk fraction (% of capital)</NumberField>

@@ -1,6 +1,8 @@
 // Returns, statements and the yearly export for a period, and the closed periods. An investor sees only their own.
 import { useState, type FormEvent } from 'react';
 import type { InvestorReturns, ReturnsReport } from '../api';
+import { ExportEntry } from '../parts/csv_download';
+import { InvestorName, useNames } from '../parts/investor_name';
 import { useFetched } from '../request';
 import { operates, sees_all, useMe } from '../me';
 import { AccountDay } from '../parts/calendar';
@@ -9,6 +11,7 @@ import { Loading, Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { is_period, period_title, periods_covering } from '../periods';
 import { go, to, useRoute } from '../route';
+import { ms_of } from '../time';
 import { useWatch } from '../watch';
 import { ClosePeriod } from './close_period';
 
@@ -45,20 +48,47 @@ export function Statements(): JSX.Element {
                         closed on <AccountDay at={row.closed_at} />
                       </span>
                     </span>
-                    <code title="Root hash">{row.root}</code>
+                    {row.period === period && <code title="Root hash">{row.root}</code>}
                   </li>
                 ))}
               </ul>
               <p className="lead muted">
                 To check that a statement is the one that was sealed, run{' '}
-                <a href="/v1/verify_statement.py">verify_statement.py</a> with the statement, its proof and the root hash. This
-                does not prove that the money is at the broker.
+                <a href="/v1/verify_statement.py">verify_statement.py</a> with the statement, its proof and the root hash of the
+                selected period. This does not prove that the money is at the broker.
               </p>
             </>
           )}
         </Shown>
       </section>
     </>
+  );
+}
+
+/** The newest closed statements of one investor. */
+export function LatestStatements({ investor }: { investor: string }): JSX.Element {
+  const { account } = useRoute();
+  const since = useWatch('investors/{investor}/performance', { investor }, 'now').row?.since;
+  const closed = useWatch('periods', {}, 'now')
+    .rows.filter((row) => since && ms_of(row.to) > ms_of(since))
+    .sort((a, b) => ms_of(b.to) - ms_of(a.to));
+  const path = ['accounts', account, 'investors', investor, 'statements'].map(encodeURIComponent).join('/');
+  return (
+    <section aria-label="Statements">
+      <div className="section-head">
+        <h2>Statements</h2>
+        <a className="link" href={to('statements')}>
+          All statements
+        </a>
+      </div>
+      <p className="links">
+        {[...closed.slice(0, 3).map(({ period }) => period), 'all'].map((period) => (
+          <a key={period} href={`/v1/${path}/${encodeURIComponent(period)}/statement.html`} target="_blank" rel="noreferrer">
+            {period === 'all' ? 'To date' : period_title(period)}
+          </a>
+        ))}
+      </p>
+    </section>
   );
 }
 
@@ -124,20 +154,20 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
   const path = (investor: string | undefined, report: string): string =>
     `/accounts/${encodeURIComponent(account)}${investor ? `/investors/${encodeURIComponent(investor)}` : ''}` +
     `/${report}/${encodeURIComponent(period)}`;
+  const name_of = useNames();
   const own = sees_all(me) ? undefined : me.of;
   const { answer, problem } = useFetched<ReturnsReport>(path(own, 'returns'), 'once');
   if (problem) return <Refused problem={problem} />;
   if (!answer) return <Loading />;
   const total = answer.account ?? answer.investors[0]?.returns;
   const link = (investor: string | undefined, report: string, file: string, label: string): JSX.Element => (
-    <a key={file} className="link" href={`/v1${path(investor, report)}/${file}`} target="_blank" rel="noreferrer">
+    <a key={label} className="link" href={`/v1${path(investor, report)}/${file}`} target="_blank" rel="noreferrer">
       {label}
     </a>
   );
   const files = ({ investor }: InvestorReturns): JSX.Element => (
     <span className="links">
       {link(investor, 'statements', 'statement.html', 'Statement')}
-      {link(investor, 'statements', 'statement.csv', 'CSV')}
       {sealed && link(investor, 'statements', 'proof.json', 'Proof')}
     </span>
   );
@@ -159,16 +189,21 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
       <p className="lead links">
         <span className="muted">{sealed ? 'This period is closed.' : 'These figures are provisional.'}</span>
         {own && answer.investors[0] && files(answer.investors[0])}
+      </p>
+      <ExportEntry>
         {link(own, 'gains', 'gains.csv', 'Realized gains (CSV)')}
         {link(own, 'gains', 'income.csv', 'Income (CSV)')}
-      </p>
+        {answer.investors.map(({ investor }) =>
+          link(investor, 'statements', 'statement.csv', `Statement of ${name_of(investor)} (CSV)`),
+        )}
+      </ExportEntry>
       {!own && answer.investors.length > 0 && (
         <Table
           label="Returns"
           rows={answer.investors}
           id={(row) => row.investor}
           columns={[
-            { head: 'Investor', cell: (row) => <bdi title={row.investor}>{row.name || row.investor}</bdi>, grow: true },
+            { head: 'Investor', cell: (row) => <InvestorName of={row.investor} />, grow: true },
             { head: 'Opening', cell: (row) => <Money of={row.returns.opening} />, figure: true, wide: true },
             { head: 'P&L', cell: (row) => <Gain of={row.returns.profit} />, figure: true, wide: true },
             { head: 'Closing', cell: (row) => <Money of={row.returns.closing} />, figure: true, wide: true },

@@ -1,17 +1,21 @@
-// The strategies that the node runs: what each wants, what it has open, and its switch. One of them in full: strategy.tsx.
+// The strategies and the signal providers, with their results. One of them in full: strategy.tsx.
+import { Sparkline } from '../parts/sparkline';
+import { OnPhone } from '../parts/trades';
 import { read_files_again, useStrategies } from '../request_strategy';
 import { useRequest } from '../request';
 import { operates, useMe } from '../me';
-import { Money } from '../parts/figures';
-import { Empty, Refused, Shown } from '../parts/shown';
+import { Gain, Money, Share } from '../parts/figures';
+import { Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
+import { useWatch } from '../watch';
 import { useBudgets } from './budget';
 import { Models } from './models';
 import { SendSignalButton } from './send_signal';
 import { StrategyPage } from './strategy';
 import { StrategyEditor } from './strategy_editor';
-import { held_back, OfNow, Switched, wants } from './strategy_parts';
+import { OfNow, Switched, wants } from './strategy_parts';
+import { useProviders } from './webhook';
 
 export function Strategies(): JSX.Element {
   const { account, rest, query } = useRoute();
@@ -20,11 +24,70 @@ export function Strategies(): JSX.Element {
   return rest[0] ? <StrategyPage key={key} name={rest[0]} /> : <All />;
 }
 
+function Sources(): JSX.Element {
+  const strategies = useStrategies();
+  const pnl = useWatch('sources');
+  const returns = useWatch('performance/sources').rows;
+  const providers = useProviders();
+  const budgets = useBudgets();
+  const names = new Set([...strategies.rows.map((row) => row.strategy), ...pnl.rows.map((row) => row.source), ...providers]);
+  names.delete('delivered'); // shares from an exercise, which follow nobody
+  const rows = [...names].sort().map((name) => ({
+    name,
+    strategy: strategies.rows.find(({ strategy }) => strategy === name),
+    pnl: pnl.rows.find(({ source }) => source === name),
+    record: returns.find(({ source }) => source === name),
+  }));
+  const status = ({ strategy, pnl }: (typeof rows)[number]): JSX.Element => {
+    if (!strategy) return <span className="muted">{pnl?.strategy ? 'not running' : 'signal provider'}</span>;
+    return strategy.mistakes.length > 0 ? <span className="loss">needs attention</span> : <Switched of={strategy} />;
+  };
+  return (
+    <Shown watch={{ ...pnl, rows, row: undefined }} empty="The account has no strategy or signal provider yet.">
+      {() => (
+        <Table
+          label="Strategies"
+          rows={rows}
+          id={({ name }) => name}
+          href={({ name }) => to('strategies', name)}
+          columns={[
+            {
+              head: 'Name',
+              cell: (row) => (
+                <>
+                  {row.name}
+                  <OnPhone>{status(row)}</OnPhone>
+                </>
+              ),
+            },
+            { head: 'Status', cell: status, wide: true },
+            { head: 'Target direction', cell: ({ strategy }) => strategy && wants(strategy), wide: true },
+            { head: 'Exposure', cell: ({ name }) => <Money of={budgets?.open_of(name)} />, figure: true, wide: true },
+            {
+              head: 'P&L',
+              title: 'After commissions, and before the manager’s and the provider’s fees',
+              cell: (row) => <Gain of={row.pnl?.net} />,
+              figure: true,
+            },
+            { head: 'Return', cell: ({ record }) => <Share of={record?.time_weighted} />, figure: true },
+            {
+              head: 'Drawdown',
+              title: 'Largest decline of the return from a peak',
+              cell: ({ record }) => <Share of={record?.max_drawdown} />,
+              figure: true,
+            },
+            { head: '', cell: ({ record }) => <Sparkline returns={record?.curve ?? []} /> },
+          ]}
+        />
+      )}
+    </Shown>
+  );
+}
+
 function All(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const strategies = useStrategies();
-  const budgets = useBudgets();
   const again = useRequest(read_files_again);
   return (
     <>
@@ -48,55 +111,9 @@ function All(): JSX.Element {
       </header>
       {again.problem && <Refused problem={again.problem} />}
       <div role="status">{again.answer !== undefined && <p className="muted">Strategy files reloaded.</p>}</div>
-      {strategies.problem?.status === 404 ? (
-        <Empty>
-          The account runs no strategies and trades only on external signals.{' '}
-          {operates(me) && 'Choose “New strategy” to write, backtest and deploy one.'}
-        </Empty>
-      ) : (
-        <Shown watch={strategies} empty="The account runs no strategies.">
-          {({ rows }) => (
-            <Table
-              label="Strategies"
-              rows={rows}
-              id={({ strategy }) => strategy}
-              href={({ strategy }) => to('strategies', strategy)}
-              columns={[
-                { head: 'Strategy', cell: ({ strategy }) => strategy },
-                { head: 'Status', cell: (row) => <Switched of={row} /> },
-                { head: 'Target direction', cell: wants },
-                {
-                  head: 'Exposure',
-                  cell: ({ strategy }) => <Money of={budgets?.open_of(strategy)} />,
-                  figure: true,
-                  title: 'Market value of all long and short positions that follow the strategy',
-                },
-                {
-                  head: 'Budget',
-                  cell: ({ strategy }) => <Money of={budgets?.of(strategy)} />,
-                  figure: true,
-                  wide: true,
-                  title: 'Limit on the market value of the positions that follow the strategy',
-                },
-                {
-                  head: 'Blocked entry signals',
-                  cell: (row) => held_back(row),
-                  figure: true,
-                  wide: true,
-                  title: 'Signals to open a position that were not sent',
-                },
-                {
-                  head: '',
-                  cell: ({ file, mistakes }) =>
-                    mistakes.length ? <span className="loss">{mistakes[0]}</span> : <span className="faint">{file}</span>,
-                  wide: true,
-                  grow: true,
-                },
-              ]}
-            />
-          )}
-        </Shown>
-      )}
+      <section className="trade-table">
+        <Sources />
+      </section>
       <Models />
       {at && <OfNow />}
     </>

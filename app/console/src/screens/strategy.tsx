@@ -1,5 +1,6 @@
-// One strategy: its P&L, warm-up and comparison with a backtest, then its rules, subscriptions and deployments.
+// One strategy or signal provider: its results and subscriptions, with a strategy's rules or a provider's deliveries.
 import type { FiredRow, StrategySource } from '../api';
+import { InvestorName } from '../parts/investor_name';
 import { useRequest } from '../request';
 import { switch_strategy, useStrategies, type Strategy } from '../request_strategy';
 import { Flatten } from '../flatten';
@@ -17,15 +18,20 @@ import { at_ns } from '../time';
 import { useWatch } from '../watch';
 import { Budget, useBudgets } from './budget';
 import { LiveAndBacktest } from './live_comparison';
+import { SendSignalButton } from './send_signal';
 import { held_back, OfNow, Switched, wants, WarmUp } from './strategy_parts';
 import { StrategyVersions } from './strategy_versions';
 import { SourceFigures } from './track_record';
+import { Deliveries } from './webhook';
 
 export function StrategyPage({ name }: { name: string }): JSX.Element {
+  const me = useMe();
   const { at } = useRoute();
   const strategies = useStrategies();
-  const source = useWatch('strategies/{strategy}', { strategy: name }, 'now');
   const row = strategies.rows.find(({ strategy }) => strategy === name);
+  const pnl = useWatch('sources').rows.find(({ source }) => source === name);
+  const is_provider = strategies.state !== 'loading' && !row && !pnl?.strategy;
+  const source = useWatch(row && 'strategies/{strategy}', { strategy: name }, 'now');
   return (
     <>
       <header className="head wrapping">
@@ -34,9 +40,22 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
           {name}
         </h1>
         {row && <Switch of={row} />}
+        {is_provider && operates(me) && !at && <SendSignalButton source={name} />}
       </header>
       {at && <OfNow />}
+      <SourceFigures
+        source={name}
+        first={
+          <div className="first" title="Realized and unrealized, over all subscriptions and versions">
+            <dt>Net P&L</dt>
+            <dd>
+              <Gain of={pnl?.net} />
+            </dd>
+          </div>
+        }
+      />
       {row && <Standing of={row} />}
+      {is_provider && !at && <Deliveries source={name} />}
       <OpenPositions source={name} />
       {row?.roles[0] && (
         <section className="strategy-chart">
@@ -54,16 +73,18 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
       <ClosedTrades source={name} />
       {row && !at && <LiveAndBacktest key={row.version} strategy={name} />}
       <div className="two">
-        <section>
-          <h2>Rules and latest decisions</h2>
-          <Shown
-            watch={source}
-            empty="The strategy file cannot be read. Check that the file exists and that the server may read it."
-          >
-            {({ row: text }) => text && <Source of={text} />}
-          </Shown>
-        </section>
-        <Around name={name} />
+        {row && (
+          <section>
+            <h2>Rules and latest decisions</h2>
+            <Shown
+              watch={source}
+              empty="The strategy file cannot be read. Check that the file exists and that the server may read it."
+            >
+              {({ row: text }) => text && <Source of={text} />}
+            </Shown>
+          </section>
+        )}
+        <Around name={name} has_versions={!is_provider} />
       </div>
     </>
   );
@@ -97,7 +118,6 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
 
 function Standing({ of: row }: { of: Strategy }): JSX.Element {
   const budgets = useBudgets();
-  const pnl = useWatch('sources').rows.find(({ source }) => source === row.strategy);
   const kept: [number, string][] = [
     [row.withheld_switched_off, 'while disabled'],
     [row.withheld_rate_limit, 'by the limit on new positions per period'],
@@ -107,17 +127,6 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
   ];
   return (
     <>
-      <SourceFigures
-        source={row.strategy}
-        first={
-          <div className="first" title="Realized and unrealized, over all subscriptions and versions">
-            <dt>Net P&L</dt>
-            <dd>
-              <Gain of={pnl?.net} />
-            </dd>
-          </div>
-        }
-      />
       <dl className="figures minor">
         <div>
           <dt>Warm-up</dt>
@@ -190,7 +199,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
       <p className="muted">
         {file} ({taken ? `version ${version}` : `may differ from version ${version}, which is in use`})
       </p>
-      <ol className="source" aria-label={file}>
+      <ol className="source" aria-label={file} tabIndex={0}>
         {text
           .replace(/\n$/, '')
           .split('\n')
@@ -244,7 +253,7 @@ function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
 /** Doubles of indicators, not money. */
 const short = (value: string): string => (/^-?\d+\.\d{5,}$/.test(value) ? Number(value).toPrecision(7) : value);
 
-function Around({ name }: { name: string }): JSX.Element {
+function Around({ name, has_versions }: { name: string; has_versions: boolean }): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const budgets = useBudgets();
@@ -260,7 +269,7 @@ function Around({ name }: { name: string }): JSX.Element {
         <h2>Subscriptions</h2>
         <Shown
           watch={{ ...followers, rows: mine }}
-          empty="No investor subscribes to the strategy, so its signals are recorded but not traded."
+          empty="No investor follows it, so its signals are recorded but not traded."
         >
           {() => (
             <Table
@@ -269,7 +278,7 @@ function Around({ name }: { name: string }): JSX.Element {
               id={({ subscription }) => subscription}
               href={({ investor, subscription }) => to('investors', investor, subscription)}
               columns={[
-                { head: 'Subscription', cell: ({ subscription }) => subscription },
+                { head: 'Investor', cell: ({ investor }) => <InvestorName of={investor} /> },
                 { head: 'Product', cell: ({ product }) => product },
                 { head: '', cell: ({ active }) => (active ? '' : <span className="muted">disabled</span>), grow: true },
               ]}
@@ -278,7 +287,7 @@ function Around({ name }: { name: string }): JSX.Element {
         </Shown>
         {operates(me) && !at && mine.some(({ position }) => position !== '0') && <Flatten scope={{ kind: 'source', name }} />}
       </section>
-      {!at && <StrategyVersions strategy={name} />}
+      {has_versions && !at && <StrategyVersions strategy={name} />}
     </div>
   );
 }

@@ -19,6 +19,8 @@ import { TakeStep, step_labels } from './transfers';
 
 type Action = { label: string; dialog: JSX.Element };
 
+const transfer_codes = ['MONEY_TO_SEND', 'TRANSFER_OPEN', 'APPROVAL_PENDING']; // their subject is a transfer's number
+
 export function TaskList(): JSX.Element {
   const me = useMe();
   const waiting = waiting_in(useCondition());
@@ -68,7 +70,7 @@ function useActions(close: () => void): (task: StatusProblem) => Action[] {
   const mismatches = useWatch('mismatches').rows;
   return (task) => {
     const { code, subject = '' } = task;
-    const transfer = screen_for(task) === 'transfers' && transfers.find(({ number }) => number === subject);
+    const transfer = transfer_codes.includes(code) && transfers.find(({ number }) => number === subject);
     if (transfer)
       return steps_of(transfer, me).map((step) => ({
         label: step_labels[step],

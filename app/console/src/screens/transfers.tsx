@@ -1,6 +1,9 @@
 // Deposits, withdrawals and changes that wait for an operator, and the policy that decides which need a second one.
 import { useState } from 'react';
 import type { TransferPolicy, TransferRow } from '../api';
+import { with_names } from '../names';
+import { InvestorName, useNames } from '../parts/investor_name';
+import { Shown } from '../parts/shown';
 import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
@@ -11,33 +14,32 @@ import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
 import { moment, ms_of } from '../time';
 import { status_text, steps_of, type Step } from '../transfer_steps';
-import { useWatch } from '../watch';
-import { RecentBookings } from './undo';
-import { PendingUserChanges } from './user_changes';
 
-export function Transfers(): JSX.Element {
-  const me = useMe();
-  const { at } = useRoute();
+/** The list stays mounted while it is empty, because its dialog outlives the row that it settles. */
+export function PendingTransfers({ investor, empty }: { investor?: string; empty?: string }): JSX.Element {
+  const { watch, pager } = usePaged('transfers', { investor, open: 'true' });
+  return (
+    <div>
+      {empty && (
+        <Shown watch={watch} empty={empty}>
+          {() => null}
+        </Shown>
+      )}
+      <TransferList rows={watch.rows} brief={investor !== undefined} />
+      <PageButtons of={pager} />
+    </div>
+  );
+}
+
+export function CompletedTransfers({ policy }: { policy: TransferPolicy | undefined }): JSX.Element {
   const transfers = usePaged('transfers', {});
-  const policy = useWatch('transfers/policy').row;
-  const [editing, set_editing] = useState(false);
+  const watch = { ...transfers.watch, rows: transfers.watch.rows.filter(({ open }) => !open) };
   return (
     <>
-      <header className="head">
-        <h1>Transfers</h1>
-        {operates(me) && !at && policy && <button onClick={() => set_editing(true)}>Policy…</button>}
-      </header>
-      {policy && (
-        <p className="lead muted">
-          <PolicyText of={policy} />
-        </p>
-      )}
-      {editing && policy && <EditPolicy of={policy} close={() => set_editing(false)} />}
-      {operates(me) && !at && <PendingUserChanges />}
-      <Paged of={transfers} empty="No transfers yet.">
+      <p className="lead muted">{policy && <PolicyText of={policy} />}</p>
+      <Paged of={{ ...transfers, watch }} empty="No transfer has been completed yet.">
         {({ rows }) => <TransferList rows={rows} />}
       </Paged>
-      <RecentBookings />
     </>
   );
 }
@@ -91,7 +93,20 @@ function SupplementLink({ of: { investor, supplement_period } }: { of: TransferR
   ) : null;
 }
 
-function TransferList({ rows }: { rows: TransferRow[] }): JSX.Element {
+const Progress = ({ of: transfer }: { of: TransferRow }): JSX.Element => (
+  <>
+    {status_text(transfer)}
+    {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number},{' '}
+    {transfer.requested_by ? `requested by ${transfer.requested_by}` : 'recorded'} on {moment(transfer.requested_at)}
+    {transfer.approved_by && `, approved by ${transfer.approved_by}`}.
+    {transfer.reference && ` Reference: ${transfer.reference}.`}
+    {transfer.awaits_approval && transfer.expires_at && ` Expires on ${moment(transfer.expires_at)}.`}
+    {transfer.note && ` Note: ${sentence(transfer.note)}`}
+  </>
+);
+
+function TransferList({ rows, brief }: { rows: TransferRow[]; brief?: boolean }): JSX.Element {
+  const name_of = useNames();
   const me = useMe();
   const { at } = useRoute();
   const [taking, take] = useState<{ transfer: TransferRow; step: Step }>();
@@ -105,16 +120,8 @@ function TransferList({ rows }: { rows: TransferRow[] }): JSX.Element {
         {ordered.map((transfer) => (
           <li key={transfer.number} className={transfer.open ? '' : 'muted'}>
             <div>
-              <strong>{capitalized(transfer.description)}</strong>
-              <p className="muted">
-                {status_text(transfer)}
-                {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number},{' '}
-                {transfer.requested_by ? `requested by ${transfer.requested_by}` : 'recorded'} on {moment(transfer.requested_at)}
-                {transfer.approved_by && `, approved by ${transfer.approved_by}`}.
-                {transfer.reference && ` Reference: ${transfer.reference}.`}
-                {transfer.awaits_approval && transfer.expires_at && ` Expires on ${moment(transfer.expires_at)}.`}
-                {transfer.note && ` Note: ${sentence(transfer.note)}`}
-              </p>
+              <strong>{capitalized(with_names(transfer.description, name_of))}</strong>
+              <p className="muted">{brief ? status_text(transfer) : <Progress of={transfer} />}</p>
               <SupplementLink of={transfer} />
             </div>
             <div className="row">
@@ -143,6 +150,7 @@ const explanations: Record<Step, string> = {
 
 export function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step; close: () => void }): JSX.Element {
   const me = useMe();
+  const description = with_names(transfer.description, useNames());
   const [note, set_note] = useState('');
   const arrived = useAmount(transfer.amount);
   const request = useRequest((key, fields: object) =>
@@ -161,10 +169,10 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
   const summary = credits
     ? arrived.value && (
         <>
-          Credit <Amount of={arrived.value} /> to {transfer.investor}?
+          Credit <Amount of={arrived.value} /> to <InvestorName of={transfer.investor} />?
         </>
       )
-    : (step !== 'reverse' || note.trim() !== '') && `${step_labels[step]}: ${transfer.description}?`;
+    : (step !== 'reverse' || note.trim() !== '') && `${step_labels[step]}: ${description}?`;
   return (
     <CommandDialog
       title={`Transfer ${transfer.number}`}
@@ -174,7 +182,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
       send={() => void request.run(fields)}
       close={close}
     >
-      <p>{sentence(capitalized(transfer.description))}</p>
+      <p>{sentence(capitalized(description))}</p>
       <SupplementLink of={transfer} />
       {credits && <NumberField of={arrived}>Amount that arrived</NumberField>}
       <TextField value={note} set={set_note}>
@@ -188,7 +196,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
   );
 }
 
-function EditPolicy({ of: before, close }: { of: TransferPolicy; close: () => void }): JSX.Element {
+export function EditPolicy({ of: before, close }: { of: TransferPolicy; close: () => void }): JSX.Element {
   const [enabled, set_enabled] = useState(before.enabled);
   const above = useAmount(before.approval_above, 'not negative');
   const set = useRequest((key, policy: object) => command({ message: 'SetTransferPolicy', policy }, key));

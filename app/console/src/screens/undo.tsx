@@ -1,6 +1,8 @@
 // The recent bookings of all kinds, and the dialog that reverses one.
 import { useState } from 'react';
 import type { BookingKind, RecentBooking } from '../api';
+import { with_names } from '../names';
+import { useNames } from '../parts/investor_name';
 import { below, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { AccountDay } from '../parts/calendar';
@@ -14,19 +16,10 @@ import { capitalized } from '../rules';
 import { ms_of } from '../time';
 import { CorrectOpening } from './correct_opening';
 
-export const Undo = (): JSX.Element => (
-  <>
-    <header className="head">
-      <h1>Corrections</h1>
-    </header>
-    <p className="lead muted">You can undo a booking of any kind. You see the result before anything is recorded.</p>
-    <RecentBookings />
-  </>
-);
-
 export function RecentBookings(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
+  const name_of = useNames();
   const bookings = usePaged('reversible', {}, 20);
   const [chosen, set_chosen] = useState<RecentBooking>();
   const [corrected, set_corrected] = useState<string>();
@@ -38,8 +31,7 @@ export function RecentBookings(): JSX.Element {
   );
   const action = (row: RecentBooking) => (row.reversed ? 'Reversed' : operates(me) && !at && buttons(row));
   return (
-    <section>
-      <h2>Recent bookings</h2>
+    <>
       <Paged of={bookings} empty="There are no bookings yet.">
         {({ rows, all }) => (
           <Table
@@ -50,7 +42,7 @@ export function RecentBookings(): JSX.Element {
             columns={[
               { head: 'Date', cell: (row) => <AccountDay at={row.at} />, wide: true },
               { head: 'Booking', cell: (row) => `${capitalized(row.kind)} ${row.number}` },
-              { head: 'Details', cell: (row) => row.title, grow: true },
+              { head: 'Details', cell: (row) => with_names(row.title, name_of), grow: true },
               { head: 'Reversal', cell: action },
             ]}
           />
@@ -58,7 +50,7 @@ export function RecentBookings(): JSX.Element {
       </Paged>
       {chosen && <ReverseBooking of={chosen} close={() => set_chosen(undefined)} />}
       {corrected && <CorrectOpening investor={corrected} close={() => set_corrected(undefined)} />}
-    </section>
+    </>
   );
 }
 

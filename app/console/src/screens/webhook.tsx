@@ -1,7 +1,7 @@
 // A provider's webhook: its address, a message for TradingView, and the log of deliveries.
 import './webhook.css';
 import { useState } from 'react';
-import type { PeopleRow, SignalDeliveries, SignalDelivery, TokenMade, TokenRow } from '../api';
+import type { PeopleRow, PersonRow, SignalDeliveries, SignalDelivery, TokenMade, TokenRow } from '../api';
 import { of_account } from '../configuration';
 import { ChoiceField } from '../parts/command_dialog';
 import { CopyButton, Secret } from '../parts/credentials';
@@ -11,7 +11,6 @@ import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { useFetched } from '../request';
 import { to, useRoute } from '../route';
-import { capitalized } from '../rules';
 import { day } from '../time';
 import { useWatch } from '../watch';
 import { says } from './signal_parts';
@@ -42,6 +41,19 @@ export function TokenNotice(): JSX.Element | null {
       <a href={to('people')}>Create a token</a>
     </p>
   );
+}
+
+/** The sources for which somebody may send signals to this account, even if nobody follows them yet. */
+export function useProviders(): string[] {
+  const { account } = useRoute();
+  const users = useFetched<PeopleRow>('/people', 'once').answer?.rows ?? [];
+  return users.flatMap((user) => sources_of(user, account));
+}
+
+/** An operator may also send signals, with a restricted token. */
+export function sources_of(user: PersonRow, account: string): string[] {
+  const logins = [user, ...user.tokens].filter((login) => login.role === 'provider' && login.account === account);
+  return [...new Set(logins.map(({ of }) => of))];
 }
 
 /** With `made`, the message contains that new token. */
@@ -86,22 +98,25 @@ export function Webhook({ made }: { made?: TokenMade }): JSX.Element {
   );
 }
 
+// The API's `duplicate` also covers a partial exit or an addition. The reason tells them apart.
+const outcomes = { accepted: 'Accepted', duplicate: 'Ignored', refused: 'Refused', failed: 'Failed' };
+
 const is_lost = ({ outcome }: SignalDelivery): boolean => outcome === 'refused' || outcome === 'failed';
 
 const Result = ({ of: row }: { of: SignalDelivery }): JSX.Element => (
   <>
-    <span className={is_lost(row) ? 'loss' : ''}>{capitalized(row.outcome)}</span> {row.product}
+    <span className={is_lost(row) ? 'loss' : ''}>{outcomes[row.outcome]}</span> {row.product}
     {row.direction !== undefined && ` ${says(row.direction)}`}
     {row.reason && <div className="muted">{row.reason.replace(/^(denied \w+: |\$\.)/, '')}</div>}
   </>
 );
 
-export function Deliveries({ source, title = 'Deliveries' }: { source: string; title?: string }): JSX.Element {
+export function Deliveries({ source }: { source: string }): JSX.Element {
   const deliveries = useFetched<SignalDeliveries>(of_account(`/deliveries?source=${encodeURIComponent(source)}`));
   const [shown, set_shown] = useState(10);
   return (
     <section className="wrapping">
-      <h2>{title}</h2>
+      <h2>Deliveries</h2>
       <Asked of={deliveries}>
         {({ rows }) =>
           rows.length === 0 ? (
@@ -109,7 +124,7 @@ export function Deliveries({ source, title = 'Deliveries' }: { source: string; t
           ) : (
             <>
               <Table
-                label={title}
+                label="Deliveries"
                 rows={rows.slice(0, shown)}
                 all={async () => rows}
                 id={(row) => row.id}

@@ -2,6 +2,7 @@
 import { useMe } from '../me';
 import { Money, Price, Quantity } from '../parts/figures';
 import { no_match, useHistoryFilters, type Filters } from '../parts/history_filters';
+import { InvestorName } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useChoice } from '../parts/tabs';
@@ -70,9 +71,10 @@ function Trades({ filters }: { filters: Filters }): JSX.Element {
           href={trace_address}
           columns={[
             { head: 'Time', cell: (row) => <When at={row.at} date /> },
-            { head: 'Subscription', cell: (row) => row.subscription },
+            { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
+            { head: 'Source', cell: (row) => row.source, wide: true },
             { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} way />, figure: true },
-            { head: 'Product', cell: (row) => row.product, wide: true },
+            { head: 'Product', cell: (row) => row.product },
             { head: 'Price', cell: (row) => <Price of={row.price} />, figure: true },
             { head: 'Fees', cell: (row) => <Money of={row.fee} currency={row.currency} />, figure: true, wide: true },
             {

@@ -1,0 +1,17 @@
+// Investors' display names. Pure.
+export type NameOf = (investor: string) => string;
+
+/** An investor without a name keeps their id. Namesakes get theirs added, so that nobody pays the wrong one. */
+export function names_of(investors: [id: string, name: string][]): NameOf {
+  const names = new Map(investors);
+  const uses = new Map<string, number>();
+  for (const [id, name] of investors) uses.set(name || id, (uses.get(name || id) ?? 0) + 1);
+  return (id) => {
+    const name = names.get(id);
+    return !name ? id : uses.get(name) === 1 ? name : `${name} (${id})`;
+  };
+}
+
+/** Names the investor in the server's title of a payment, such as "deposit of 500.00 by ann". */
+export const with_names = (text: string, name_of: NameOf): string =>
+  text.replace(/((?:^|deposit of |withdrawal of )[\d,.]+ by )([^\s,:)]*[^\s,:).])/gi, (_, start, id) => start + name_of(id));

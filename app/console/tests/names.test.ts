@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { names_of, with_names } from '../src/names';
+
+const name_of = names_of(Object.entries({ ann: 'Ann Smith', bob: '', cy: 'Lee', di: 'Lee', ed: 'bob' }));
+
+test('No two investors are shown alike', () => {
+  const shown = ['ann', 'bob', 'cy', 'di', 'ed', 'new'].map(name_of);
+  assert.deepEqual(shown, ['Ann Smith', 'bob', 'Lee (cy)', 'Lee (di)', 'bob (ed)', 'new']);
+});
+
+test('The title of a payment names its investor, and leaves user names alone', () => {
+  assert.equal(with_names('5.00 by ann', name_of), '5.00 by Ann Smith');
+  assert.equal(with_names('A deposit of 1,000 by ann. Noted by ann', name_of), 'A deposit of 1,000 by Ann Smith. Noted by ann');
+  assert.equal(with_names('5.00 by ann.b', name_of), '5.00 by ann.b');
+});
