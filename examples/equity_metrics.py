@@ -118,6 +118,8 @@ def metrics(rows, terms):
     days = daily_closes(rows, ZoneInfo(terms["zone"]), mode)
     before = [start] + [close for _, close in days[:-1]]
     returns = [float(close / last - 1) for (_, close), last in zip(days, before)]
+    if terms.get("first_day") == "start":
+        del returns[0]
     count = len(returns)
     rate = (1 + terms["risk_free"]) ** (1 / periods) - 1
     mean = math.fsum(returns) / count
@@ -185,6 +187,8 @@ def main():
         sys.exit(f"{asked.equity}: the file has no data rows")
     if terms["initial_equity"] is None:
         terms["initial_equity"] = rows[0][2]
+        if len(daily_closes(rows[:2], ZoneInfo(terms["zone"]), "observed")) == 2:
+            terms["first_day"] = "start"
     differing = 0
     for name, ours in metrics(rows, terms).items():
         line = f"{name:42} {ours}"

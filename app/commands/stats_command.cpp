@@ -68,6 +68,7 @@ void stats(const CommandLine& line, const StatsAsked& asked) {
                                      {"periods_per_year", terms.periods_per_year},
                                      {"risk_free", terms.risk_free},
                                      {"initial_equity", report.initial_equity.text()},
+                                     {"first_day", std::string(report.first_day_is_start ? "start" : "return")},
                                      {"observations", report.observations}});
     std::cout << json_of(figures) << '\n';
     return;
@@ -94,7 +95,7 @@ void add_stats_command(Command app, CommandLine& line) {
   command.add_option("--periods-per-year", asked->periods_per_year, "Days per year for annualizing, e.g. 252 or 365").required();
   command.add_option("--risk-free", asked->risk_free, "Annual risk-free rate, e.g. 0.02 (default: 0)");
   command.add_option("--initial-equity", asked->initial_equity,
-                     "Equity before the first row (default: the equity in the first row)");
+                     "Equity before the first row (default: the first row is the starting point)");
   command
       .add_option(
           "--stamp", asked->stamp,

@@ -137,3 +137,22 @@ TEST_CASE("The figures are those that Python's standard library finds over the s
   write_text(folder.file("stats.json"), altered);
   CHECK(folder.run(example + files.back() + " --stats " + folder.file("stats.json")).code == 1);
 }
+
+TEST_CASE("A first row that is alone on its day is the starting point, and no period") {
+  const Folder folder;
+  write_text(folder.file("e.csv"),
+             "ts_utc,equity\n2022-12-31T12:00:00Z,100\n2023-06-30T12:00:00Z,90\n2023-12-31T12:00:00Z,200\n");
+  const std::string command = "stats --json --days observed --periods-per-year 2 --equity " + folder.file("e.csv");
+  const std::string output = folder.tally(command).out;
+  const json::value stats = json::parse(output);
+  CHECK(stats.at("days") == 2);
+  CHECK(stats.at("annual_return_compound").to_number<double>() == 1);
+  CHECK(stats.at("max_drawdown_peak_date") == "2022-12-31");
+  CHECK(json::parse(folder.tally(command + " --initial-equity 100").out).at("days") == 3);
+  if (!has_python()) {
+    skip_test("needs python3 with zoneinfo");
+    return;
+  }
+  write_text(folder.file("stats.json"), output);
+  CHECK(folder.run(example + folder.file("e.csv") + " --stats " + folder.file("stats.json")).code == 0);
+}

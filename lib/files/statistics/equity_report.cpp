@@ -57,6 +57,14 @@ std::string city_of(const Zone& zone) {
   return city;
 }
 
+void start_after_first_day(EquityReport& report, const EquityTerms& terms) {
+  const statistics::Drawdown drawdown = report.performance.drawdown;  // its peak may be that day
+  report.performance = statistics::performance_of({report.closes.begin() + 1, report.closes.end()},
+                                                  {report.initial_equity, terms.periods_per_year, terms.risk_free});
+  report.performance.drawdown = drawdown;
+  report.first_day_is_start = true;
+}
+
 }  // namespace
 
 EquityRecord::EquityRecord(const EquityTerms& terms, Money initial_equity)
@@ -97,13 +105,16 @@ EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& t
   EquityTerms of_file = terms;
   if (rows.column(trading_day_column)) of_file.midnight_ends_day = true;
   EquityRecord record(of_file, terms.initial_equity.value_or(seen.equity.value));
-  for (;;) {
+  bool first_row_is_alone = false;  // on its day
+  for (std::uint64_t count = 1;; ++count) {
     record.add(seen.at, seen.equity, seen.day);
+    if (count == 2) first_row_is_alone = record.report().closes.size() > 1;
     if (!rows.next()) break;
     seen = observation_of(rows, equity, terms.zone);
   }
   EquityReport report = record.report();
   report.series = series_of(file);
+  if (first_row_is_alone && !terms.initial_equity) start_after_first_day(report, terms);
   return report;
 }
 

@@ -30,6 +30,7 @@ struct EquityReport {
   statistics::Drawdown intraday;               // of all observations, labelled with their instants
   std::vector<statistics::DayClose> closes;
   statistics::Performance performance;         // of the closes
+  bool first_day_is_start = false;             // it holds only the initial equity, so it has no return
 };
 
 // A series of equity as it comes. Memory is that of one figure a day.
