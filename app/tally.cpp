@@ -148,13 +148,13 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   add_console_command(app, line);
   add_proxy_command(app, line);
   add_drill_commands(app, line);
-  app.list_under("Getting started", {"demo", "backtest", "init", "status", "investor", "subscription", "statement", "halt",
-                                     "flatten", "backup"});
-  app.list_under("Web console", {"console", "proxy", "user"});
+  app.list_under("Everyday commands", {"demo", "backtest", "init", "status", "investor", "subscription", "transfer", "statement",
+                                       "period", "user", "alert", "risk", "halt", "flatten", "backup"});
+  app.list_under("Web console", {"console", "proxy"});
   app.list_under("Signals and allocation", {"group", "signal", "allocate", "scoreboard"});
-  app.list_under("Accounting", {"fact", "fee", "transfer", "undo", "period", "returns", "gains"});
-  app.list_under("Risk and operations", {"config", "risk", "protection", "reconcile", "drift", "price", "order", "trace", "tree",
-                                         "entity", "alert", "notify", "time", "broker", "restore"});
+  app.list_under("Accounting", {"fact", "fee", "undo", "returns", "gains"});
+  app.list_under("Risk and operations", {"config", "protection", "reconcile", "drift", "price", "order", "trace", "tree",
+                                         "entity", "notify", "time", "broker", "restore"});
   app.list_under("Strategies and market data",
                  {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",
                   "resolve"});
@@ -162,6 +162,7 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   app.list_under("File tools (no account needed)", {"split", "lots", "stats"});
   app.list_under("High availability", {"cluster", "certs", "venue"});
   app.list_under("Testing", {"drill", "scenario"});
+  parser.shorten_help();
   parser.parse(argc, argv);
   return answered(line.exit_code);
 }

@@ -236,7 +236,7 @@ int main(int argc, char** argv) {
   std::optional<std::string> metrics_address;
   ConsoleHabits console;
   bool existing = false;
-  parser.add_section("Notes", "Stop the node with SIGTERM or Ctrl-C. Run `tally --help` for the list of exit codes.");
+  parser.add_section("Notes", "Stop the node with SIGTERM or Ctrl-C. Run `tally --help-all` for the list of exit codes.");
   Command app = parser.root();
   app.example("tallyd");
   app.example("tallyd --data data --profile profile.yaml").example("tallyd --data /var/lib/tallystick --existing");

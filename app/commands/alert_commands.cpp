@@ -117,8 +117,34 @@ NotifySettings notify_settings_of(const AlertArguments& arguments) {
   return settings;
 }
 
+// Enters the data directory if the settings are the account's, because their paths and commands start there.
+NotifySettings settings_to_test(const Where& where, AlertArguments arguments) {
+  namespace fs = std::filesystem;
+  if (!arguments.webhook.empty() || !arguments.command.empty()) return notify_settings_of(arguments);
+  if (arguments.config.empty()) {
+    std::uint64_t version = 0;
+    const std::string name =
+        data_directory(where).has_journal()
+            ? read_profile_text(config_file_text(where, bundled_profile, version), bundled_profile).service.notifier_file
+            : "";
+    if (name.empty())
+      throw CommandFailed(exit_usage,
+                          "no notifier is set up. Run `tally notify setup`, or pass --config, --webhook or --command");
+    const std::string text = config_file_text(where, bundle_name(name), version);
+    fs::current_path(data_directory(where).path);
+    return notify_settings_in(text, name, true);
+  }
+  const fs::path file = fs::absolute(fs::exists(arguments.config) ? fs::path(arguments.config)
+                                                                  : local_file(data_directory(where), arguments.config));
+  if (DataDirectory{file.parent_path()}.has_journal()) {
+    arguments.config = file.string();
+    fs::current_path(file.parent_path());
+  }
+  return notify_settings_of(arguments);
+}
+
 void test_destinations(const CommandLine& line, const AlertArguments& arguments) {
-  const NotifySettings settings = notify_settings_of(arguments);
+  const NotifySettings settings = settings_to_test(line.where, arguments);
   std::vector<NotifyDestination> targets = settings.destinations;
   if (!settings.dead_mans_switch.url_file.empty()) targets.push_back(settings.dead_mans_switch.destination());
   boost::json::array rows;
@@ -197,8 +223,9 @@ void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<A
   setup.example("tally notify setup").example("tally notify setup --phone phone.txt --dead-mans-switch switch.txt");
   add_alert_options(setup, arguments->setup);
   setup.callback([&line, arguments] { set_up_notifier(line, arguments->setup); });
-  Command test = add_command(group, "test", "Send a test notification to every destination", line);
-  test.example("tally notify test --config notify.yaml");
+  Command test =
+      add_account_command(group, "test", "Send a test notification to every destination (default: those of the account)", line);
+  test.example("tally notify test").example("tally notify test --config notify.yaml");
   add_destination_options(test, *arguments);
   test.add_flag("--supervised", arguments->supervised,
                 "Used by the console: report a missing file or program as a failed destination");

@@ -362,6 +362,10 @@ void ArgumentParser::add_section(const std::string& heading, const std::string& 
   details_->sections.push_back({heading, text});
 }
 
+void ArgumentParser::shorten_help() {
+  app_->set_help_all_flag("--help-all", "Describe all commands and the exit codes, and exit");
+}
+
 void ArgumentParser::before_commands_with(const std::string& option, std::function<void(const std::string&)> does) {
   app_->parse_complete_callback([this, option, call = std::move(does)] {
     if (const CLI::App& command = reached(*app_); command.get_option_no_throw(option)) call(full_name(command));
@@ -374,6 +378,11 @@ bool ArgumentParser::parse(int argc, char** argv) {
     app_->parse(words_backwards(argc, argv));
     return true;
   } catch (const CLI::CallForHelp&) {
+    const CLI::App& command = reached(*app_);
+    const CommandText text = text_of(command, *details_);
+    std::cout << (command.get_help_all_ptr() ? brief_help_text(text) : help_text(text));
+    return false;
+  } catch (const CLI::CallForAllHelp&) {
     std::cout << help_text(text_of(reached(*app_), *details_));
     return false;
   } catch (const CLI::Success& finished) {

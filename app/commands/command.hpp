@@ -81,6 +81,8 @@ class ArgumentParser {
   void keep_only(const std::string& command);
   // Adds a section to the end of the program's help and man page. Lines of the form "TERM\tdefinition" make a table.
   void add_section(const std::string& heading, const std::string& text);
+  // Limits --help to the commands under the first heading, and adds --help-all. Call it after adding the commands.
+  void shorten_help();
 
   // Calls `does` with the full name of the selected command before its callback, if that command has this option.
   void before_commands_with(const std::string& option, std::function<void(const std::string&)> does);

@@ -138,6 +138,17 @@ std::string help_text(const CommandText& command) {
   return description + '\n' + help_usage(command) + lists.text();
 }
 
+std::string brief_help_text(CommandText program) {
+  const std::string everyday = program.commands.front().heading;
+  std::vector<std::string> others;
+  for (const CommandText& command : program.commands)
+    if (command.heading != everyday) others.push_back(last_word(command.name));
+  std::ranges::sort(others);
+  std::erase_if(program.commands, [&](const CommandText& command) { return command.heading != everyday; });
+  program.sections = {{"Other commands", join_words(others, ", ")}};
+  return help_text(program) + "\nRun `" + program.name + " COMMAND --help` for the options and examples of a command.\n";
+}
+
 std::string instead_of(const std::string& word, const CommandText& at, const CommandText& root) {
   std::vector<std::string> known;
   if (word.starts_with('-')) {

@@ -60,6 +60,9 @@ std::string option_description(const OptionText& option);
 // The output of --help.
 std::string help_text(const CommandText& command);
 
+// The same for a program with many commands. It describes those under the first heading, and only names the others.
+std::string brief_help_text(CommandText program);
+
 // A suggestion for `word`, which the command `at` does not know: "tally investor deposit" for "deposit", "--param" for "--pram".
 // Empty if nothing is similar.
 std::string instead_of(const std::string& word, const CommandText& at, const CommandText& root);

@@ -66,8 +66,9 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
 void add_init_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
       "init",
-      "Create an account with a broker, a strategy and a first investor. In a terminal, it asks for everything that you do not "
-      "pass as an option. If it fails, it creates no account, and you can run it again. Then start tallyd.");
+      "Create an account with a broker, a strategy and a first investor. In a terminal, it asks for what you do not pass as an "
+      "option: five questions for synthetic prices, and more for a broker. If it fails, it creates no account, and you can run "
+      "it again. Then start tallyd.");
   command.example("tally init")
       .example("tally init --broker alpaca --keys keys.yaml --product SPY,QQQ --strategy breakout --yes");
   const auto answers = std::make_shared<SetupAnswers>();
@@ -93,8 +94,9 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option("--risk", answers->risk,
                      "Fraction of the capital that an entry risks at its stop. 1 invests all of it (default: as in a backtest, "
                      "0.01 if every entry has a stop ratio, or else 1)");
-  command.add_option("--stop-multiple", answers->protection.stop_multiple,
-                     "Protect positions with stop orders, at this multiple of each entry's stop ratio (default: none)");
+  command.add_option(
+      "--stop-multiple", answers->protection.stop_multiple,
+      "Protect positions with stop orders, at this multiple of each entry's stop ratio. 2 is recommended (default: none)");
   command.add_option("--close-out", answers->protection.close_out,
                      "yes closes an investor's short and leveraged positions before their equity is gone (default: no)");
   command.add_option("--guarantor", answers->protection.guarantor,

@@ -10,7 +10,6 @@
 #include "app/gateway/users/audit_log.hpp"
 #include "app/gateway/users/user_rules.hpp"
 #include "app/gateway/users/users.hpp"
-#include "messages/nearest_name.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "persistence/atomic_file.hpp"
 #include "node/core/account_choice.hpp"
@@ -94,10 +93,7 @@ void warn_of_unknown_investor(const CommandLine& line, const UserOptions& option
   const OpenedJournal opened = open_journal(line.where);
   const std::set<InvestorId> investors = starting_point(*opened.journal, opened.account).investors;
   if (investors.size() >= KnownInvestors::names_max || investors.contains(InvestorId(options.of))) return;
-  std::vector<std::string_view> names;
-  names.reserve(investors.size());
-  for (const InvestorId investor : investors) names.push_back(investor.text());
-  const std::string nearest = nearest_name(options.of, names);
+  const std::string nearest = similar_investor(options.of, investors);
   std::cerr << "tally: warning: the account has no deposit from an investor '" << options.of << "'. "
             << (nearest.empty() ? "" : "Did you mean '" + nearest + "'? ")
             << "If the name is wrong, correct it with `tally user role`.\n";

@@ -108,6 +108,13 @@ class AccountSetup {
     answer_question(question, given, interactive_, take);
   }
 
+  // An account on synthetic prices is a first try, so it takes the defaults for all but five questions.
+  bool asks_details() const { return interactive_ && plan_.broker; }
+  void ask_detail(const SetupQuestion& question, const std::string& given,
+                  const std::function<void(const std::string&)>& take) const {
+    answer_question(question, given, asks_details(), take);
+  }
+
   // For an answer that proves wrong only in a later step. `correction` returns the questions to repeat, or null if there are
   // none.
   using Questions = std::function<void()>;
@@ -218,7 +225,8 @@ class AccountSetup {
         return;
       }
     }
-    ask({"--slots", "How many products " + strategy.name + " holds at once (or none, to give each its own capital)", "none"},
+    ask_detail(
+        {"--slots", "How many products " + strategy.name + " holds at once (or none, to give each its own capital)", "none"},
         answers_.slots, [&](const std::string& text) { strategy.slots = typed_slots(text, products); });
   }
 
@@ -275,7 +283,7 @@ class AccountSetup {
   }
 
   void ask_for_alerts() const {
-    const std::string notifier = set_up_alerts(draft_.path(), "", answers_.alerts, interactive_).text;
+    const std::string notifier = set_up_alerts(draft_.path(), "", answers_.alerts, asks_details()).text;
     if (notifier.empty()) return;
     draft_.write(default_notifier_file, notifier);
     const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();
@@ -288,7 +296,7 @@ class AccountSetup {
   }
 
   void ask_for_investor() {
-    ask({"--investor", "First investor", "me"}, answers_.investor, [&](const std::string& name) {
+    ask_detail({"--investor", "First investor", "me"}, answers_.investor, [&](const std::string& name) {
       plan_.investor = InvestorId(name);
       first_subscriptions(plan_, {});  // their names must be valid too
     });
@@ -296,7 +304,7 @@ class AccountSetup {
 
   void ask_for_protection() const {
     const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();
-    write_file_atomically(profile, with_protection(read_file(profile), plan_, answers_.protection, line_.by, interactive_));
+    write_file_atomically(profile, with_protection(read_file(profile), plan_, answers_.protection, line_.by, asks_details()));
   }
 
   void deposit() {
@@ -446,10 +454,11 @@ class AccountSetup {
     const FirstSubscriptions first = first_subscriptions(plan_, capital);
     const AddSubscription& one = *std::ranges::find(first.single, SignalSourceId(strategy.name), &AddSubscription::source);
     if (invests_everything(one.terms, strategy.stops)) return;
-    std::cerr << strategy.name << " has " << one.capital.text() << ' ' << plan_.currency()
-              << " for each product. It can invest all of that, or size its entries by their stop, as in this example.\n  "
-              << entry_size_text(one.capital, one.terms, strategy.stops, plan_.currency()) << '\n';
-    ask({"--risk", "How much each entry invests (all, or its risk such as 1%)", "all"}, "", [&](const std::string& text) {
+    if (asks_details())
+      std::cerr << strategy.name << " has " << one.capital.text() << ' ' << plan_.currency()
+                << " for each product. It can invest all of that, or size its entries by their stop, as in this example.\n  "
+                << entry_size_text(one.capital, one.terms, strategy.stops, plan_.currency()) << '\n';
+    ask_detail({"--risk", "How much each entry invests (all, or its risk such as 1%)", "all"}, "", [&](const std::string& text) {
       if (text == "1") throw BadRequest("write 1% or all");
       strategy.risk = typed_risk(text);
     });

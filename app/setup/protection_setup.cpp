@@ -30,10 +30,12 @@ std::string with_protection(std::string profile, const AccountPlan& plan, const 
                             bool interactive) {
   const bool has_ratios = std::ranges::any_of(
       plan.strategies, [](const ChosenStrategy& one) { return one.stops.always.value_or(true) || one.stops.example; });
+  const bool offers_stops = interactive && has_ratios;
   std::string section;
   answer_question(
-      {"--stop-multiple", "Protective stop orders (1 for the strategy's stop distance, 2 for twice that, or none)", "none"},
-      answers.stop_multiple, interactive && has_ratios, [&](const std::string& text) { section = typed_stops(plan, text); });
+      {"--stop-multiple", "Protective stop orders (a multiple of the strategy's stop distance, or none. 2 is recommended)",
+       offers_stops ? "2" : "none"},
+      answers.stop_multiple, offers_stops, [&](const std::string& text) { section = typed_stops(plan, text); });
 
   const bool asks = interactive && (plan.survey.terms.allow_short || plan.survey.terms.allow_credit);
   if (asks && answers.close_out.empty())
@@ -46,7 +48,7 @@ std::string with_protection(std::string profile, const AccountPlan& plan, const 
   answer_question({"--guarantor", "Guarantor, the investor who bears any shortfall first (a name, or none)", "none"},
                   answers.guarantor, asks, [&](const std::string& name) {
                     if (name != "none")
-                      profile = with_yaml_value(profile, {"account", "guarantor"}, yaml_scalar(InvestorId(name).text()));
+                      profile = with_yaml_value(profile, {"account", "guarantor"}, std::string(InvestorId(name).text()));
                   });
   if (section.empty()) return profile;
   const std::string name = yaml_scalar(parsed<OperatorId>(by, "--by").text());

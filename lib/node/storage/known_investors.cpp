@@ -1,9 +1,35 @@
 #include "node/storage/known_investors.hpp"
 
+#include <algorithm>
+#include <cctype>
+
 #include "messages/nearest_name.hpp"
 #include "node/storage/named_investors.hpp"
 
 namespace tally {
+namespace {
+
+bool is_typo_of(std::string_view written, std::string_view name) {
+  const std::size_t distance = letters_between(written, name), longer = std::max(written.size(), name.size());
+  if (distance == 0) return true;  // only the case differs
+  const auto digits = [](std::string_view text) {
+    std::string kept(text);
+    std::erase_if(kept, [](unsigned char c) { return std::isdigit(c) == 0; });
+    return kept;
+  };
+  if (digits(written) != digits(name)) return false;  // numbered investors
+  if (distance == 2) return longer >= 9 || std::ranges::is_permutation(written, name);
+  return distance == 1 && longer >= (written.size() == name.size() ? 5 : 4);
+}
+
+}  // namespace
+
+std::string similar_investor(std::string_view written, const std::set<InvestorId>& investors) {
+  std::vector<std::string_view> names;
+  for (const InvestorId known : investors)
+    if (is_typo_of(written, known.text())) names.push_back(known.text());
+  return nearest_name(written, names);
+}
 
 void note_investor(std::set<InvestorId>& investors, const InvestorLedgerUpdated& paid) {
   if (investors.size() < KnownInvestors::names_max) investors.insert(paid.investor);
@@ -25,10 +51,7 @@ void KnownInvestors::take(const Entry& committed) {
 std::string KnownInvestors::doubt(InvestorId investor) const {
   std::lock_guard lock(mutex_);
   if (investors_.size() >= names_max || investors_.contains(investor)) return "";
-  std::vector<std::string_view> names;
-  names.reserve(investors_.size());
-  for (const InvestorId known : investors_) names.push_back(known.text());
-  const std::string near = nearest_name(investor.text(), names);
+  const std::string near = similar_investor(investor.text(), investors_);
   if (near.empty()) return "";
   return "This account has no earlier deposit from '" + std::string(investor.text()) + "'. Did you mean '" + near + "'?";
 }

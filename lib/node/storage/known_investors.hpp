@@ -25,6 +25,9 @@ class KnownInvestors {
   std::set<InvestorId> investors_;
 };
 
+// The investor of whose name `written` is probably a typo, or empty. Short names such as dan and jan are often different people.
+std::string similar_investor(std::string_view written, const std::set<InvestorId>& investors);
+
 // Adds whoever paid in or out, while there is room.
 void note_investor(std::set<InvestorId>& investors, const InvestorLedgerUpdated& paid);
 

@@ -102,3 +102,11 @@ TEST_CASE("A name that is nearly an investor's is remarked on, until there are t
   for (std::size_t i = 0; i < KnownInvestors::names_max; ++i) notes("client-" + std::to_string(i));
   CHECK(notes("adaa").empty());
 }
+
+TEST_CASE("A name hint needs a likely typo, not just another short name") {
+  const std::set<InvestorId> known{InvestorId("Ann"), InvestorId("jan"), InvestorId("maria"), InvestorId("client-1")};
+  const std::map<std::string, std::string> hints{{"dan", ""},        {"mark", ""},           {"client-2", ""},
+                                                 {"ann", "Ann"},     {"anne", "Ann"},        {"marja", "maria"},
+                                                 {"maira", "maria"}, {"clint-1", "client-1"}};
+  for (const auto& row : hints) CHECK(similar_investor(row.first, known) == row.second);
+}

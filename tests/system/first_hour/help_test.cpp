@@ -42,7 +42,7 @@ HelpPage parse_help(const std::string& text) {
 }
 
 void collect_help(const Shell& shell, const std::string& arguments, HelpPages& pages) {
-  const Ended help = shell.tally(arguments + " --help");
+  const Ended help = shell.tally(arguments.empty() ? "--help-all" : arguments + " --help");
   REQUIRE(help.code == exit_done);
   const HelpPage& page = pages["tally" + arguments] = parse_help(help.out);
   const std::string prefix = arguments + ' ';

@@ -35,17 +35,21 @@ TEST_CASE("A word that is not known is answered with what to type instead, in on
 
 TEST_CASE("Every command is listed under a heading of its own kind") {
   const Shell shell;
-  const std::string help = shell.tally("--help").out;
-  CHECK(help.find("Getting started:") != std::string::npos);
+  const std::string help = shell.tally("--help-all").out;
+  CHECK(help.find("Everyday commands:") != std::string::npos);
   CHECK(help.find("\nSubcommands:") == std::string::npos);
 }
 
-TEST_CASE("The help begins with ten commands of one line each") {
+TEST_CASE("The help describes the everyday commands in one line each, and only names the others") {
   const Shell shell;
   const std::string help = shell.tally("--help").out;
-  const std::size_t heading = help.find("Getting started:");
+  const std::size_t heading = help.find("Everyday commands:");
   const std::string section = help.substr(heading, help.find("\n\n", heading) - heading);
-  CHECK(std::count(section.begin(), section.end(), '\n') == 10);
+  CHECK(std::count(section.begin(), section.end(), '\n') == 15);
+  CHECK(std::count(help.begin(), help.end(), '\n') <= 50);
+  CHECK(help.find(" scoreboard,") != std::string::npos);
+  CHECK(help.find("Exit status:") == std::string::npos);
+  CHECK(shell.tally("--help-all").out.find("Exit status:") != std::string::npos);
 }
 
 TEST_CASE("A command that changes something says what is so afterwards, and programs get every entry as before") {

@@ -83,10 +83,9 @@ class WithoutBroker(InitTest):
 
     def test_a_wrong_answer_is_asked_again_and_a_killed_run_can_be_repeated(self):
         for killed in (True, False):
-            terminal = Terminal(self, "init")
+            terminal = Terminal(self, "init", "--investor=ann", "--stop-multiple=2", "--close-out=yes", "--guarantor=ann")
             terminal.answer(("Broker", "alpacca"), ("unknown broker", ""), ("Products", "A, B"), ("Strategy", "crossing"),
-                            ("First investor", "ann"), ("Protective stop", "0"), ("above 0", "2"), ("Close-out", "yes"),
-                            ("Guarantor", "ann"), ("deposit", "-1"), ("not negative", "3000"))
+                            ("deposit", "-1"), ("not negative", "3000"))
             terminal.expect("[1500]")  # the deposit is booked by now
             if killed:
                 self.assertEqual(self.run_tally("init", "--yes").returncode, 4)
@@ -98,15 +97,14 @@ class WithoutBroker(InitTest):
         self.assertEqual(json.loads(self.tally("protection", "show", "--json"))["guarantor"], "ann")
         self.assertRegex(self.tally("risk", "show"), r"dailyLossFractionMax +0.03\b")
 
-    def test_a_terminal_user_chooses_the_size_and_a_rotation_gets_a_group(self):
-        terminal = Terminal(self, "init", "--broker=none", "--product=A", "--strategy=trend", "--investor=me", "--data=trend")
-        terminal.answer(*NO_PROTECTION)
-        terminal.answer(("deposit", ""), ("How much to invest", "all"), ("each entry invests", "200%"), ("at most 1", ""))
+    def test_synthetic_prices_take_five_questions_and_a_rotation_gets_a_group(self):
+        terminal = Terminal(self, "init", "--data=trend")
+        terminal.answer(("Broker", ""), ("Products", "A"), ("Strategy", "trend"), ("deposit", ""), ("How much to invest", "all"))
         terminal.expect("with 100000 USD")
         terminal.expect("invests all of it")
+        self.assertEqual(terminal.screen.count("]"), 5, terminal.screen)
         terminal = Terminal(self, "init", "--broker=none", "--deposit=1000", "--capital=all", "--data=grouped")
-        terminal.answer(("Products", "SPY"), ("Strategy", "rotation"), ("needs 3 products", "SPY,QQQ,EEM"),
-                        ("First investor", "a" * 60), ("First investor", ""), *NO_PROTECTION)
+        terminal.answer(("Products", "SPY"), ("Strategy", "rotation"), ("needs 3 products", "SPY,QQQ,EEM"))
         terminal.expect("The group me-rotation has 2 slots of 500 USD")
         self.assertIn("me-rotation.QQQ", self.tally("subscription", "list", "--data=grouped"))
         scripted = self.init("--product=SPY,QQQ,EEM", "--strategy=rotation", "--json")
@@ -277,6 +275,15 @@ class WithBroker(InitTest):
                         ("First investor", "ann"), *NO_PROTECTION, ("Opening balances (", "wrong.csv"),
                         ("Opening balances (", "all"), ("yes", "yes"))
         terminal.expect("ann follows rules on BBB with 100000 USD")
+
+    def test_a_broker_gets_the_questions_on_protection_and_size(self) -> None:
+        terminal = Terminal(self, "init", "--broker=mock.yaml", "--money=paper", "--keys=keys.yaml", "--product=AAA",
+                            "--strategy=rules.yaml", "--capital=all")
+        terminal.answer(("Dead man's switch", ""), ("First investor", "a" * 64), ("First investor", "ann"),
+                        ("2 is recommended) [2]", "0"), ("above 0", ""), ("Close-out", "yes"), ("Guarantor", "ann@fund"),
+                        ("deposit", ""), ("each entry invests", "200%"), ("at most 1", ""))
+        terminal.expect("invests all of it")
+        self.assertRegex(self.tally("protection", "show"), r"rules are closed at 2 x.*\nClose-out \(by ")
 
     def test_a_download_takes_the_broker_file_of_the_account(self):
         self.init()

@@ -9,6 +9,8 @@ import time
 from service_rig import ServiceTest
 from setup_support import NO_PROTECTION, Terminal
 from support import ROOT, ProgramTest, contents, free_port, main
+from tallystick.drills.exchange import Exchange
+from tallystick.drills.inputs import served
 
 
 class Receiver(http.server.ThreadingHTTPServer):
@@ -203,8 +205,11 @@ class NotifierTest(ProgramTest):
     def test_init_tests_a_phone_and_the_switch_and_keeps_their_urls_private(self):
         url = f"http://{self.receiver.address}/t0ken"
         self.assertIn("private file", self.run_tally("init", "--yes", "--phone", url).stderr)
-        terminal = Terminal(self, "init", "--broker=none", "--product=A", "--strategy=quickstart", "--investor=me",
-                            "--deposit=1000", "--capital=all", "--risk=1", "--no-console")
+        self.assertIn("tally notify setup", self.run_tally("notify", "test").stderr)
+        self.enterContext(served(Exchange("deadline"), self.folder))
+        terminal = Terminal(self, "init", "--broker=mock.yaml", "--money=paper", "--keys=keys.yaml", "--product=AAA",
+                            "--strategy=rules.yaml", "--investor=me", "--deposit=100000", "--capital=all", "--risk=1",
+                            "--no-console")
         terminal.answer(("Phone", f"http://127.0.0.1:{free_port()}/t0ken"))
         terminal.expect("FAILED")
         terminal.answer(("Phone", url.replace("http", "json") if shutil.which("apprise") else url), ("Dead man's switch", url))
@@ -212,8 +217,10 @@ class NotifierTest(ProgramTest):
         terminal.expect("Created the account")
         self.assertEqual((len(self.receiver.bodies), self.receiver.pings), (1, 1))
         self.assertRegex(self.tally("config", "show", "notify.yaml"), "(?s)switch.key.*phone.key")
+        for options in ((), ("--config", "notify.yaml"), ("--config", "data/notify.yaml")):
+            self.assertEqual(self.tally("notify", "test", *options).count("delivered"), 2)
         self.start_node("data")
-        self.eventually(lambda: len(self.receiver.bodies) > 1 and self.receiver.pings > 1)
+        self.eventually(lambda: len(self.receiver.bodies) > 4 and self.receiver.pings > 4)
         self.assertNotIn("t0ken", terminal.screen)
         self.assertEqual(files_with_token(self.folder / "data"), {"phone.key": 0o600, "switch.key": 0o600})
 

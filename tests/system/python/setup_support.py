@@ -8,7 +8,7 @@ import subprocess
 
 from support import TALLY
 
-NO_PROTECTION = (("Protective stop", ""), ("Close-out", ""), ("Guarantor", ""))
+NO_PROTECTION = (("Protective stop", "none"), ("Close-out", ""), ("Guarantor", ""))
 
 
 class Terminal:
