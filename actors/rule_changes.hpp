@@ -265,6 +265,8 @@ constexpr bool seals_third_layout(std::uint16_t rules) { return rules >= 8; }
 
 // ---- rules 9 ----
 
+// A closed period's statements are sealed in layout 4.
+constexpr bool seals_fourth_layout(std::uint16_t rules) { return rules >= 9; }
 // A stop yields to an exit in a closed market, if the broker queues that exit for the open.
 constexpr bool queues_covered_exits(std::uint16_t rules) { return rules >= 9; }
 // A crossed stop distance is only noted. The node warns if the source then keeps the position.

@@ -4,10 +4,10 @@
 namespace tally::backtest {
 
 inline constexpr const char* report_style = R"css(
-:root{--bg:#f5f6f8;--card:#fff;--ink:#16202c;--dim:#5f6c7e;--line:#e4e8ed;--accent:#2456c9;--price:#5b6778;--up:#0b7a4b;
---down:#c0362c;--amber:#a86400;--benchmark:#d98a1f;--gain:22,163,98;--loss:226,68,56;color-scheme:light dark}
+:root{--bg:#f5f6f8;--card:#fff;--ink:#16202c;--dim:#5f6c7e;--line:#e4e8ed;--accent:#2456c9;--price:#5b6778;--up:#1c5fc4;
+--down:#b04a00;--amber:#a86400;--benchmark:#d98a1f;--gain:28,95,196;--loss:176,74,0;color-scheme:light dark}
 @media(prefers-color-scheme:dark){:root{--bg:#0e1318;--card:#161d25;--ink:#e6ebf1;--dim:#93a1b3;--line:#27313c;--accent:#6fa0ff;
---price:#9aa8ba;--up:#4cc38a;--down:#ff7b6e;--amber:#ffb454;--benchmark:#e0a04a}}
+--price:#9aa8ba;--up:#7fb2ff;--down:#f59a4c;--amber:#ffb454;--benchmark:#e0a04a}}
 *{box-sizing:border-box}
 body{margin:0;background:var(--bg);color:var(--ink);
 font:15px/1.5 system-ui,-apple-system,"Segoe UI",Roboto,"Liberation Sans","DejaVu Sans",sans-serif}

@@ -11,7 +11,6 @@
 #include "app/gateway/api/command_text.hpp"
 #include "app/gateway/api/signal_deliveries.hpp"
 #include "app/gateway/api/user_policy.hpp"
-#include "app/gateway/reads/idle_cash.hpp"
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/account/admission/command_parties.hpp"
@@ -19,6 +18,7 @@
 #include "node/operations/answers/reconciliation_result.hpp"
 #include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/core/fresh_key.hpp"
+#include "node/views/idle_cash.hpp"
 
 namespace tally {
 namespace {
@@ -96,10 +96,10 @@ CommandTold release_and_withdraw(const RequestContext& context, Symbol account, 
   std::string maximum;  // set if the amount exceeds it. The entity's denial names only the free cash
   if (!withdrawal.immediate && context.mirrors.require_loaded(account) == Freshness::current)
     context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
-      releases = releases_before(mirror, withdrawal);
+      releases = releases_before(mirror.states(), mirror.statement(), withdrawal);
       for (const InvestorStatement& one : mirror.statement().investors) {
         if (one.investor != withdrawal.investor) continue;
-        const Money most = withdrawable_without_sales(mirror, one);
+        const Money most = one.withdrawable_without_sales;
         if (one.withdrawable < most && most < withdrawal.amount) maximum = recorded_money_text(most);
       }
     });

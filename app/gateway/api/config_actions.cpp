@@ -100,9 +100,32 @@ BOOST_DESCRIBE_STRUCT(GuarantorChange, (), (base, investor))
 HttpAnswer change_guarantor(RequestContext& context) {
   const auto body = parse_body<GuarantorChange>(context);
   const ConfigSnapshot config(context, body.base);
-  const auto value = body.investor ? std::optional(yaml_scalar(*body.investor)) : std::nullopt;
-  const std::string profile = with_yaml_value(config.profile_text(), {"account", "guarantor"}, value);
+  const std::string profile = with_yaml_value(config.profile_text(), {"account", "guarantor"}, body.investor);
   return json_response(config.apply({{{bundled_profile, profile}}, "change the guarantor"}));
+}
+
+struct PaymentInstructions {
+  std::string text{};  // empty: none
+};
+BOOST_DESCRIBE_STRUCT(PaymentInstructions, (), (text))
+
+struct PaymentInstructionsChange {
+  std::string base{};  // the version of the configuration that is in force
+  std::string text{};  // empty removes them
+};
+BOOST_DESCRIBE_STRUCT(PaymentInstructionsChange, (), (base, text))
+
+HttpAnswer payment_instructions(RequestContext& context) {
+  if (context.who.role == Role::provider) throw Forbidden("payment instructions are for investors. Log in as an investor");
+  return json_response(PaymentInstructions{ConfigSnapshot(context).profile().payment_instructions});
+}
+
+HttpAnswer change_payment_instructions(RequestContext& context) {
+  const auto body = parse_body<PaymentInstructionsChange>(context);
+  const ConfigSnapshot config(context, body.base);
+  const auto value = body.text.empty() ? std::nullopt : std::optional(body.text);
+  const std::string profile = with_yaml_value(config.profile_text(), {"account", "paymentInstructions"}, value);
+  return json_response(config.apply({{{bundled_profile, profile}}, "change the payment instructions"}));
 }
 
 }  // namespace
@@ -125,6 +148,12 @@ std::vector<Action> config_actions() {
        Access::all_seeing, nullptr, type_of<ConfigHistory>(), config_history},
       {"POST", "/v1/accounts/{account}/guarantor", "Choose the investor who bears a shortfall first", Access::operators,
        type_of<GuarantorChange>(), type_of<ConfigResult>(), change_guarantor},
+      {"GET", "/v1/accounts/{account}/payment-instructions",
+       "Get the text that tells investors how to deposit (not for providers)", Access::everybody, nullptr,
+       type_of<PaymentInstructions>(), payment_instructions},
+      with_input_errors({"POST", "/v1/accounts/{account}/payment-instructions",
+                         "Change the text that tells investors how to deposit", Access::operators,
+                         type_of<PaymentInstructionsChange>(), type_of<ConfigResult>(), change_payment_instructions}),
       {"POST", "/v1/accounts/{account}/config",
        "Change files of the configuration, or roll back to a version. Programs, commands, paths and addresses cannot change",
        Access::operators, type_of<ConfigChangeRequest>(), type_of<ConfigResult>(), config_change},

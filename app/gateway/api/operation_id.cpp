@@ -44,6 +44,7 @@ const std::map<std::string, const char*>& chosen_operation_ids() {
       {"POST ~/investors/preview", "previewInvestor"},
       {"POST ~/models/{model}", "switchModel"},
       {"POST ~/notifier/test", "testNotifier"},
+      {"POST ~/payment-instructions", "changePaymentInstructions"},
       {"POST ~/periods", "closePeriod"},
       {"POST ~/playback", "playPrices"},
       {"POST ~/guarantor", "changeGuarantor"},

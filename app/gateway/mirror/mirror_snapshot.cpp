@@ -20,9 +20,10 @@ struct StoredMirror {
   std::map<EntityRef, RecentActivity::Life> lives;
   RecentActivity::Decisions decisions;
   Time first_at;
+  std::optional<Time> reconciled_at;
 };
 BOOST_DESCRIBE_STRUCT(StoredMirror, (),
-                      (entities, books, orders, open_alerts, last_alert, last_intents, lives, decisions, first_at))
+                      (entities, books, orders, open_alerts, last_alert, last_intents, lives, decisions, first_at, reconciled_at))
 
 // Raise the version whenever the same journal gives other values. Entities have versions of their own.
 const std::string& stored_mirror_header() {
@@ -42,7 +43,7 @@ std::string MirrorSnapshot::store(MirrorState& state) {
   const RecentActivity& activity = state.activity;
   const Bytes bytes = store_state(StoredMirror{state.entities.snapshot(), state.books, state.orders.known(),
                                                activity.open_alerts_.groups(), activity.last_alert_, activity.last_intents_,
-                                               activity.lives_, activity.decisions_, state.first_at});
+                                               activity.lives_, activity.decisions_, state.first_at, activity.reconciled_at_});
   return stored_mirror_header() + std::string(wire::text_of(bytes));
 }
 
@@ -57,6 +58,7 @@ void MirrorSnapshot::restore(std::string_view bytes, MirrorState& state) {
   state.activity.last_intents_ = std::move(stored.last_intents);
   state.activity.lives_ = std::move(stored.lives);
   state.activity.decisions_ = std::move(stored.decisions);
+  state.activity.reconciled_at_ = stored.reconciled_at;
   state.first_at = stored.first_at;
 }
 

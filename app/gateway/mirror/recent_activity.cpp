@@ -23,6 +23,9 @@ class RecentActivity::Taking {
   }
   void operator()(const FillSplit& split) { fill(split.rows); }
   void operator()(const InternalNettingSettled& cross) { fill(cross.rows); }
+  void operator()(const ReconciliationCompleted&) {
+    if (entry_.at != Time{}) all_.reconciled_at_ = entry_.at;  // a clock of bars has no time before the first one
+  }
   void operator()(const AlertTriggered& alert) {
     all_.last_alert_ = {entry_.offset, number_, alert.at, alert.rule, alert.severity, alert.subject, alert.text};
   }

@@ -31,6 +31,7 @@ class RecentActivity {
   const std::map<SubscriptionId, IntentRow>& last_intents() const { return last_intents_; }
   const std::map<EntityRef, Life>& lives() const { return lives_; }
   const Decisions& decisions() const { return decisions_; }
+  std::optional<Time> reconciled_at() const { return reconciled_at_; }
 
  private:
   class Taking;
@@ -41,6 +42,7 @@ class RecentActivity {
   std::map<SubscriptionId, IntentRow> last_intents_;
   std::map<EntityRef, Life> lives_;
   Decisions decisions_;
+  std::optional<Time> reconciled_at_;
 };
 
 }  // namespace tally

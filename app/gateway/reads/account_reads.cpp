@@ -3,6 +3,8 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/cash_doubt.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "app/gateway/reads/read.hpp"
 #include "node/core/health.hpp"
 #include "node/core/risk_text.hpp"
@@ -45,11 +47,15 @@ struct Overview {
   std::uint32_t open_alerts = 0;  // critical ones that nobody has acknowledged
   std::uint32_t open_transfers = 0;
   std::vector<CurrencyAmount> foreign_cash;
+  std::optional<Time> reconciled_at;  // when the last reconciliation completed
+  Money suspense;                     // held back for an unexplained cash difference
+  std::uint32_t open_orders = 0;      // `working_orders` and the resting stops
 };
 BOOST_DESCRIBE_STRUCT(Overview, (),
                       (account, currency, worth, deposits, withdrawals, result, investors, cash, working_orders, open_positions,
                        open_drifts, stopped_entities, armed, halted, halts, conservation_holds, difference, prices_at, last_alert,
-                       shortfall, cash_missing, guarantor, open_alerts, open_transfers, foreign_cash))
+                       shortfall, cash_missing, guarantor, open_alerts, open_transfers, foreign_cash, reconciled_at, suspense,
+                       open_orders))
 
 // The unacknowledged critical alerts of one rule and subject.
 struct OpenAlertRow {
@@ -149,7 +155,10 @@ Keyed<Overview> overview(QueryContext& query) {
   row.result = all.totals.result;
   row.investors = static_cast<std::uint32_t>(all.investors.size());
   row.cash = all.conservation.account_cash;
-  query.account.orders().for_each([&](const OrderView& order) { row.working_orders += is_working(order) ? 1 : 0; });
+  query.account.orders().for_each([&](const OrderView& order) {
+    row.working_orders += is_working(order) ? 1 : 0;
+    row.open_orders += is_open(order) ? 1 : 0;
+  });
   for (const PositionCheck& check : all.conservation.positions) row.open_positions += check.account == Quantity{} ? 0 : 1;
   row.open_drifts = static_cast<std::uint32_t>(all.drifts.size());
   row.stopped_entities = static_cast<std::uint32_t>(query.account.states().core().stopped.size());
@@ -166,6 +175,8 @@ Keyed<Overview> overview(QueryContext& query) {
   row.difference = all.conservation.difference;
   for (const auto& [product, mark] : query.account.books().marks)
     if (!row.prices_at || *row.prices_at < mark.at) row.prices_at = mark.at;
+  row.reconciled_at = query.account.happenings().reconciled_at();
+  row.suspense = suspense_of(query.account.states().state<Treasury>(query.account.account()));
   row.last_alert = query.account.happenings().last_alert();
   return {{"", std::move(row)}};
 }

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
-#include "app/gateway/reads/idle_cash.hpp"
 #include "app/gateway/reads/read.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "node/views/position_mismatches.hpp"
 
 namespace tally {
 namespace {
@@ -28,16 +28,17 @@ struct InvestorRow {
   Money income{};      // the sum of all income, other costs and the manager's fees
   Money receivable{};
   Money payable{};
+  Money other_pnl{};  // `income` and the FX effect, so that result == realized + unrealized - fees + other_pnl
+  Money fee_income{};
 };
 BOOST_DESCRIBE_STRUCT(InvestorRow, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
-                       withdrawable, result, subscriptions, name, income, receivable, payable))
+                       withdrawable, result, subscriptions, name, income, receivable, payable, other_pnl, fee_income))
 
 struct StatementRow : InvestorStatement {
   std::string currency;
-  Money withdrawable_without_sales;  // with the idle cash of the subscriptions and groups
 };
-BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency, withdrawable_without_sales))
+BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency))
 
 struct HeardRow {
   IdempotencyKey key;
@@ -78,10 +79,13 @@ struct HoldingRow {
   Money multiplier;                 // currency units per price point and unit of quantity
   std::optional<GroupId> group;
   bool auto_convert = false;
+  std::string reason;  // for the position, in sentences; empty if none is recorded
+  bool needs_attention = false;
 };
 BOOST_DESCRIBE_STRUCT(HoldingRow, (),
                       (subscription, investor, source, product, position, risk_fraction, leverage_max, loss_max, notional_max,
-                       stop_required, active, heard, intent, lots, actor_state, entry, multiplier, group, auto_convert))
+                       stop_required, active, heard, intent, lots, actor_state, entry, multiplier, group, auto_convert, reason,
+                       needs_attention))
 
 struct PositionRow : ProductPosition {};
 BOOST_DESCRIBE_STRUCT(PositionRow, (ProductPosition), ())
@@ -101,10 +105,11 @@ Keyed<InvestorRow> investors(QueryContext& query) {
     if (only && *only != one.investor.text()) continue;
     Money income;
     for (const KindAmount& line : one.income) income += line.amount;
-    rows.push_back({text(one.investor),
-                    {one.investor, one.deposits, one.withdrawals, one.unallotted, one.buffer, one.realized, one.unrealized,
-                     one.fees, one.virtual_capital, one.withdrawable, one.result,
-                     static_cast<std::uint32_t>(one.subscriptions.size()), one.name, income, one.receivable, one.payable}});
+    rows.push_back(
+        {text(one.investor),
+         {one.investor, one.deposits, one.withdrawals, one.unallotted, one.buffer, one.realized, one.unrealized, one.fees,
+          one.virtual_capital, one.withdrawable, one.result, static_cast<std::uint32_t>(one.subscriptions.size()), one.name,
+          income, one.receivable, one.payable, income + one.fx_effect, one.fee_income}});
   }
   return rows;
 }
@@ -115,7 +120,7 @@ Keyed<StatementRow> statement(QueryContext& query) {
   const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
   if (one == all.investors.end())
     throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
-  StatementRow row{*one, all.currency, withdrawable_without_sales(query.account, *one)};
+  StatementRow row{*one, all.currency};
   if (!row.withdrawal_hold.empty())
     row.withdrawal_hold_reason = reason_for_reader(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
   return {{"", std::move(row)}};
@@ -151,9 +156,13 @@ Keyed<HoldingRow> subscriptions(QueryContext& query) {
   Keyed<HoldingRow> rows;
   const auto only = query.investor();
   const auto source = query.source();
+  const SourceDirections sources(query.account.states());
   query.account.states().for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
     if (state.investor.empty() || (only && *only != state.investor.text()) || (source && *source != state.source.text())) return;
-    rows.emplace_back(text(key), holding_of(SubscriptionId(key), state));
+    HoldingRow& row = rows.emplace_back(text(key), holding_of(SubscriptionId(key), state)).second;
+    const PositionReason reason = position_reason(row.subscription, state, sources);
+    if (!reason.text.empty()) row.reason = without_command_advice(reason.text) + '.';
+    row.needs_attention = reason.needs_attention;
   });
   const auto& intents = query.account.happenings().last_intents();
   for (auto& [key, row] : rows)

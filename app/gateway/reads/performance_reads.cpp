@@ -52,6 +52,14 @@ Keyed<InvestorReturn> listed_investor_returns(QueryContext& query) {
   return rows;
 }
 
+Keyed<SourceReturn> listed_source_returns(QueryContext& query) {
+  Keyed<SourceReturn> rows;
+  visit_equity_history(query, [&](const EquityHistory& history, const EquityQuery& subject) {
+    for (const SourceReturn& row : history.source_returns(subject.to)) rows.emplace_back(row.source.text(), row);
+  });
+  return rows;
+}
+
 Keyed<EquityChartPoint> listed_source_equity(QueryContext& query) {
   Keyed<EquityChartPoint> rows;
   visit_equity_history(query, [&](const EquityHistory& history, const EquityQuery& subject) {
@@ -75,6 +83,10 @@ std::vector<Read> performance_reads() {
       performance_read("sources/{source}/performance", "The track record of a strategy or signal provider", Visibility::by_both),
       read_of<InvestorReturn>("performance/investors", "Each investor's time-weighted return", Visibility::by_nobody_else, true,
                               listed_investor_returns)
+          .polled_each(performance_poll_ms),
+      read_of<SourceReturn>("performance/sources",
+                            "Return, maximum drawdown and a short curve of each strategy and signal provider",
+                            Visibility::by_nobody_else, true, listed_source_returns)
           .polled_each(performance_poll_ms),
       read_of<EquityChartPoint>("sources/{source}/equity", "Equity and return of the capital that follows a source, oldest first",
                                 Visibility::by_nobody_else, true, listed_source_equity,

@@ -6,7 +6,6 @@
 #include "app/gateway/reads/history_query.hpp"
 #include "node/views/statements/equity_history.hpp"
 #include "node/views/protection.hpp"
-#include "strategy/statistics/drawdown.hpp"
 #include "strategy/statistics/ratio.hpp"
 
 namespace tally {
@@ -157,16 +156,6 @@ Keyed<ClosedTradeRow> listed_closed_trades(QueryContext& query) {
         rows.emplace_back(std::to_string(number), closed_trade_of(*trade, number, !source || query.sees_all()));
   });
   return rows;
-}
-
-std::optional<Ratio> drawdown_of_returns(const std::vector<EquityChartPoint>& points) {
-  if (points.empty()) return std::nullopt;
-  const auto index = [](Ratio gain) { return Money::from_units((Ratio::whole(1) + gain).units()); };
-  statistics::DrawdownMeter meter(index({}));
-  for (const EquityChartPoint& point : points)
-    if (point.time_weighted || point.equity < Money{})
-      meter.observe(index(point.time_weighted.value_or(Ratio::whole(-1))), point.at.ns);
-  return trade_ratio(meter.deepest().depth);
 }
 
 Keyed<SourceStatistics> shown_source_statistics(QueryContext& query) {

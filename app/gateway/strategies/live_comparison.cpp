@@ -9,6 +9,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "app/gateway/charts/chart_rows.hpp"
 #include "app/gateway/strategies/strategy_backtest.hpp"
+#include "node/views/statement_sums.hpp"
 
 namespace tally {
 namespace {
@@ -102,7 +103,7 @@ void add_live_result(AccountMirror& mirror, const std::vector<MarkCaptured>& clo
       const SubscriptionStatement& start = cohort.lines.at(line.subscription);
       const Subscription::State& state = mirror.states().state<Subscription>(line.subscription.symbol());
       const Money pnl = line.result.value_or(Money{}) - start.result.value_or(Money{});
-      period.live.pnl += pnl;
+      period.live.pnl += pnl + investor_fees_of(line) - investor_fees_of(start);
       period.live.commissions += line.in_account(line.fees - start.fees);
       const Money flow = line.virtual_capital - start.virtual_capital - pnl;
       const bool is_resized = !state.slot && std::max(flow, -flow).units() > start.virtual_capital.units() / 100;

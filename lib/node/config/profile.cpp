@@ -66,7 +66,10 @@ void read_account(YamlSection section, Profile& profile) {
   read_solvency_keys(section, profile.account);
   read_accounting_keys(section, profile.account);
   section.optional("reconcileOverlapMs", profile.account.reconcile_overlap_ms);
+  section.optional("paymentInstructions", profile.payment_instructions);
   section.finish();
+  if (constexpr std::size_t bytes_max = 2'000; profile.payment_instructions.size() > bytes_max)
+    section.refuse("paymentInstructions", "must have at most " + std::to_string(bytes_max) + " bytes");
   if (profile.account.account.empty()) section.refuse("account", "must not be empty");
   if (profile.account.account.text().find('/') != std::string_view::npos) section.refuse("account", "must not contain '/'");
   if (is_strategies_shard(profile.account.account.symbol()))

@@ -123,6 +123,7 @@ struct Profile {
   std::map<ProductId, std::string> price_files{};  // for the console's backtests
   EquityLimits equity_limits{};
   SetInstructions protection{};  // without a key. An instruction that it omits is off
+  std::string payment_instructions{};  // plain text that tells investors how to deposit
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.

@@ -123,7 +123,9 @@ std::string patched_yaml(std::string text, const FlatYaml& document, const std::
     if (entry.empty() && node.IsScalar()) {
       const auto begin = static_cast<std::size_t>(node.Mark().pos);
       const bool quoted = text.at(begin) == '"' || text.at(begin) == '\'';
-      patches[begin] = {node.Scalar().size() + (quoted ? 2 : 0), value};
+      const std::string escaped = yaml_scalar(node.Scalar());
+      const bool is_escaped = text.compare(begin, escaped.size(), escaped) == 0;
+      patches[begin] = {is_escaped ? escaped.size() : node.Scalar().size() + (quoted ? 2 : 0), value};
     } else if (!entry.empty() && node.IsMap() && node.size() > 0) {
       const YAML::Mark next = std::next(node.begin(), node.size() > 1 ? 1 : 0)->first.Mark();  // an item's name stays first
       const bool is_flow = node.Style() == YAML::EmitterStyle::Flow;

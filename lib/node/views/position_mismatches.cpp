@@ -6,9 +6,10 @@
 #include "actors/entry_obstacles.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/subscription/rules.hpp"
+#include "actors/subscription/wishes.hpp"
+#include "actors/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
-#include "node/account/source_directions.hpp"
 
 namespace tally {
 namespace {
@@ -59,24 +60,64 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
   set(missed, Code::POSITION_CHANGED, "a late fill, a correction or a corporate action changed the position");
 }
 
+std::optional<PositionMismatch> mismatch_of(SubscriptionId subscription, const Subscription::State& state,
+                                            const SourceDirections& sources) {
+  const auto [product, direction] = sources.of(state);
+  const bool reduces = outstanding(state) != Quantity{} && state.intent->open == Quantity{};
+  if (!state.heard && direction.value == 0 && !reduces) return std::nullopt;  // such as delivered shares, which follow no source
+  const bool remainder = abs(state.position) < state.lot;
+  const bool unfinished = state.pending || is_partial_entry(state) || (!remainder && (reduces || unwanted(state)));
+  if (!unfinished && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return std::nullopt;
+  PositionMismatch row{subscription, state.investor, state.source, product, direction, state.position};
+  explain_mismatch(state, row);
+  if (is_partial_entry(state)) {
+    row.entry_size = state.entry_size;
+    row.reason.insert(0, "it holds " + abs(state.position).text() + " of " + state.entry_size.text() + ", and ");
+  }
+  return row;
+}
+
+// Of an exit that no signal caused. Its key is kept until the next signal, whereas a halt may replace State::missed.
+std::string cause_of_forced_exit(const Subscription::State& state) {
+  const IdempotencyKey& key = state.heard->key;
+  if (wishes::is_stopped_out(state)) return "its protective stop at " + state.stop->stopped->level.text() + " was triggered";
+  if (is_loss_limit_withdrawal(key)) return "its loss limit was reached";
+  if (key.text().starts_with(close_out_key_prefix)) return "equity fell below the close-out level";
+  return "a manual exit was requested";
+}
+
 }  // namespace
+
+PositionReason position_reason(SubscriptionId subscription, const Subscription::State& state, const SourceDirections& sources) {
+  const bool is_flat = held(state) == Quantity{};
+  const std::optional<PositionMismatch> mismatch = mismatch_of(subscription, state, sources);
+  const bool exit_is_retried = mismatch && mismatch->rule == Code::EXIT_UNFILLED;
+  if (state.heard && state.heard->by_operator) {
+    if (is_flat) return {"There is no position, because " + cause_of_forced_exit(state)};
+    if (mismatch && mismatch->status == MismatchStatus::working)
+      return {"The position is being closed, because " + cause_of_forced_exit(state), exit_is_retried};
+  }
+  if (is_flat && !state.terms.active) return {"There is no position, and the subscription is inactive"};
+  if (!state.heard && !mismatch) return {is_flat ? "There is no position until the next entry signal" : ""};
+  const auto [product, direction] = sources.of(state);
+  const std::string signal = "The latest signal of " + std::string(state.source.text()) + " is " +
+                             (direction.value > 0   ? "long"
+                              : direction.value < 0 ? "short"
+                                                    : "flat");
+  if (!mismatch) return {signal};
+  const bool is_missed =
+      mismatch->status == MismatchStatus::missed && mismatch->rule != Code::JOINED_LATE && !state.entry_accepted;
+  return {signal + ". This subscription differs" + (mismatch->reason.empty() ? "" : ", because " + mismatch->reason),
+          is_missed || exit_is_retried};
+}
 
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker) {
   const SourceDirections sources(reading);
   std::vector<PositionMismatch> rows;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
-    const auto [product, direction] = sources.of(state);
-    const bool reduces = outstanding(state) != Quantity{} && state.intent->open == Quantity{};
-    if (!state.heard && direction.value == 0 && !reduces) return;  // such as delivered shares, which follow no source
-    const bool remainder = abs(state.position) < state.lot;
-    const bool unfinished = state.pending || is_partial_entry(state) || (!remainder && (reduces || unwanted(state)));
-    if (!unfinished && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return;
-    rows.push_back({SubscriptionId(name), state.investor, state.source, product, direction, state.position});
-    explain_mismatch(state, rows.back());
-    if (is_partial_entry(state)) {
-      rows.back().entry_size = state.entry_size;
-      rows.back().reason.insert(0, "it holds " + abs(state.position).text() + " of " + state.entry_size.text() + ", and ");
-    }
+    auto row = mismatch_of(SubscriptionId(name), state, sources);
+    if (!row) return;
+    rows.push_back(*std::move(row));
     if (quotes_broker && !state.rejection.empty() && outstanding(state) == Quantity{})
       rows.back().reason += ". The last order was rejected: " + state.rejection;
   });

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/subscription/subscription.hpp"
+#include "node/account/source_directions.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -31,6 +32,14 @@ BOOST_DESCRIBE_STRUCT(PositionMismatch, (),
 // Ascending by subscription. Partial entries and unfinished exits are listed too. Do not quote the broker to an
 // investor, because a rejection may show the account's totals.
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker = true);
+
+struct PositionReason {
+  std::string text{};  // without the last full stop; empty if no reason is recorded
+  bool needs_attention = false;
+};
+
+// Why a subscription holds its position, or none. Its investor may read the text.
+PositionReason position_reason(SubscriptionId subscription, const Subscription::State& state, const SourceDirections& sources);
 
 // The row of an unfinished reversal describes its exit. This one describes its entry, if that was missed.
 std::optional<PositionMismatch> missed_reversal(const Subscription::State& state, PositionMismatch row);

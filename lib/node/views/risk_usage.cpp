@@ -38,10 +38,10 @@ RiskUsage risk_usage(RiskState state) {
     row.source = source;
     row.open_positions = static_cast<std::uint32_t>(totals.open);
     row.pending_positions = static_cast<std::uint32_t>(totals.pending);
-    row.exposure = exposed_of(state, source);
+    row.exposure = totals.exposed;
     if (weight != state.budgets.end()) row.weight = weight->second;
     row.budget = budget_of(state, source);
-    if (row.budget) row.remaining = std::max(*row.budget - row.exposure, Money{});
+    if (row.budget) row.remaining = std::max(*row.budget - exposed_of(state, source), Money{});
   }
   return usage;
 }

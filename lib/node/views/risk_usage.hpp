@@ -10,7 +10,7 @@ struct SourceExposure {
   SignalSourceId source;
   std::uint32_t open_positions = 0;
   std::uint32_t pending_positions = 0;
-  Money exposure;  // of its net positions, if all approved orders fill
+  Money exposure;  // of its net positions. With budgets, it includes its approved entries
   std::optional<Ratio> weight;
   std::optional<Money> budget;
   std::optional<Money> remaining;

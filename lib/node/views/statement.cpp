@@ -11,6 +11,7 @@
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "node/views/idle_cash.hpp"
 #include "node/views/present_prices.hpp"
 #include "node/views/statement_sums.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -98,6 +99,7 @@ void add(InvestorStatement& investor, SubscriptionStatement line, Money conversi
 void add_result(InvestorStatement& investor, const AccountBooks& books) {
   investor.name = books.name_of(investor.investor, books.offset);
   investor.result = investor.virtual_capital - investor.deposits + investor.withdrawals;
+  investor.fee_income = fee_income_of(investor);
   investor.allocation = allocation_by_product(investor);
   if (const auto mark = books.high_water_marks.find(investor.investor); mark != books.high_water_marks.end())
     investor.high_water_mark = mark->second;
@@ -205,7 +207,10 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
     return i.subscriptions.empty() && i.deposits == Money{} && i.unallotted == Money{} && i.buffer == Money{} &&
            i.withdrawals == Money{} && i.income.empty();
   });
-  for (auto& [id, investor] : investors) add_result(investor, books);
+  for (auto& [id, investor] : investors) {
+    add_result(investor, books);
+    investor.withdrawable_without_sales = withdrawable_without_sales(reading, books.account, investor);
+  }
   return investors;
 }
 

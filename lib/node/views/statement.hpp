@@ -112,13 +112,15 @@ struct InvestorStatement {
   Money unconfirmed_income{};                 // the part that the broker's balance has not confirmed
   Money pending_deposits{};                   // the part of held_for_costs that may not have reached the broker
   Money suspense{};                           // the part of held_for_costs that covers an unexplained difference
+  Money fee_income{};                         // the part of `result` that was received as a manager or signal provider
+  Money withdrawable_without_sales{};         // `withdrawable` with the idle cash of the subscriptions and groups
 };
 BOOST_DESCRIBE_STRUCT(InvestorStatement, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
                        withdrawable, result, subscriptions, shortfall, held_back, shortfall_share, pending_withdrawal,
                        withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling, name, income, fx_effect,
                        receivable, payable, foreign_cash, high_water_mark, pooled, held_for_costs, allocation, reserve,
-                       unconfirmed_income, pending_deposits, suspense))
+                       unconfirmed_income, pending_deposits, suspense, fee_income, withdrawable_without_sales))
 
 // The sum over the investors' places against the account's own track.
 struct PositionCheck {
@@ -167,10 +169,12 @@ struct ProductPosition {
   Quantity drift{};                  // open
   std::optional<Quantity> broker{};  // account + drift; none if the broker reports no positions
   bool differs = false;              // subscriptions != account + drift
+  Money unrealized{};                // of all subscriptions, in the account's currency
+  std::uint32_t holders = 0;         // investors with a position
 };
 BOOST_DESCRIBE_STRUCT(ProductPosition, (),
                       (product, subscriptions, account, mark, mark_at, value, multiplier, contract_size, currency, drift, broker,
-                       differs))
+                       differs, unrealized, holders))
 
 // The sums over the subscriptions that follow one source, in the account's currency at the present rates.
 struct SourcePnl {
@@ -181,7 +185,7 @@ struct SourcePnl {
   Money realized;
   Money unrealized;
   Money fees;
-  Money income;  // dividends, funding and other facts; a cost is negative
+  Money income;  // dividends, funding and other facts, without the manager's and providers' fees; a cost is negative
   Money net;     // realized + unrealized - fees + income
 };
 BOOST_DESCRIBE_STRUCT(SourcePnl, (), (source, subscriptions, open_positions, equity, realized, unrealized, fees, income, net))

@@ -12,6 +12,14 @@ Money total_income_of(const SubscriptionStatement& line) {
   return sum;
 }
 
+Money total_of_kinds(const std::vector<KindAmount>& amounts, std::initializer_list<LineKind> kinds) {
+  Money sum;
+  for (const KindAmount& one : amounts)
+    for (const LineKind kind : kinds)
+      if (one.key == key_of(kind)) sum += one.amount;
+  return sum;
+}
+
 void value_product_position(ProductPosition& row, const AccountBooks& books) {
   if (const auto product = books.products.find(row.product); product != books.products.end()) {
     row.multiplier = static_cast<std::uint64_t>(product->second.multiplier);
@@ -39,6 +47,15 @@ std::optional<Ratio> money_ratio(Money part, Money whole) {
 std::optional<Money> net_pnl_of(const SubscriptionStatement& line) {
   if (!line.currency.empty() && !line.rate) return std::nullopt;
   return line.in_account(line.realized) + line.in_account(line.unrealized) - line.in_account(line.fees) + total_income_of(line);
+}
+
+Money investor_fees_of(const SubscriptionStatement& line) {
+  return -total_of_kinds(line.income, {LineKind::management_fee, LineKind::performance_fee, LineKind::provider_share});
+}
+
+Money fee_income_of(const InvestorStatement& investor) {
+  return total_of_kinds(investor.income,
+                        {LineKind::management_fee_earned, LineKind::performance_fee_earned, LineKind::provider_share_earned});
 }
 
 std::vector<AllocationLine> allocation_by_product(const InvestorStatement& investor) {
@@ -78,8 +95,8 @@ std::vector<SourcePnl> pnl_by_source(std::span<const InvestorStatement> investor
       row.realized += line.in_account(line.realized);
       row.unrealized += line.in_account(line.unrealized);
       row.fees += line.in_account(line.fees);
-      row.income += total_income_of(line);
-      row.net += line.result.value_or(total_income_of(line));
+      row.income += total_income_of(line) + investor_fees_of(line);
+      row.net += line.result.value_or(total_income_of(line)) + investor_fees_of(line);
     }
   std::vector<SourcePnl> rows;
   for (const auto& [source, row] : sums) rows.push_back(row);
@@ -93,6 +110,15 @@ std::vector<ProductPosition> positions_by_product(const AccountStatement& statem
     products[check.product] = {check.product, check.subscriptions, check.account};
   for (const DriftView& drift : statement.drifts)
     if (drift.kind == DriftKind::position) products[drift.product].drift += drift.difference;
+  for (const InvestorStatement& investor : statement.investors) {
+    std::set<ProductId> held;
+    for (const SubscriptionStatement& line : investor.subscriptions) {
+      if (line.position == Quantity{}) continue;
+      ProductPosition& row = products[line.product];
+      row.unrealized += line.in_account(line.unrealized);
+      if (held.insert(line.product).second) ++row.holders;
+    }
+  }
   std::vector<ProductPosition> rows;
   for (auto& [product, row] : products) {
     row.product = product;

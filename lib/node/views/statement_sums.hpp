@@ -12,6 +12,9 @@ std::optional<Ratio> money_ratio(Money part, Money whole);
 
 // In the account's currency. None if the exchange rate is unknown.
 std::optional<Money> net_pnl_of(const SubscriptionStatement& line);
+// The manager's and the provider's fees that net_pnl_of() has deducted. A source's result does not depend on them.
+Money investor_fees_of(const SubscriptionStatement& line);
+Money fee_income_of(const InvestorStatement& investor);
 std::vector<AllocationLine> allocation_by_product(const InvestorStatement& investor);
 StatementTotals statement_totals(std::span<const InvestorStatement> investors);
 std::vector<SourcePnl> pnl_by_source(std::span<const InvestorStatement> investors);

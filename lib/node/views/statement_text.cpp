@@ -15,7 +15,7 @@ std::string lower_case_label(std::string label) {
   return label;
 }
 
-// The line "fees" is a positive cost, so the lines that may be either show their sign.
+// For the lines that may be income or a cost.
 std::string with_plus(const std::string& amount) { return amount.starts_with('-') ? amount : '+' + amount; }
 
 void print_investor(std::ostream& out, const InvestorStatement& investor, const std::string& currency, Money unit, bool bold) {
@@ -30,7 +30,7 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
                {"MARK", true},
                {"REALIZED P&L", true},
                {"UNREALIZED P&L", true},
-               {"FEES", true},
+               {"COMMISSIONS", true},
                {"CASH", true},
                {"EQUITY", true}});
   for (const SubscriptionStatement& line : investor.subscriptions) {
@@ -39,7 +39,7 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
     };
     lines.row({std::string(line.subscription.text()), std::string(line.source.text()), std::string(line.product.text()),
                line.position.text(), or_dash(line.average_price), or_dash(line.mark), traded(line.realized),
-               traded(line.unrealized), traded(line.fees), shown(line.cash), shown(line.virtual_capital)});
+               traded(line.unrealized), traded(-line.fees), shown(line.cash), shown(line.virtual_capital)});
   }
   if (!lines.empty()) lines.print(out, false);
   Table sums({{currency}, {"", true}});
@@ -47,7 +47,7 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   sums.row({"withdrawals", shown(investor.withdrawals)});
   sums.row({"realized P&L", shown(investor.realized)});
   sums.row({"unrealized P&L", shown(investor.unrealized)});
-  sums.row({"fees", shown(investor.fees)});
+  sums.row({"commissions", shown(-investor.fees)});
   for (const KindAmount& line : investor.income) sums.row({lower_case_label(line.label), with_plus(shown(line.amount))});
   if (!investor.foreign_cash.empty()) sums.row({"FX effect", with_plus(shown(investor.fx_effect))});
   sums.row({"net P&L", shown(investor.result)});
@@ -69,7 +69,9 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   if (const Money costs = investor.held_for_costs - investor.pending_deposits - investor.suspense; costs > Money{})
     sums.row({"held back for costs and transfers", shown(costs)});
   if (investor.pending_withdrawal) sums.row({"pending withdrawal", shown(*investor.pending_withdrawal)});
-  sums.row({"available to withdraw", shown(investor.withdrawable)});
+  sums.row({"available to withdraw", shown(investor.withdrawable_without_sales)});
+  if (const Money idle = investor.withdrawable_without_sales - investor.withdrawable; idle > Money{})
+    sums.row({"of which needs --immediate", shown(idle)});
   sums.print(out, false);
   if (!investor.foreign_cash.empty())
     out << "Foreign P&L and income are converted at the present rate. A period statement uses the rate of each day.\n";

@@ -89,7 +89,7 @@ TEST_CASE("An investor's histories and responses omit other investors' commands 
   CHECK(account.console.get("/v1/accounts/demo/actors/treasury/demo", account.annika).status == 404);
 
   const HttpReply paid = account.command(account.annika, R"({"message":"WithdrawFunds","investor":"annika","amount":"100"})");
-  CHECK(mentions(paid, "collected 100.00"));
+  CHECK(mentions(paid, "set aside 100.00"));
   CHECK(mentions(paid, "annika has 9900.00"));
   CHECK(paid.json().at("entries").as_array().empty());
   const HttpReply refused =

@@ -38,3 +38,17 @@ TEST_CASE("A period report starts from the last close, and equals one that reads
   CHECK(returns_report(source, ann, "all").investors.at(0).returns.deposits == Money::parse("14815954.56"));
   CHECK(journal.entries() < 100);
 }
+
+TEST_CASE("A period is sealed in the layout that every node can rebuild") {
+  for (const auto& row : std::map<std::uint16_t, int>{{8, 3}, {9, 4}}) {
+    const Symbol account("fund");
+    MemoryJournal journal;
+    Entry entry;
+    entry.offset = 1;
+    entry.at = entry.recorded_at = time_of_iso("2026-01-05T12:00:00Z");
+    entry.events.emplace_back().body = ShardStarted{"node", "test", {}, 0, row.first};
+    entry.events.emplace_back().body = AccountConfigured{AccountId(account), {}, "USD", one_cent};
+    journal.append(account, entry);
+    CHECK(prepare_close({&journal, account}, "2026-01").seal.layout == row.second);
+  }
+}

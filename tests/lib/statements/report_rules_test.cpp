@@ -204,4 +204,7 @@ TEST_CASE("The files of each statement layout never change") {
   statement.corrections.push_back({statement.from, "Deposit reversed", "<typo>"});
   statement.postings.push_back({statement.from, "deposits", "Deposit reversed", {}, "USD", Money::whole(-7)});
   CHECK(digest() == "70a178de25e440ccf5a0b17bfff500d42c3601170a9f28c5b2d2c3a5dc07e8be");
+
+  statement.layout = 4;
+  CHECK(digest() == "69e25da281800f8b84534aebf86f16fd2edbe3ee666742eb77394094256390d1");
 }

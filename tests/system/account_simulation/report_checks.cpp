@@ -39,7 +39,10 @@ void check_simple_returns(const ReportSource& source, const AccountingOracle& or
     const auto own = transfers.find(statement.investor);
     if (own == transfers.end() || own->second.size() != 1 || own->second.front() <= Money{}) return;
     if (!statement.inception_return.time_weighted && insolvent.contains(statement.investor)) return;
-    const long double expected = approximately(oracle.equity(statement.investor)) / approximately(own->second.front()) - 1;
+    Money grown = oracle.equity(statement.investor);
+    for (const StatementLine& line : statement.lines)
+      if (line.key.ends_with("_earned")) grown -= line.amount;  // fee income is no return
+    const long double expected = approximately(grown) / approximately(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));
     if (std::abs(approximately(shown) - expected) > 1e-5L)
       violate("the returns agree with the oracle", statement.investor, "has", shown, "instead of", std::to_string(expected));

@@ -25,7 +25,7 @@ class EveningWithdrawal(ExternalTest):
         self.start_node("data", "--profile", "profile.yaml")
         self.fill()
         self.eventually(lambda: "MONEY_TO_SEND" in self.status_text())
-        self.assertIn("collected 9,000.00", self.node(*command))
+        self.assertIn("set aside 9,000.00", self.node(*command))
         self.assertNotRegex(self.status_text(), "WITHDRAWAL_WAITING|WITHDRAWAL_REDUCED|REDUCTION_UNFILLED")
         self.node("replay", "--verify")
 

@@ -316,7 +316,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   std::map<InvestorId, PayoutHeld> waiting_payouts;
   std::set<IdempotencyKey> cancelled;
   std::map<InvestorId, Money> held_back;
-  const char* const paid = any_event(answer.cascade, is_requested_transfer) ? "collected " : "paid ";
+  const char* const paid = any_event(answer.cascade, is_requested_transfer) ? "set aside " : "paid ";
   const auto whose = [&](const auto& withdrawal) {  // empty where the command itself asked for it
     for (const Event& event : answer.cascade.front()->events)
       if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key)

@@ -1,4 +1,5 @@
-// The entries just after the end of a day, whose accruals of fees and interest still belong to that day.
+// The entries just after the end of a day, whose accruals of fees and interest still belong to that day. So do the fills
+// within a bar that ends with the day, because a clock of bars books them at its close.
 #pragma once
 
 #include <algorithm>
@@ -12,21 +13,23 @@ namespace tally {
 class AccrualWindow {
  public:
   AccrualWindow() = default;
-  // Statement layouts 1 and 2 have mistaken corrections for accruals, and their seals must stay valid.
-  explicit AccrualWindow(Time day_end, bool takes_corrections = false)
-      : day_end_(day_end), takes_corrections_(takes_corrections) {}
+  // The seals of earlier statement layouts must stay valid. 1 and 2 have mistaken corrections for accruals.
+  AccrualWindow(Time day_end, std::uint16_t layout)
+      : day_end_(day_end), takes_corrections_(layout < 3), takes_fills_(layout >= 4) {}
 
   Time day_end() const { return day_end_; }
 
   // False if the window ends before this entry.
   bool enter(const Entry& entry) {
     if (!first_) first_ = std::max(entry.at, day_end_);
+    takes_fills_ = takes_fills_ && entry.at == day_end_;
     corrects_ = !takes_corrections_ && entry.at <= day_end_ && is_correction(entry);
     return awaits_marks_ || entry.at <= *first_ + delay_max_ns;
   }
 
-  // Whether this event of the entered entry is such an accrual.
+  // Whether this event of the entered entry is such an accrual or fill.
   bool take(const Message& event) {
+    if (takes_fills_ && take_fill(event)) return true;
     if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == day_end_)
       awaits_marks_ = true;
     if (const auto* accrued = std::get_if<DayAccrued>(&event); accrued && accrued->day_end == day_end_) awaits_marks_ = false;
@@ -43,15 +46,18 @@ class AccrualWindow {
 
   // On a clock of bars, it may be booked at the very end of the day. It restates the day by itself (late_amounts.hpp).
   bool is_correction(const Entry& entry) const;
+  bool take_fill(const Message& event);
 
   Time day_end_;
   bool takes_corrections_ = false;
+  bool takes_fills_ = false;
   bool corrects_ = false;  // the entered entry
   std::optional<Time> first_;
   bool awaits_marks_ = false;
   bool is_recorded_ = false;  // the day, in the treasury's dated ledger
 
-  BOOST_DESCRIBE_CLASS(AccrualWindow, (), (), (), (day_end_, takes_corrections_, first_, awaits_marks_, is_recorded_))
+  BOOST_DESCRIBE_CLASS(AccrualWindow, (), (), (),
+                       (day_end_, takes_corrections_, takes_fills_, first_, awaits_marks_, is_recorded_))
 };
 
 }  // namespace tally

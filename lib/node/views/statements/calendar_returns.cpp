@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/capital.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "node/views/statements/equity_history.hpp"
 
 namespace tally {
@@ -25,8 +26,10 @@ ReturnBound return_bound(const EquitySample* sample, std::size_t index, Money un
   if (std::isnan(book.growth) && book.equity + book.accrued == 0 && book.net_deposits == 0) return {};
   ReturnBound bound{sampled_money(book.equity + book.accrued, unit), sampled_money(book.net_deposits, unit), book.growth};
   const double estimated = book.equity - book.unassessed_fee + book.late;
-  const double measured = sample->ends_day ? book.equity + book.accrued + book.accrued_late + book.late : estimated;
+  const double measured =
+      sample->ends_day ? book.equity + (book.accrued - book.fee_income) + book.accrued_late + book.late : estimated;
   if (estimated >= sampled_units(unit)) bound.growth *= measured / estimated;
+  if (std::isnan(bound.growth) && book.equity == 0 && book.net_deposits == 0) bound.growth = 1;  // a recipient's first fee
   bound.measured = Money::from_units(static_cast<Int128>(measured));
   bound.entry = sample->entry;
   return bound;
@@ -60,14 +63,33 @@ PeriodPerformance performance_between(std::string period, const ReturnBound& sta
 void EquityHistory::take_accrual(const Message& event) {
   const auto* cash = std::get_if<CashAttributed>(&event);
   for (AccrualWindow& window : accruing_) {
-    if (!window.take(event) || !cash) continue;
-    std::vector<SampledEquity>& books = samples_.find(window.day_end())->books;
+    if (!window.take(event)) continue;
+    EquitySample& day_end = *samples_.find(window.day_end());
+    if (std::holds_alternative<FillSplit>(event))
+      for_each_ledger_change(event, [&](const LedgerChange& fill) { add_last_fill(fill, day_end); });
+    if (!cash) continue;
+    std::vector<SampledEquity>& books = day_end.books;
     for (const CashRow& row : cash->rows)
       for (const std::size_t index : {std::size_t{0}, book_index_.at(row.investor)}) {
         if (index >= books.size()) books.resize(index + 1);  // a recipient's first fee
-        books[index].accrued += sampled_units(in_account_currency(row.amount(), prices_.rate(cash->currency)));
+        const double amount = sampled_units(in_account_currency(row.amount(), prices_.rate(cash->currency)));
+        books[index].accrued += amount;
+        if (row.earned && index != 0) books[index].fee_income += amount;
       }
   }
+}
+
+void EquityHistory::add_last_fill(const LedgerChange& fill, EquitySample& day_end) {
+  Portfolio traded;
+  traded.apply(fill, {}, lots_.multiplier(fill.product));
+  const auto add = [&](std::size_t index, Money gain) {
+    if (index < day_end.books.size()) day_end.books[index].accrued += sampled_units(gain);
+  };
+  const Money gain = traded.value(prices_).equity();
+  add(0, gain);
+  add(book_index_.at(fill.investor), gain);
+  if (const auto follower = followers_.find(fill.subscription); follower != followers_.end())
+    add(follower->second.book, gain - (fill.currency.empty() ? fill.residual : Money{}));
 }
 
 void EquityHistory::close_month(const PeriodSeal& seal) {

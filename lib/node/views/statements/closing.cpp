@@ -169,14 +169,15 @@ ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std
   return source;
 }
 
-// Every node of a cluster must be able to rebuild the files. Layout 2 came with rules 7, and layout 3 with rules 8.
+// Every node of a cluster must be able to rebuild the files. So the layout follows the rules.
 std::uint16_t layout_for_seal(const ReportSource& source) {
   const auto rules =
       folded<std::uint16_t>(*source.journal, source.account, "seal-rules/1", [](std::uint16_t& newest, const Entry& entry) {
         for (const Event& event : entry.events)
           if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
       });
-  if (seals_third_layout(rules)) return statement_layout;
+  if (seals_fourth_layout(rules)) return statement_layout;
+  if (seals_third_layout(rules)) return 3;
   return seals_newest_layout(rules) ? 2 : 1;
 }
 

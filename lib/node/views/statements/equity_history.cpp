@@ -63,6 +63,7 @@ void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& 
     const AccountBooks index = account_books(*source.journal, source.account, {});
     clock_history_ = index.clock;
     value_dates_ = index.value_dates;
+    closed_periods_ = index.periods;
     clock_read_ = index.offset;
     clock_ = BookingClock({}, {}, index.clock.corrections);
   }
@@ -120,6 +121,11 @@ void EquityHistory::fold(const Entry& entry) {
   for (const Event& event : entry.events) fold(event.body);
   for (Book* book : assessed_flows_) book->period.revalue_flow(entry.offset, prices_);
   assessed_flows_.clear();
+  for (Book* book : fee_recipients_) {
+    if (book->period.new_fee_income != Money{}) close_flows(*book);
+    book->period.add_fee_flow(now_, entry.offset, prices_);
+  }
+  fee_recipients_.clear();
   if (corrected_time(clock_history_.corrections, entry) != entry.at) books_.date_prices_by(at);
   for (const auto& [index, since] : restated_) restate_growth(index, since);
   restated_.clear();
@@ -129,7 +135,7 @@ void EquityHistory::sample_until(Time at) {
   for (Time next = samples_.next_after(sampled_through_, newest_); next <= at; next = samples_.next_after(next, newest_)) {
     samples_.add(sample(prices_, next), newest_);
     const EquitySample* added = samples_.find(next);
-    if (added && added->ends_day) accruing_.emplace_back(next);
+    if (added && added->ends_day) accruing_.emplace_back(next, layout_at(closed_periods_, next));
     late_.keep_prices(next, added && added->ends_month);
     sampled_through_ = next;
   }
@@ -174,6 +180,7 @@ void EquityHistory::fold(const Message& event) {
 void EquityHistory::fold_change(const LedgerChange& change) {
   const Multiplier multiplier = lots_.multiplier(change.product);
   const std::vector<LateGain> gains = late_.take(change, multiplier, book_of(change.investor).period);
+  if (change.row && change.row->earned) fee_recipients_.push_back(&book_of(change.investor));
   if (book_of(change.investor).period.add_change(change, multiplier) != 0 && !books_.marks.contains(change.product))
     books_.record({change.product, change.price, "trade", change.at, {}});
   all_.front().period.portfolio.apply(change, {}, multiplier);

@@ -25,6 +25,9 @@ struct EquityChartPoint {
 };
 BOOST_DESCRIBE_STRUCT(EquityChartPoint, (), (at, equity, net_deposits, time_weighted, benchmark))
 
+// The maximum drawdown of the time-weighted return, <= 0. None without points.
+std::optional<Ratio> drawdown_of_returns(const std::vector<EquityChartPoint>& points);
+
 struct EquityQuery {
   std::optional<InvestorId> investor{};  // none: the whole account
   std::optional<Time> from{};
@@ -55,6 +58,16 @@ struct InvestorReturn {
 };
 BOOST_DESCRIBE_STRUCT(InvestorReturn, (), (investor, time_weighted))
 
+struct SourceReturn {
+  static constexpr std::size_t curve_points_max = 40;
+
+  SignalSourceId source;
+  std::optional<Ratio> time_weighted{};  // since inception
+  std::optional<Ratio> max_drawdown{};   // <= 0
+  std::vector<Ratio> curve{};            // the return at even intervals, oldest first
+};
+BOOST_DESCRIBE_STRUCT(SourceReturn, (), (source, time_weighted, max_drawdown, curve))
+
 class EquityHistory {
  public:
   static constexpr std::size_t open_flows_max = 256;  // of each book
@@ -72,9 +85,10 @@ class EquityHistory {
 
   // Oldest first, beginning with the last point at or before `from`. Amounts are rounded to the currency's minimum unit.
   std::vector<EquityChartPoint> points(const EquityQuery& query) const;
-  // These two use the last valuation at or before `to`. A closed month keeps the return of its statement.
+  // These three use the last valuation at or before `to`. A closed month keeps the return of its statement.
   PerformanceReport performance(const EquityQuery& query) const;
   std::vector<InvestorReturn> investor_returns(std::optional<Time> to) const;
+  std::vector<SourceReturn> source_returns(std::optional<Time> to) const;
   bool knows(const EquityQuery& query) const { return index_of(query).has_value(); }
   const AccountBooks& books() const { return books_; }
   const TradeLog& trades() const { return trades_; }
@@ -104,6 +118,7 @@ class EquityHistory {
   std::optional<std::size_t> index_of(const EquityQuery& query) const;
   const EquitySample* last_sample(std::optional<Time> to) const;
   void take_accrual(const Message& event);
+  void add_last_fill(const LedgerChange& fill, EquitySample& day_end);
   void close_month(const PeriodSeal& seal);
   void resume(const ReportSource& source);  // these two are in equity_cache.cpp
   void save(const ReportSource& source, const ReportSlots& slots) const;
@@ -139,6 +154,7 @@ class EquityHistory {
   BookingClock clock_{{}, {}};
   ClockHistory clock_history_;
   ValueDates value_dates_;
+  std::vector<ClosedPeriod> closed_periods_;  // when it began to follow
   Offset clock_read_ = 0;
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;
@@ -147,6 +163,7 @@ class EquityHistory {
   std::map<std::size_t, Money> source_flows_;  // of the present event, by book
   std::vector<ProductId> products_;
   std::vector<Book*> assessed_flows_;     // in the present entry
+  std::vector<Book*> fee_recipients_;     // the same
   std::map<std::size_t, Time> restated_;  // the books that it has restated, and since when
   std::map<SignalSourceId, StrategyVersionAdopted> strategies_;
 

@@ -21,10 +21,11 @@ struct SampledEquity {
   double growth = NAN;        // time-weighted, since the first deposit; NaN: undefined
   double unassessed_fee = 0;  // `growth` is measured on equity less this, plus `late`
   double late = 0;            // booked afterwards for this time
-  double accrued = 0;         // at the end of a day: its fees and interest, which are booked just after it
+  double accrued = 0;         // at the end of a day: its fees, interest and last fills, which are booked just after it
   double accrued_late = 0;    // later corrections of those fees
+  double fee_income = 0;      // the part of `accrued` that is a cash flow
 };
-BOOST_DESCRIBE_STRUCT(SampledEquity, (), (equity, net_deposits, growth, unassessed_fee, late, accrued, accrued_late))
+BOOST_DESCRIBE_STRUCT(SampledEquity, (), (equity, net_deposits, growth, unassessed_fee, late, accrued, accrued_late, fee_income))
 
 inline double sampled_units(Money amount) { return static_cast<double>(amount.units()); }
 Money sampled_money(double units, Money minimum_unit);

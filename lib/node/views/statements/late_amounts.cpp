@@ -5,6 +5,7 @@
 
 #include "actors/accounting/dated_changes.hpp"
 #include "actors/capital.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "node/views/statements/accrual_window.hpp"
 #include "node/views/statements/period_ledger.hpp"
 
@@ -98,6 +99,15 @@ bool AccrualWindow::is_correction(const Entry& entry) const {
                std::holds_alternative<ShortfallWrittenOff>(body);
   }
   return corrects;
+}
+
+// A fill must not overtake another change of a position, because lots are matched in order.
+bool AccrualWindow::take_fill(const Message& event) {
+  if (const auto* fill = std::get_if<FillSplit>(&event); fill && fill->at < day_end_) return true;
+  for_each_ledger_change(event, [this](const LedgerChange& change) {
+    if (!change.row || changes_trading_pnl(line_of_row(change.kind, *change.row))) takes_fills_ = false;
+  });
+  return false;
 }
 
 void LateAmounts::keep_prices(Time at, bool at_bound) {
@@ -207,7 +217,11 @@ std::vector<LateGain> LateAmounts::take(const LedgerChange& change, Multiplier m
     take_write_off(change, investor);
     return {};
   }
-  if (change.row) add_daily_accrual(*change.row, investor);
+  const bool is_flow = fee_income_ == FeeIncome::cash_flow && change.row && change.row->earned;
+  if (is_flow)
+    investor.new_fee_income += change.row->amount();
+  else if (change.row)
+    add_daily_accrual(*change.row, investor);
   if (change.row && change.kind == FactKind::provider_share && !change.row->earned) {
     restate_provider_share(change.row->amount(), investor, prices_);
     return {};
@@ -226,7 +240,9 @@ std::vector<LateGain> LateAmounts::take(const LedgerChange& change, Multiplier m
   const auto earned = earning_time(change);
   if (!earned) return {};
   amounts.earned = *earned;
-  return {restate(amounts, !change.subscription.empty(), investor)};
+  if (!is_flow) return {restate(amounts, !change.subscription.empty(), investor)};
+  add_to_account(amounts);
+  return {};
 }
 
 // As for the fees, only those who bear the loss are restated. The account's equity does not change.
@@ -266,7 +282,7 @@ void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
   std::map<InvestorId, Money> amounts;
   fee_costs_.take(basis, books_.account.minimum_unit, [&](const FeeBasis& row, Money cost) {
     amounts[row.investor] -= cost;
-    amounts[row.recipient] += cost;
+    if (fee_income_ == FeeIncome::gain) amounts[row.recipient] += cost;
   });
   for (const auto& one : amounts) {
     PeriodBook* book = find_book_(one.first);
@@ -303,7 +319,7 @@ void LateAmounts::estimate_added_fee(const FeeBasisRecorded& basis, const FeeBas
   if (book->on_restated) book->on_restated({since, since}, [](Time) { return Money{}; });
 }
 
-LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor) {
+void LateAmounts::add_to_account(const Amounts& amounts) {
   const auto sum = std::ranges::find_if(
       sums_, [&](const Amounts& one) { return one.earned == amounts.earned && one.product == amounts.product; });
   if (sum == sums_.end()) {
@@ -313,6 +329,10 @@ LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, Peri
     sum->quantity += amounts.quantity;
     sum->split += amounts.split;
   }
+}
+
+LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor) {
+  add_to_account(amounts);
   const Time estimated_until =
       corrects_accrued_days() ? Time{INT64_MIN} : fees_estimated_until(state_, *event_, amounts.earned, entry_);
   bool estimates = true;  // in every valuation

@@ -65,13 +65,17 @@ BOOST_DESCRIBE_STRUCT(LateAmountsState, (),
 void for_each_value_date(const ValueDates& dates, Offset through, Time start, Time from, Time to,
                          const std::function<void(Time, InvestorId)>& visit);
 
+// How the fees that a manager or a provider receives count in their returns. They were a gain before statement layout 4.
+enum class FeeIncome : std::uint8_t { cash_flow, gain };
+
 class LateAmounts {
  public:
   using FindBook = std::function<PeriodBook*(InvestorId)>;  // null: there is none
 
   // Both outlive this object. `books` has each fact before its changes arrive.
-  LateAmounts(const AccountBooks& books, const ValuationPrices& prices, FindBook find_book)
-      : books_(books), prices_(prices), find_book_(std::move(find_book)) {}
+  LateAmounts(const AccountBooks& books, const ValuationPrices& prices, FindBook find_book,
+              FeeIncome fee_income = FeeIncome::cash_flow)
+      : books_(books), prices_(prices), find_book_(std::move(find_book)), fee_income_(fee_income) {}
 
   // Call it at each valuation. Times never decrease.
   void keep_prices(Time at, bool at_bound = false);
@@ -104,12 +108,14 @@ class LateAmounts {
   void add_daily_accrual(const CashRow& row, PeriodBook& book) const;
   void take_corrected_fees(const FeeBasisRecorded& basis);
   void estimate_added_fee(const FeeBasisRecorded& basis, const FeeBasis& row);
+  void add_to_account(const Amounts& amounts);
   LateGain restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor);
   Money value_at(const Amounts& amounts, Time at) const;
 
   const AccountBooks& books_;
   const ValuationPrices& prices_;
   FindBook find_book_;
+  FeeIncome fee_income_;
   LateAmountsState state_;
   RestatedFeeCosts fee_costs_;
   std::map<InvestorId, std::pair<Time, Money>> added_fees_;  // the last accrual that the present entry has added

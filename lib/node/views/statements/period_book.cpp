@@ -135,6 +135,13 @@ void PeriodBook::add_flow(Time at, Offset entry, const InvestorLedgerUpdated& mo
   portfolio.balances[""].cash += moved.amount;
 }
 
+void PeriodBook::add_fee_flow(Time at, Offset entry, const ValuationPrices& prices) {
+  const Money amount = std::exchange(new_fee_income, {});
+  if (amount == Money{} || closed_at) return;
+  flows.push_back({at, net_equity(prices) - amount, amount, {}, FlowRole::dated, entry});
+  awaits_assessment = false;
+}
+
 void PeriodBook::add_valuation(Time at, Offset entry, const ValuationPrices& prices) {
   flows.push_back({at, net_equity(prices), {}, {}, FlowRole::unmeasured, entry});
 }
@@ -158,7 +165,7 @@ bool PeriodBook::add_assessment(const FeeBalance& row, FeeOccasion occasion, Tim
 }
 
 void PeriodBook::revalue_flow(Offset entry, const ValuationPrices& prices) {
-  flows.back().equity = net_equity(prices) - flows.back().amount;
+  flows.back().equity = net_equity(prices) - new_fee_income - flows.back().amount;
   flows.back().entry = entry;
 }
 

@@ -64,6 +64,7 @@ struct PeriodBook {
   // The exchange rates at which facts were booked, by number and currency. Number 0 is the opening balance.
   std::map<std::pair<std::uint64_t, std::string>, Price> booking_rates{};
   std::vector<LaterPayout> later_payouts{};  // not cached, because a statement lists only those of its period
+  Money new_fee_income{};                    // of the present entry, until add_fee_flow()
 
   // The details of one period. They are not cached.
   std::map<LineKind, Money> lines;  // at the rates of their booking dates
@@ -83,6 +84,8 @@ struct PeriodBook {
   Money net_gain(Money gain, const ValuationPrices& prices) const;
   // Books a deposit, a withdrawal or the reversal of one.
   void add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
+  // Makes the fees that were just received a cash flow, because no capital earned them. Call it at the end of their entry.
+  void add_fee_flow(Time at, Offset entry, const ValuationPrices& prices);
   // Equity below zero makes the time-weighted return undefined, even between two cash flows.
   void add_shortfall(Time at, Offset entry, Money amount);
   // Keeps the equity on a value date, for a flow that is still to be booked.

@@ -93,7 +93,7 @@ class CachedClose {
 std::string PeriodLedger::cache_version(Time until) const {
   std::size_t count = 0;
   for_each_value_date(index_.value_dates, through_, start_, start_, until, [&count](Time, InvestorId) { ++count; });
-  return seal_.time_zone + ':' + std::to_string(count);
+  return seal_.time_zone + ':' + std::to_string(count) + ':' + std::to_string(seal_.layout);
 }
 
 bool PeriodLedger::resume_from(std::size_t number) {
@@ -158,7 +158,7 @@ std::string PeriodLedger::running_cache_name() const {
        index_.splits.empty() ? SplitBookings() : split_bookings(*source_.journal, source_.account))
     for (const auto& [split, entry] : bookings)
       if (entry <= through_) changed_at = std::max(changed_at, entry);
-  std::string name = "returns/2/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + seal_.time_zone;
+  std::string name = "returns/3/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + seal_.time_zone;
   name += wire::text_of(store_state(index_.clock.corrections));
   kept_fold::add_layout<RunningReturns>(name);
   return name;

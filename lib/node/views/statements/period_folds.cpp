@@ -95,6 +95,11 @@ void PeriodLedger::revalue_flows() {
   assessed_flows_.clear();
 }
 
+void PeriodLedger::add_fee_flows() {
+  for (PeriodBook* book : fee_recipients_) book->add_fee_flow(now_, books_.offset, prices_);
+  fee_recipients_.clear();
+}
+
 void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
   late_.keep_prices(now_);
@@ -118,6 +123,7 @@ void PeriodLedger::fold_change(const LedgerChange& change) {
   PeriodBook& book = investors_[change.investor];
   const Multiplier multiplier = lots_.multiplier(change.product);
   if (!is_first_layout()) late_.take(change, multiplier, book);
+  if (book.new_fee_income != Money{}) fee_recipients_.push_back(&book);
   if (const int opened = book.add_change(change, multiplier); opened != 0) {
     held_[change.product] += opened;
     // A trade's price values the position only until the first mark.

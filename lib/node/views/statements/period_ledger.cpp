@@ -99,6 +99,13 @@ ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& clo
   throw Damaged("the command that closed " + closed.closed.seal.period + " is not in the journal. Run `tally journal verify`");
 }
 
+std::uint16_t layout_at(std::span<const ClosedPeriod> periods, Time day_end) {
+  std::uint16_t layout = statement_layout;
+  for (const ClosedPeriod& one : periods)
+    if (day_end <= one.closed.seal.to) layout = std::min(layout, one.closed.seal.layout);
+  return layout;
+}
+
 Time BookingClock::advance(const Entry& entry) {
   for (; passed_ < periods_.size() && entry.offset > periods_[passed_].closed.seal.last_entry; ++passed_)
     now_ = std::max(now_, periods_[passed_].closed.seal.to);
@@ -118,8 +125,10 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
       start_(index.started_at),
       prices_(books_, recorded_prices(source, earlier_, read_through_), closed_ ? nullptr : source.bars.get()),
       lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }),
-      late_(books_, prices_,
-            [this](InvestorId investor) { return investors_.contains(investor) ? &investors_.at(investor) : nullptr; }) {
+      late_(
+          books_, prices_,
+          [this](InvestorId investor) { return investors_.contains(investor) ? &investors_.at(investor) : nullptr; },
+          seal_.layout >= 4 ? FeeIncome::cash_flow : FeeIncome::gain) {
   if (seal_.layout > statement_layout)
     throw Failure("the period " + seal_.period + " was closed by a newer version of Tallystick. Use that version to read it");
   if (start_ == Time{})
@@ -196,6 +205,7 @@ void PeriodLedger::read_journal() {
     for (std::size_t i = 0; i < entry.events.size(); ++i)
       if (pulled_.empty() || pulled_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
     revalue_flows();
+    add_fee_flows();
     if (opened_ && request_.purpose != LedgerPurpose::returns) corrections_.take(entry, at);
     if (corrected_time(index_.clock.corrections, entry) != entry.at) books_.date_prices_by(at);
     next_entry_ = entry.offset + 1;
@@ -263,6 +273,7 @@ void PeriodLedger::cross(Time at) {
   if (bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
   now_ = at;
   update_prices(at, bound || at == year_start(seal_.from, zone_));
+  add_fee_flows();
   if (bound || new_year) late_.keep_prices(at, true);
   const auto restart = [&](PeriodBound PeriodBook::*start) {
     account_.*start = {account_.portfolio.value(prices_), account_.flows.size(), at};
@@ -287,10 +298,7 @@ Offset PeriodLedger::horizon_at(Time at) const {
 }
 
 void PeriodLedger::pull_accruals(Time at) {
-  const auto has_old_layout = [at](const PeriodSeal& seal) { return seal.layout < 3 && at <= seal.to; };
-  AccrualWindow window(at, has_old_layout(seal_) || std::ranges::any_of(earlier_, [&](const ClosedPeriod& one) {
-                             return has_old_layout(one.closed.seal);
-                           }));
+  AccrualWindow window(at, std::min(seal_.layout, layout_at(earlier_, at)));
   bool is_open = true;
   read_entries_while(source_, next_entry_, horizon_at(at), [&](const Entry& entry) {
     is_open = window.enter(entry);

@@ -54,6 +54,9 @@ class BookingClock {
   BOOST_DESCRIBE_CLASS(BookingClock, (), (), (), (now_))
 };
 
+// The layout of the closed period that includes this end of a day, or else the newest layout.
+std::uint16_t layout_at(std::span<const ClosedPeriod> periods, Time day_end);
+
 struct StateAtClose;
 
 class PeriodLedger {
@@ -108,6 +111,7 @@ class PeriodLedger {
   void fold(const Message& event);
   void fold_assessment(const FeesAssessed& assessed);
   void revalue_flows();
+  void add_fee_flows();
   void fold_flow(const InvestorLedgerUpdated& flow);
   void fold_shortfall(const ShortfallUpdated& shortfall);
   void fold_change(const LedgerChange& change);
@@ -157,6 +161,7 @@ class PeriodLedger {
   bool opened_ = false;
   std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
   std::vector<PeriodBook*> assessed_flows_;          // in the present entry
+  std::vector<PeriodBook*> fee_recipients_;          // the same
   std::vector<ValuationPrice> used_bars_;
 };
 

@@ -101,7 +101,8 @@ BOOST_DESCRIBE_STRUCT(LaterPayout, (), (at, amount))
 //   1  the first
 //   2  late amounts count when they were earned; the manager, the fee calculation, money held back, and cash flows in the chart
 //   3  the reasons of corrections, reversed flows in the chart, paper accounts, and the status "final"
-inline constexpr std::uint16_t statement_layout = 3;
+//   4  fee income is no return, the fills of the period's last bar belong to it, and the chart has the console's colours
+inline constexpr std::uint16_t statement_layout = 4;
 
 struct PeriodStatement {
   AccountId account;

@@ -1,4 +1,4 @@
-// Time-weighted and money-weighted returns. Only deposits and withdrawals are cash flows, so both are net of all fees.
+// Time-weighted and money-weighted returns. Deposits, withdrawals and fee income are the cash flows, so both are net of fees.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ enum class FlowRole : std::uint8_t {
   last,     // the investor is closed, so the remainder is not invested
   mistake,  // this and its reversal count towards the totals, but not towards a return
   reversal,
-  dated,      // a flow on its value date. It counts towards a return, but not towards the totals
+  dated,      // a flow on its value date, or fee income. It counts towards a return, but not towards the totals
   unmeasured  // the booking of such a flow, which counts only towards the totals, or a valuation without an amount
 };
 BOOST_DESCRIBE_ENUM(FlowRole, ordinary, last, mistake, reversal, dated, unmeasured)

@@ -1,10 +1,52 @@
 // The track record of each signal source: the time-weighted growth of the capital in all subscriptions that follow it.
 //
 // It is after commissions and before the fees of the manager and the provider, so it does not depend on who follows the source.
+#include <algorithm>
+
 #include "actors/treasury/fee_register.hpp"
 #include "node/views/statements/equity_history.hpp"
+#include "strategy/statistics/drawdown.hpp"
 
 namespace tally {
+namespace {
+
+// Recent samples are denser, so the curve is spaced by time. There is at least one point, and each has a return.
+std::vector<Ratio> evenly_spaced_returns(std::span<const EquityChartPoint> points) {
+  const auto steps = static_cast<std::int64_t>(std::min(points.size(), SourceReturn::curve_points_max)) - 1;
+  std::vector<Ratio> curve;
+  for (std::int64_t step = 0; step < steps; ++step) {
+    const Time at = points.front().at + (points.back().at - points.front().at) / steps * step;
+    curve.push_back(*std::prev(std::ranges::upper_bound(points, at, {}, &EquityChartPoint::at))->time_weighted);
+  }
+  curve.push_back(*points.back().time_weighted);
+  return curve;
+}
+
+}  // namespace
+
+std::optional<Ratio> drawdown_of_returns(const std::vector<EquityChartPoint>& points) {
+  if (points.empty()) return std::nullopt;
+  const auto index = [](Ratio gain) { return Money::from_units((Ratio::whole(1) + gain).units()); };
+  statistics::DrawdownMeter meter(index({}));
+  for (const EquityChartPoint& point : points)
+    if (point.time_weighted || point.equity < Money{})
+      meter.observe(index(point.time_weighted.value_or(Ratio::whole(-1))), point.at.ns);
+  return return_of_growth(1 + meter.deepest().depth);
+}
+
+std::vector<SourceReturn> EquityHistory::source_returns(std::optional<Time> to) const {
+  std::vector<SourceReturn> rows;
+  for (const auto& [source, index] : source_index_) {
+    const EquityQuery query{.to = to, .source = source};
+    const PerformanceReport report = performance(query);
+    if (!report.at) continue;
+    std::vector<EquityChartPoint> known = points(query);
+    rows.push_back({source, report.total.time_weighted, drawdown_of_returns(known)});
+    std::erase_if(known, [](const EquityChartPoint& point) { return !point.time_weighted; });
+    if (!known.empty()) rows.back().curve = evenly_spaced_returns(known);
+  }
+  return rows;
+}
 
 void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains) {
   const auto value = [&] {

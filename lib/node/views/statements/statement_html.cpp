@@ -120,15 +120,18 @@ std::string svg_label(int x, int y, std::string_view anchor, std::string_view te
 }
 
 struct FlowMarker {
-  const char *name, *title, *colour, *outline, *symbol;
+  const char *name, *title, *present_colour, *earlier_colour, *outline, *symbol;
+
+  const char* colour(std::uint16_t layout) const { return layout >= 4 ? present_colour : earlier_colour; }
 };
-constexpr FlowMarker flow_markers[] = {{"Withdrawal", ": withdrawal of ", "#b4451f", "m0 7l7-12h-14z", "&#9660;"},
-                                       {"Deposit", ": deposit of ", "#1a7f4b", "m0-7l7 12h-14z", "&#9650;"},
-                                       {"Correction", ": correction of ", "#566273", "m0-7l7 7l-7 7l-7-7z", "&#9670;"}};
+constexpr FlowMarker flow_markers[] = {
+    {"Withdrawal", ": withdrawal of ", "#b04a00", "#b4451f", "m0 7l7-12h-14z", "&#9660;"},
+    {"Deposit", ": deposit of ", "#1c5fc4", "#1a7f4b", "m0-7l7 12h-14z", "&#9650;"},
+    {"Correction", ": correction of ", "#566273", "#566273", "m0-7l7 7l-7 7l-7-7z", "&#9670;"}};
 constexpr std::size_t withdrawal_marker = 0, deposit_marker = 1, correction_marker = 2;
 
-std::string flow_marker(int x, int y, const FlowMarker& marker, const std::string& title) {
-  return std::string(R"(<path stroke="#fff" fill=")") + marker.colour + R"(" d="M)" + std::to_string(x) + ' ' +
+std::string flow_marker(int x, int y, const FlowMarker& marker, std::uint16_t layout, const std::string& title) {
+  return std::string(R"(<path stroke="#fff" fill=")") + marker.colour(layout) + R"(" d="M)" + std::to_string(x) + ' ' +
          std::to_string(y) + marker.outline + "\">" + html_element("title", title) + "</path>\n";
 }
 
@@ -156,8 +159,8 @@ std::string flow_legend(const DailyFlows& flows, std::uint16_t layout) {
     const FlowMarker& marker = flow_markers[index];
     const bool drawn = std::ranges::any_of(flows, [&](const auto& flow) { return flow.first.second == index; });
     if (drawn || (layout < 3 && index != correction_marker))
-      legend += std::string(legend.empty() ? "" : " ") + R"(<span style="color:)" + marker.colour + "\">" + marker.symbol +
-                "</span> " + marker.name;
+      legend += std::string(legend.empty() ? "" : " ") + R"(<span style="color:)" + marker.colour(layout) + "\">" +
+                marker.symbol + "</span> " + marker.name;
   }
   return R"(<p class="none n">)" + legend + "</p>";
 }
@@ -193,7 +196,7 @@ void add_equity_chart(std::string& page, const PeriodStatement& statement) {
   const auto flows = flows_by_day(statement);
   for (const auto& [key, amount] : flows) {
     const DayEquity& day = curve[key.first];
-    page += flow_marker(x_of(day.at), y_of(day.equity), flow_markers[key.second],
+    page += flow_marker(x_of(day.at), y_of(day.equity), flow_markers[key.second], statement.layout,
                         zone.date(day.at.ns - 1) + flow_markers[key.second].title +
                             money_text(key.second == correction_marker ? amount : abs(amount), statement.minimum_unit));
   }

@@ -3,14 +3,14 @@
 // Those commands never sell. If a position has taken the cash in the meantime, the entity denies them.
 #pragma once
 
-#include "app/gateway/mirror/account_mirror.hpp"
+#include "node/views/statement.hpp"
 
 namespace tally {
 
 // The free cash and the idle cash, less whatever is held back or already requested.
-Money withdrawable_without_sales(AccountMirror& account, const InvestorStatement& investor);
+Money withdrawable_without_sales(ShardReading& states, const AccountConfigured& account, const InvestorStatement& investor);
 
 // Empty if the withdrawal needs no idle cash, is a retry, or would be denied anyway.
-std::vector<Message> releases_before(AccountMirror& account, const WithdrawFunds& withdrawal);
+std::vector<Message> releases_before(ShardReading& states, const AccountStatement& statement, const WithdrawFunds& withdrawal);
 
 }  // namespace tally

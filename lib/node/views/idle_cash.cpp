@@ -1,4 +1,4 @@
-#include "app/gateway/reads/idle_cash.hpp"
+#include "node/views/idle_cash.hpp"
 
 #include <algorithm>
 
@@ -26,15 +26,15 @@ Money idle_cash_in(const Subscription::State& state, const SubscriptionStatement
 }
 
 // In the order in which it is taken: flat subscriptions and pools first.
-std::vector<IdleCash> idle_cash_of(AccountMirror& account, const InvestorStatement& investor) {
+std::vector<IdleCash> idle_cash_of(ShardReading& states, const InvestorStatement& investor, Money unit) {
   std::vector<IdleCash> all;
   for (const SubscriptionStatement& line : investor.subscriptions) {
-    const Money idle = idle_cash_in(account.states().state<Subscription>(line.subscription.symbol()), line);
+    const Money idle = idle_cash_in(states.state<Subscription>(line.subscription.symbol()), line);
     all.push_back({line.subscription, {}, idle, line.position != Quantity{}});
   }
-  const auto& state = account.states().state<Investor>(investor.investor.symbol());
+  const auto& state = states.state<Investor>(investor.investor.symbol());
   for (const auto& [name, group] : state.groups) all.push_back({{}, name, group.pool});
-  for (IdleCash& one : all) one.amount = whole_units(std::max(one.amount, Money{}), account.books().account.minimum_unit).whole;
+  for (IdleCash& one : all) one.amount = whole_units(std::max(one.amount, Money{}), unit).whole;
   std::ranges::stable_sort(all, {}, &IdleCash::has_position);
   return all;
 }
@@ -50,32 +50,32 @@ Money withdrawals_to_approve(const TransfersState& transfers, InvestorId investo
 
 }  // namespace
 
-Money withdrawable_without_sales(AccountMirror& account, const InvestorStatement& investor) {
+Money withdrawable_without_sales(ShardReading& states, const AccountConfigured& account, const InvestorStatement& investor) {
   if (investor.pending_withdrawal || !investor.withdrawal_hold.empty()) return {};
   Money cash = investor.withdrawable;
-  for (const IdleCash& idle : idle_cash_of(account, investor)) cash += idle.amount;
-  const Money reserve = currency_reserve(account.states().state<Investor>(investor.investor.symbol()));
+  for (const IdleCash& idle : idle_cash_of(states, investor, account.minimum_unit)) cash += idle.amount;
+  const Money reserve = currency_reserve(states.state<Investor>(investor.investor.symbol()));
   cash = std::min(cash, investor.virtual_capital - investor.held_back - investor.receivable - reserve);
-  cash -= withdrawals_to_approve(account.states().state<Transfers>(account.account()), investor.investor);
-  return whole_units(std::max(cash, Money{}), account.books().account.minimum_unit).whole;
+  cash -= withdrawals_to_approve(states.state<Transfers>(account.account.symbol()), investor.investor);
+  return whole_units(std::max(cash, Money{}), account.minimum_unit).whole;
 }
 
-std::vector<Message> releases_before(AccountMirror& account, const WithdrawFunds& withdrawal) {
-  const std::vector<InvestorStatement>& investors = account.statement().investors;
+std::vector<Message> releases_before(ShardReading& states, const AccountStatement& statement, const WithdrawFunds& withdrawal) {
+  const std::vector<InvestorStatement>& investors = statement.investors;
   const auto investor = std::ranges::find(investors, withdrawal.investor, &InvestorStatement::investor);
-  const Money unit = account.books().account.minimum_unit, amount = withdrawal.amount;
+  const Money unit = statement.minimum_unit, amount = withdrawal.amount;
   if (withdrawal.immediate || investor == investors.end() || amount <= Money{}) return {};
-  if (amount > withdrawable_without_sales(account, *investor) || whole_units(amount, unit).whole != amount) return {};
-  const auto& transfers = account.states().state<Transfers>(account.account());
+  if (amount > investor->withdrawable_without_sales || whole_units(amount, unit).whole != amount) return {};
+  const auto& transfers = states.state<Transfers>(statement.account.symbol());
   if (transfers.answered.find(transfer_key_fingerprint(withdrawal.investor, withdrawal.key)) ||
-      account.states().state<Investor>(withdrawal.investor.symbol()).answered.look({{}, withdrawal.key}, {}) != KeyMatch::no)
+      states.state<Investor>(withdrawal.investor.symbol()).answered.look({{}, withdrawal.key}, {}) != KeyMatch::no)
     return {};
 
   const Money needed = amount + withdrawals_to_approve(transfers, withdrawal.investor) - investor->withdrawable;
   if (needed <= Money{}) return {};
   Money missing = whole_units(needed + unit - Money::from_units(1), unit).whole;
   std::vector<Message> commands;
-  for (const IdleCash& idle : idle_cash_of(account, *investor)) {
+  for (const IdleCash& idle : idle_cash_of(states, *investor, unit)) {
     const Money part = std::min(idle.amount, missing);
     if (part == Money{}) continue;
     missing -= part;
