@@ -15,9 +15,12 @@ async function photograph(page, name, path, settle_ms = 1500) {
 const world = new World();
 try {
   await world.begin('2400');
-  const names = { ann: 'Ann Smith', bob: 'Bob Okafor', fay: 'Fay Lindqvist' };
+  const names = { ann: 'Ann Smith', bob: 'Bob Okafor', cid: 'Cid Patel', dot: 'Dot Weber', eve: 'Eve Liu', fay: 'Fay Lindqvist' };
   for (const [investor, name] of Object.entries(names)) world.tally('investor', 'name', investor, name);
   const page = await world.page('ada');
+  const acknowledge = page.getByRole('button', { name: /^Acknowledge/ }); // the demo provokes alerts
+  await acknowledge.first().waitFor();
+  for (const button of await acknowledge.elementHandles()) await button.click();
   const screens = { now: 'now', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts' };
   for (const [name, path] of Object.entries(screens)) await photograph(page, name, path);
   world.add_user(world.data, 'fay', 'investor', 'fay');

@@ -124,7 +124,7 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
     {
       good: row.conservation_holds,
       text: row.conservation_holds ? (
-        'Investors’ balances add up'
+        'Balances add up'
       ) : (
         <>
           Investors’ balances differ from the account total by <Quantity of={row.difference} way /> {row.currency}
@@ -138,7 +138,7 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
       good: row.stopped_entities === 0,
       text:
         row.stopped_entities === 0
-          ? 'All actors are running'
+          ? 'Actors are running'
           : `Stopped actors: ${row.stopped_entities} (resume them under System, Actors)`,
     },
     ...(row.prices_at ? [{ good: !present('PRICES_STALE'), text: `Last price: ${moment(row.prices_at)}` }] : []),

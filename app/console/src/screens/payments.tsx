@@ -8,7 +8,6 @@ import { Paged, usePaged } from '../parts/paged';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
-import { day } from '../time';
 import { useWatch } from '../watch';
 
 const descriptions: Record<PaymentRow['kind'], string> = {
@@ -28,7 +27,7 @@ export function LatestPayments({ investor }: { investor: string }): JSX.Element 
           {rows.map((row) => (
             <li key={row.cursor}>
               <span>
-                {descriptions[row.kind]} <span className="muted">{day(row.at)}</span>
+                {descriptions[row.kind]} <When at={row.at} date seconds={false} />
               </span>
               <Money of={row.amount} way />
             </li>
