@@ -114,7 +114,8 @@ EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& t
   }
   EquityReport report = record.report();
   report.series = series_of(file);
-  if (first_row_is_alone && !terms.initial_equity) start_after_first_day(report, terms);
+  // A backtest's file names its trading days, and its report counts the first one.
+  if (first_row_is_alone && !terms.initial_equity && !rows.column(trading_day_column)) start_after_first_day(report, terms);
   return report;
 }
 
