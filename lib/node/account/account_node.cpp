@@ -91,6 +91,7 @@ AccountNode::~AccountNode() {
 }
 
 void AccountNode::start_shards(const ActingRight& right, const StartingPoint& account_point) {
+  require_readable_profile(profile_, format());
   std::vector<Message> wanted = account_configuration(profile_, account_point);
   for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
     if (auto* configured = std::get_if<AccountConfigured>(&message); configured && !can_say(message))

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/operator_overrides.hpp"
 #include "strategy/engine/contract_role.hpp"
@@ -51,6 +52,11 @@ std::vector<Message> profile_commands(const Profile& profile, const StartingPoin
   if (profile.transfers && *profile.transfers != (point.transfers ? point.transfers->policy : TransferPolicy{}))
     commands.emplace_back(SetTransferPolicy{fresh_key(), by, *profile.transfers});
   return commands;
+}
+
+void require_readable_profile(const Profile& profile, std::uint16_t format) {
+  if (format < 9 && !profile.payment_instructions.empty())
+    throw Refused("NOT_YET: some cluster nodes do not support account.paymentInstructions. Upgrade all nodes first");
 }
 
 }  // namespace tally

@@ -15,4 +15,7 @@ std::vector<Message> account_configuration(const Profile& profile, const Startin
 // set to zero. `format` is the one that all nodes know.
 std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point, std::uint16_t format = newest_format);
 
+// Throws Refused if a node that knows only `format` cannot read the profile. It covers the keys that no message carries.
+void require_readable_profile(const Profile& profile, std::uint16_t format);
+
 }  // namespace tally

@@ -219,6 +219,7 @@ bool needs_reload(const std::vector<BundleChange>& changes) {
   return std::ranges::any_of(changes, [](const BundleChange& change) {
     if (change.file != bundled_profile) return change.key == "strategy" || change.key == "damper" || change.key == "damper.model";
     if (change.key.starts_with("products[") && change.key.ends_with("].prices")) return false;
+    if (change.key == "account.paymentInstructions") return false;  // only the console reads it
     return change.key.empty() ? !change.before : !commanded.contains(change.key.substr(0, change.key.find_first_of(".[")));
   });
 }

@@ -161,6 +161,7 @@ BundleRecorded AccountConfiguration::numbered(BundleRecorded record, const Bundl
 
 ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecorded record, bool dry_run) {
   const auto [base, log] = current();
+  require_readable_profile(next.profile, node_->format());
   if (ports_.wake && !in_cluster()) check_needs_no_restart(node_->profile(), next.profile);
   record = numbered(std::move(record), next.bundle);
   const bool reloads = needs_reload(bundle_changes(base, next.bundle));
