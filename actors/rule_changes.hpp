@@ -297,5 +297,17 @@ constexpr bool reports_reduced_payouts(std::uint16_t rules) { return rules >= 9;
 constexpr bool awaits_announced_dividends(std::uint16_t rules) { return rules >= 9; }
 // The broker's fee for a transfer is charged to that transfer's investor, or else becomes a drift.
 constexpr bool assigns_transfer_fees(std::uint16_t rules) { return rules >= 9; }
+// A late fill or a bust puts the shares of an unassigned payment between longs and shorts in doubt.
+constexpr bool doubts_shares_after_late_fill(std::uint16_t rules) { return rules >= 9; }
+// The treasury accepts plans and rebalances.
+constexpr bool offers_plans(std::uint16_t rules) { return rules >= 9; }
+// A position is no dust if only the sale of a part of it is below the broker's minimum.
+constexpr bool survives_small_reductions(std::uint16_t rules) { return rules >= 9; }
+// A fee that is paid while a day waits for its marks does not change that day's interest.
+constexpr bool dates_fee_payments(std::uint16_t rules) { return rules >= 9; }
+// A limit or stop entry is sent as a market order if another intent waits behind it already.
+constexpr bool hurries_blocking_entries(std::uint16_t rules) { return rules >= 9; }
+// A late entry adds to an open position.
+constexpr bool grows_open_positions(std::uint16_t rules) { return rules >= 9; }
 
 }  // namespace tally

@@ -19,9 +19,13 @@ struct FeeTerms {
   InvestorId investor{};                      // empty: the default for all investors
   SignalSourceId source{};                    // only for a provider's share
   std::int64_t period_months = 1;             // paid at the end of 1, 3, 6 or 12 calendar months; 0: only by ChargeFees
+  std::optional<Ratio> hurdle{};              // only for a performance fee: the yearly return on the mark that bears no fee
+  static constexpr auto extension_tag = &FeeTerms::kind;
+
+  Ratio hurdle_rate() const { return rate == Ratio{} ? Ratio{} : hurdle.value_or(Ratio{}); }
   bool operator==(const FeeTerms&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(FeeTerms, (), (kind, rate, recipient, investor, source, period_months))
+BOOST_DESCRIBE_STRUCT(FeeTerms, (), (kind, rate, recipient, investor, source, period_months, hurdle))
 
 // ---- commands ----
 // Fees that have accrued are first charged under the old terms. The new terms apply only to later days and later gains.
@@ -55,6 +59,14 @@ struct FeeTermsSet {
 };
 BOOST_DESCRIBE_STRUCT(FeeTermsSet, (), (key, by, terms, at, value_at))
 
+// A performance fee is due only on the gain above the high-water mark plus `accrued`.
+struct FeeHurdle {
+  Ratio rate{};
+  Money accrued{};  // in the present fee period
+  bool operator==(const FeeHurdle&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(FeeHurdle, (), (rate, accrued))
+
 // One fee of one investor, after an assessment. The investor's payable is `due` plus `accrued`, rounded down to the minimum unit.
 struct FeeBalance {
   InvestorId investor;
@@ -66,9 +78,14 @@ struct FeeBalance {
   Money accrued{};          // exact, and not charged yet. Unless it is a management fee, it falls again if equity does
   Money due{};              // charged, and not paid yet because the investor has no free cash
   Money charged{};          // by this assessment; < 0: a correction has refunded it
+  std::optional<FeeHurdle> hurdle{};
+  static constexpr auto extension_tag = &FeeBalance::kind;
+
+  Ratio hurdle_rate() const { return hurdle ? hurdle->rate : Ratio{}; }
+  Money accrued_hurdle() const { return hurdle ? hurdle->accrued : Money{}; }
   bool operator==(const FeeBalance&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(FeeBalance, (), (investor, kind, source, recipient, rate, high_water_mark, accrued, due, charged))
+BOOST_DESCRIBE_STRUCT(FeeBalance, (), (investor, kind, source, recipient, rate, high_water_mark, accrued, due, charged, hurdle))
 
 // flow: a deposit, a withdrawal, or capital that moved into or out of a subscription.
 // reversal: earlier assessments are corrected, after a reversal or late news.
@@ -94,6 +111,14 @@ BOOST_DESCRIBE_STRUCT(FeesAssessed, (), (sequence, occasion, key, named, effecti
 enum class FeeTermsChange : std::uint8_t { none, first, changed, leaves };
 BOOST_DESCRIBE_ENUM(FeeTermsChange, none, first, changed, leaves)
 
+struct HurdleBasis {
+  Ratio rate{};
+  Money carried{};         // accrued before this assessment
+  Money later_deposits{};  // the part of the high-water mark that was deposited after the assessed day
+  bool operator==(const HurdleBasis&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(HurdleBasis, (), (rate, carried, later_deposits))
+
 // Everything from which one assessment computes one fee.
 struct FeeBasis {
   InvestorId investor{};
@@ -106,9 +131,13 @@ struct FeeBasis {
   Money outflow{};  // withdrawn or released since the previous assessment
   FeeTermsChange terms = FeeTermsChange::none;
   std::uint64_t charged_by = 0;  // the assessment that ended the fee period here, which is a later one after a delay; 0: none
+  std::optional<HurdleBasis> hurdle{};
+  static constexpr auto extension_tag = &FeeBasis::kind;
+
   bool operator==(const FeeBasis&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(FeeBasis, (), (investor, kind, source, recipient, rate, equity, carried, outflow, terms, charged_by))
+BOOST_DESCRIBE_STRUCT(FeeBasis, (),
+                      (investor, kind, source, recipient, rate, equity, carried, outflow, terms, charged_by, hurdle))
 
 // The inputs of an assessment, which the treasury keeps so that it can compute the fees again after late news or a reversal. A
 // further event with the same number replaces marks and rows, and lists each row before and after. It moves no money.

@@ -12,6 +12,18 @@ std::uint16_t format_of(const About& about, std::uint16_t version) {
   return version < about.version ? about.earlier[version - 1].format : about.since;
 }
 
+// A hurdle extends nested structs, so the message's version does not show it.
+template <class M>
+bool has_hurdle(const M& body) {
+  const auto is_set = [](const auto& row) { return row.hurdle.has_value(); };
+  if constexpr (requires { body.terms.front().hurdle; }) return std::ranges::any_of(body.terms, is_set);
+  else if constexpr (requires { body.rows.front().hurdle; }) return std::ranges::any_of(body.rows, is_set);
+  else if constexpr (requires { body.command.fees; }) return body.command.fees && has_hurdle(*body.command.fees);
+  else if constexpr (std::same_as<M, BookingHeld>) return body.amendment && has_hurdle(*body.amendment);
+  else if constexpr (std::same_as<M, TransferUpdated>) return has_hurdle<Transfer>(body.transfer);
+  else return false;
+}
+
 }  // namespace
 
 std::uint16_t format_of(std::uint16_t number, std::uint16_t version) {
@@ -27,7 +39,7 @@ std::uint16_t format_of(const Message& message) {
   return visit_message(
       []<class M>(const M& body) -> std::uint16_t {
         if constexpr (std::same_as<M, Opaque>) return std::numeric_limits<std::uint16_t>::max();
-        else return format_of(M::about, oldest_version(body).version);
+        else return std::max<std::uint16_t>(has_hurdle(body) ? 9 : 0, format_of(M::about, oldest_version(body).version));
       },
       message);
 }

@@ -16,6 +16,7 @@ using AccountId = Id<struct AccountTag>;
 using InvestorId = Id<struct InvestorTag>;
 using SubscriptionId = Id<struct SubscriptionTag>;
 using GroupId = Id<struct GroupTag>;  // subscriptions that share one pool of capital
+using PlanId = Id<struct PlanTag>;
 using ProductId = Id<struct ProductTag>;
 using SignalSourceId = Id<struct SignalSourceTag>;  // a strategy or an outside provider of signals
 using OperatorId = Id<struct OperatorTag>;

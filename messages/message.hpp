@@ -26,6 +26,7 @@
 #include "messages/pending_entries.hpp"
 #include "messages/periods.hpp"
 #include "messages/placements.hpp"
+#include "messages/plans.hpp"
 #include "messages/queued_inputs.hpp"
 #include "messages/reversals.hpp"
 #include "messages/solvency.hpp"
@@ -107,6 +108,9 @@ using AnyMessage = std::variant<
     // standing instructions
     SetInstructions, InstructionsApplied, MarginUpdated,
     StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered, SignalPriced,
+    // plans
+    SetPlan, FollowPlan, KeepCash, RebalanceInvestors, PlanSet, PlanFollowed, CashKept, InvestmentDue, ResizeRequested,
+    ResizeDeferred, ResizeDue, ResizeEnded,
     // the clock
     ClockChecked, ClockSetBack,
     // configuration

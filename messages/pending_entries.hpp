@@ -116,8 +116,8 @@ struct EntryExpired {
 };
 BOOST_DESCRIBE_STRUCT(EntryExpired, (), (subscription, product, signal, obstacle))
 
-// Makes a subscription enter in its source's current direction, or complete a partial entry. The entry is sized at the current
-// price and checked as usual.
+// Makes a subscription enter in its source's current direction, complete a partial entry, or add new capital to its position.
+// The entry is sized at the current price and checked as usual.
 struct EnterLate {
   static constexpr About about{365, 2,         Layer::command, "system.subscription", "subscription key", 3, Speaker::person,
                                8,   {{{7, 4}}}};
@@ -142,23 +142,25 @@ BOOST_DESCRIBE_STRUCT(MissedEntryAccepted, (), (key, by, subscription, at))
 
 // The subscription requests its source's last signal.
 struct LateEntryRequested {
-  static constexpr About about{366, 1, Layer::intent, "strategy.intent", "subscription key", all_fields, Speaker::shard, 7};
+  static constexpr About about{366, 2, Layer::intent, "strategy.intent", "subscription key", 6, Speaker::shard, 9, {{{7, 6}}}};
   IdempotencyKey key;
   SubscriptionId subscription;
   SignalSourceId source;
   ProductId product;
   Direction holds;  // once its open intent is filled
   Time expires_at;
+  bool grows = false;  // it may add to its position, so `holds` is zero
 };
-BOOST_DESCRIBE_STRUCT(LateEntryRequested, (), (key, subscription, source, product, holds, expires_at))
+BOOST_DESCRIBE_STRUCT(LateEntryRequested, (), (key, subscription, source, product, holds, expires_at, grows))
 
 // The source's last signal, repeated for one subscription with the command's key and the current price.
 struct LateEntryGranted {
-  static constexpr About about{367, 1, Layer::intent, "strategy.intent", "subscription key", all_fields, Speaker::shard, 7};
+  static constexpr About about{367, 2, Layer::intent, "strategy.intent", "subscription key", 3, Speaker::shard, 9, {{{7, 3}}}};
   IdempotencyKey key;
   SubscriptionId subscription;
   SignalReceived signal;
+  bool grows = false;  // as requested
 };
-BOOST_DESCRIBE_STRUCT(LateEntryGranted, (), (key, subscription, signal))
+BOOST_DESCRIBE_STRUCT(LateEntryGranted, (), (key, subscription, signal, grows))
 
 }  // namespace tally

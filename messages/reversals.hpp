@@ -6,6 +6,7 @@
 #include "messages/instructions.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/orders.hpp"
+#include "messages/plans.hpp"
 
 namespace tally {
 
@@ -125,7 +126,7 @@ BOOST_DESCRIBE_STRUCT(BookingReversed, (),
 
 // A command that the treasury keeps until a second operator has approved it.
 struct BookingHeld {
-  static constexpr About about{442, 2, Layer::system, "pnl.transfer", "key at", 12, Speaker::shard, 8, {{{7, 12}}}};
+  static constexpr About about{442, 3, Layer::system, "pnl.transfer", "key at", 12, Speaker::shard, 9, {{{7, 12}, {8, 15}}}};
   IdempotencyKey key;
   OperatorId by;
   std::string title;
@@ -141,10 +142,12 @@ struct BookingHeld {
   Boxed<SetInstructions> instructions{};  // likewise
   Boxed<AmendBooks> amendment{};
   Boxed<WriteOffShortfall> write_off{};
+  Boxed<SetPlan> plan{};
+  Boxed<FollowPlan> following{};
 };
 BOOST_DESCRIBE_STRUCT(BookingHeld, (),
                       (key, by, title, amount, at, reverses, reason, charge, holders, period, undated, opening, instructions,
-                       amendment, write_off))
+                       amendment, write_off, plan, following))
 
 // The treasury no longer keeps a held booking: it was executed, denied, cancelled or has expired.
 struct BookingReleased {

@@ -77,7 +77,7 @@ inline constexpr bool is_map<boost::container::flat_map<K, V>> = true;
 
 // Every type of interned name. Its place in this list is its slot in front coding, never stored.
 using Names = boost::mp11::mp_list<Symbol, AccountId, InvestorId, SubscriptionId, ProductId, SignalSourceId, OperatorId, VenueId,
-                                   RuleId, GroupId>;
+                                   RuleId, GroupId, PlanId>;
 inline constexpr std::size_t name_count = boost::mp11::mp_size<Names>::value;
 template <class T>
 inline constexpr std::size_t name_slot = tally::find_alternative<T>(static_cast<boost::mp11::mp_rename<Names, std::variant>*>(nullptr));

@@ -69,8 +69,11 @@ struct SignalForcedFlatHandled {
 };
 BOOST_DESCRIBE_STRUCT(SignalForcedFlatHandled, (), (subscription, signal, position, closing))
 
-enum class IntentReason : std::uint8_t { signal, forced_flat, late_fill, withdrawal, operator_command, conversion, protective_stop };
-BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, operator_command, conversion, protective_stop)
+enum class IntentReason : std::uint8_t {
+  signal, forced_flat, late_fill, withdrawal, operator_command, conversion, protective_stop, rebalance
+};
+BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, operator_command, conversion, protective_stop,
+                    rebalance)
 
 // A subscription's wish to trade. `close` reduces its position towards zero, `open` adds beyond; both are signed
 // and point the same way, so their sum is what it wants to buy (+) or sell (-).
@@ -96,7 +99,7 @@ struct IntentCreated {
   bool report_end = false;               // the book sends IntentsReturned when it is over, even if it was filled completely
   Time expires_at{};                     // the book returns its entry if that is in no batch by then; ns 0: never
   bool cash_bound = false;               // it buys with nearly all the cash, so its size holds only at the current quote
-  OperatorId by{};  // whose standing instruction caused this exit
+  OperatorId by{};  // whose standing instruction or rebalance caused it
 };
 BOOST_DESCRIBE_STRUCT(IntentCreated, (),
                       (intent, investor, source, product, reason, close, open, target, price, price_source, price_at,
@@ -120,7 +123,7 @@ struct IntentCancelRequested {
   IntentId intent;
   ProductId product;
   std::optional<Time> withdrawal_at{};  // set if an immediate withdrawal is the cause
-  bool with_close = false;              // it is a sale for a withdrawal, which is cancelled too
+  bool with_close = false;              // it is a sale for a withdrawal or a rebalance, which is cancelled too
 };
 BOOST_DESCRIBE_STRUCT(IntentCancelRequested, (), (intent, product, withdrawal_at, with_close))
 

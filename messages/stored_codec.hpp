@@ -2,8 +2,8 @@
 // line alone. For States: store_state and read_state. For messages use stored.hpp, which knows all of them.
 //
 // Laws: read(store(x)) == x, and store(read(b)) == b for every b that is accepted at the current version. A struct inside
-// another is frozen; a message may only grow at its end, by fields with defaults, together with About::version. What an
-// appended field cannot say, a specialised Upcaster does.
+// another is frozen (but see Extended); a message may only grow at its end, by fields with defaults, together with
+// About::version. What an appended field cannot say, a specialised Upcaster does.
 #pragma once
 
 #include <limits>
@@ -40,6 +40,18 @@ namespace stored {
 using namespace shape;
 
 inline constexpr std::size_t unbounded = std::numeric_limits<std::size_t>::max();
+
+// A nested struct that has gained one optional member at its end. That member has no presence byte. Instead, the enumerator
+// T::extension_tag is stored with `extension_flag`, so a value without the member keeps its released bytes. format_of must know
+// each such member, because an older program rejects the flag.
+template <class T>
+concept Extended = requires { T::extension_tag; };
+inline constexpr std::uint64_t extension_flag = 256;
+
+template <Extended T>
+using ExtensionOf = boost::mp11::mp_back<members<T>>;
+template <class T, class Member>
+concept ExtensionTag = requires { requires Member::pointer == T::extension_tag; };
 
 // The most and the fewest bytes that a T can take.
 template <class T>
@@ -79,7 +91,7 @@ constexpr std::size_t size_min() {
   if constexpr (AnyIndirect<T>) return size_min<typename T::value_type>();
   else if constexpr (AnyPair<T>) return size_min<typename T::first_type>() + size_min<typename T::second_type>();
   else if constexpr (Described<T>) {
-    return sum_of_minima<T>(members<T>{});
+    return sum_of_minima<T>(members<T>{}) - (Extended<T> ? 1 : 0);
   } else return 1;
 }
 
@@ -108,6 +120,14 @@ inline void put(const T& value, StoreWriter& out) {
   } else if constexpr (AnyOptional<T>) {
     out.put_byte(value.has_value() ? 1 : 0);
     if (value) put(*value, out);
+  } else if constexpr (Extended<T>) {
+    const auto& extension = value.*ExtensionOf<T>::pointer;
+    for_each_member<T>([&]<class Member>(Member) {
+      if constexpr (ExtensionTag<T, Member>)
+        out.put_varint(static_cast<std::uint64_t>(value.*Member::pointer) | (extension ? extension_flag : 0));
+      else if constexpr (!std::same_as<Member, ExtensionOf<T>>) put(value.*Member::pointer, out);
+    });
+    if (extension) put(*extension, out);
   } else {
     static_assert(Described<T>, "not a type that can be stored: see messages/shape.hpp");
     [&]<template <class...> class List, class... Member>(List<Member...>) {
@@ -159,10 +179,9 @@ template <class T>
 void read(StoreReader& in, T& value);
 
 template <Enumeration E>
-inline E read_enumeration(StoreReader& in) {
-  const std::uint64_t number = in.take_varint();
+inline E checked_enumerator(std::uint64_t number) {
   const E value = static_cast<E>(number);
-  if (static_cast<std::uint64_t>(value) != number || !is_described(value)) in.refuse("unknown enum value");
+  if (static_cast<std::uint64_t>(value) != number || !is_described(value)) StoreReader::refuse("unknown enum value");
   return value;
 }
 
@@ -254,14 +273,30 @@ void read_ordered(StoreReader& in, C& out) {
   }
 }
 
+template <Extended T>
+void read_extended(StoreReader& in, T& value) {
+  static_assert(size_max<T>() != unbounded && sizeof(value.*T::extension_tag) == 1);
+  std::uint64_t tag = 0;
+  for_each_member<T>([&]<class Member>(Member) {
+    auto& field = value.*Member::pointer;
+    if constexpr (ExtensionTag<T, Member>) {
+      tag = in.take_varint();
+      field = checked_enumerator<member_type<T, Member>>(tag & ~extension_flag);
+    } else if constexpr (!std::same_as<Member, ExtensionOf<T>>) read(in, field);
+    else if (tag & extension_flag) read(in, field.emplace());
+    else field.reset();
+  });
+}
+
 template <class T>
 inline void read(StoreReader& in, T& value) {
   if constexpr (HasStoredForm<T>) StoredForm<T>::read(in, value);
+  else if constexpr (Extended<T>) read_extended(in, value);
   else if constexpr (std::same_as<T, bool>) value = read_bool(in);
   else if constexpr (std::same_as<T, Direction>) {
     value.value = read_number<std::int8_t>(in);
     if (value.value < -1 || value.value > 1) in.refuse("direction outside -1..1");
-  } else if constexpr (Enumeration<T>) value = read_enumeration<T>(in);
+  } else if constexpr (Enumeration<T>) value = checked_enumerator<T>(in.take_varint());
   else if constexpr (Number<T>) value = read_number<T>(in);
   else if constexpr (std::same_as<T, Time>) value.ns = unzigzag(in.take_large_varint());
   else if constexpr (WideDecimal<T>) value = T::from_units(unzigzag(in.take_wide_varint()));

@@ -117,10 +117,11 @@ enum class TransferKind : std::uint8_t {
   charge,
   opening,
   instruction,
-  amendment
+  amendment,
+  plan
 };
 BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge, opening,
-                    instruction, amendment)
+                    instruction, amendment, plan)
 
 enum class TransferStatus : std::uint8_t {
   announced,  // a deposit

@@ -1,0 +1,18 @@
+// The key of the allotments, releases and changed terms of one InvestmentDue. No command has it, so no entity remembers it.
+#pragma once
+
+#include <string>
+
+#include "messages/ids.hpp"
+
+namespace tally {
+
+inline constexpr std::string_view plan_step_key_prefix = "tally:plan:";
+
+inline IdempotencyKey plan_step_key(std::uint64_t number) {
+  return IdempotencyKey(std::string(plan_step_key_prefix) + std::to_string(number));
+}
+
+inline bool is_plan_step(const IdempotencyKey& key) { return key.text().starts_with(plan_step_key_prefix); }
+
+}  // namespace tally

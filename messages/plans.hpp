@@ -1,0 +1,223 @@
+// Plans: the portfolios that a manager offers. A plan only creates and funds ordinary subscriptions and groups.
+//
+//   posted deposit, RebalanceInvestors --> treasury --InvestmentDue--> investors --ResizeRequested--> subscriptions
+//
+// The treasury decides when money moves, each investor decides where it goes, and each subscription sizes its own trade.
+#pragma once
+
+#include "messages/groups.hpp"
+#include "messages/solvency.hpp"
+
+namespace tally {
+
+// One subscription, or one group if it has slots.
+struct PlanPart {
+  static constexpr std::size_t required = 4;  // in JSON
+  SignalSourceId source;
+  std::vector<ProductId> products;
+  Ratio weight;  // its share of the investor's equity
+  SubscriptionTerms terms;
+  std::int64_t slots = 0;
+  std::optional<EntryTerms> entry{};
+  bool auto_convert = false;
+  GroupTiming timing{};
+  bool same_open = false;
+  bool operator==(const PlanPart&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(PlanPart, (), (source, products, weight, terms, slots, entry, auto_convert, timing, same_open))
+
+struct InvestmentPlan {
+  static constexpr std::size_t required = 2;  // in JSON
+  PlanId name;
+  std::vector<PlanPart> parts;    // their weights add up to at most 1, and the rest stays cash
+  bool waits_for_signal = false;  // new money does not join open positions
+  bool operator==(const InvestmentPlan&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(InvestmentPlan, (), (name, parts, waits_for_signal))
+
+// ---- commands ----
+enum class PlanAction : std::uint8_t { create, change, remove };
+BOOST_DESCRIBE_ENUM(PlanAction, create, change, remove)
+
+// It trades nothing.
+struct SetPlan {
+  static constexpr About about{610, 1, Layer::command, "system.subscription", "key", 3, Speaker::person, 9};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestmentPlan plan;
+  PlanAction action = PlanAction::create;
+};
+BOOST_DESCRIBE_STRUCT(SetPlan, (), (key, by, plan, action))
+
+// Sets the plan for an investor's new money. With a deposit, it adds a new investor.
+struct FollowPlan {
+  static constexpr About about{611, 1, Layer::command, "system.investor", "investor key", 3, Speaker::person, 9};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  PlanId plan{};  // empty: the investor leaves their plan, and keeps its subscriptions
+  std::optional<Money> deposit{};
+  std::string name{};  // the display name; empty: unchanged
+};
+BOOST_DESCRIBE_STRUCT(FollowPlan, (), (key, by, investor, plan, deposit, name))
+
+// Leaves a deposit as free cash. It may precede that deposit.
+struct KeepCash {
+  static constexpr About about{612, 1, Layer::command, "system.investor", "investor key", 3, Speaker::person, 9};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  IdempotencyKey deposit{};  // its key in the ledger; empty: all deposits so far that are not invested yet
+};
+BOOST_DESCRIBE_STRUCT(KeepCash, (), (key, by, investor, deposit))
+
+// It names one investor, or one plan for all its investors.
+struct RebalanceInvestors {
+  static constexpr About about{613, 1, Layer::command, "system.investor", "key", 2, Speaker::person, 9};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor{};
+  PlanId plan{};
+};
+BOOST_DESCRIBE_STRUCT(RebalanceInvestors, (), (key, by, investor, plan))
+
+// ---- the treasury's events ----
+struct PlanSet {
+  static constexpr About about{614, 1, Layer::system, "system.subscription", "key", all_fields, Speaker::shard, 9};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestmentPlan plan;
+  PlanAction action = PlanAction::create;
+  std::uint32_t digest = 0;  // of the command, to recognize its retry
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PlanSet, (), (key, by, plan, action, digest, at))
+
+struct PlanFollowed {
+  static constexpr About about{615, 1, Layer::system, "system.investor", "investor key", all_fields, Speaker::shard, 9};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  InvestmentPlan plan;  // without a name if the investor has left theirs
+  Money deposit;        // the investor books it
+  std::uint32_t digest = 0;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PlanFollowed, (), (key, by, investor, plan, deposit, digest, at))
+
+struct CashKept {
+  static constexpr About about{616, 1, Layer::system, "system.investor", "investor key", all_fields, Speaker::shard, 9};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  IdempotencyKey deposit;
+  std::uint32_t digest = 0;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(CashKept, (), (key, by, investor, deposit, digest, at))
+
+enum class InvestmentStep : std::uint8_t {
+  deposit,   // invests an amount, and sells nothing
+  sale,      // the first half of a rebalance
+  purchase,  // its second half, which invests the free cash
+  recall     // a deposit was taken back, so idle cash covers the overdraft
+};
+BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall)
+
+struct InvestmentRow {
+  InvestorId investor;
+  Money amount{};    // of a deposit. For a sale, the fees that are due
+  Money reserved{};  // free cash that belongs to other deposits, such as those that are not posted
+};
+BOOST_DESCRIBE_STRUCT(InvestmentRow, (), (investor, amount, reserved))
+
+struct InvestmentDue {
+  static constexpr About about{617, 1, Layer::intent, "strategy.batch", "number", all_fields, Speaker::shard, 9};
+  std::uint64_t number = 0;  // the n-th of the account
+  IdempotencyKey key;        // of the deposit, its reversal or the rebalance
+  OperatorId by;             // of a rebalance
+  InvestmentStep step = InvestmentStep::deposit;
+  InvestmentPlan plan;              // without a name if the investor follows none
+  std::vector<ProductMark> marks;   // ascending by product
+  std::vector<InvestmentRow> rows;  // ascending by investor
+  Money minimum_unit = one_cent;
+  std::uint32_t digest = 0;  // of a rebalance
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(InvestmentDue, (), (number, key, by, step, plan, marks, rows, minimum_unit, digest, at))
+
+// ---- resizing a position ----
+enum class ResizeKind : std::uint8_t {
+  grow,    // to the size of a late entry. It never sells
+  rejoin,  // the same, although an earlier closing or plan has left the subscription flat
+  shrink,  // to the size of an entry with the row's capital. The other equity is released
+  trim,    // likewise, but only as far as its leverage requires
+  release  // cancels an open purchase, and releases idle cash down to the row's capital
+};
+BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release)
+
+constexpr bool is_purchase(ResizeKind kind) { return kind <= ResizeKind::rejoin; }
+
+struct ResizeRow {
+  SubscriptionId subscription;
+  ProductId product;
+  ResizeKind kind = ResizeKind::grow;
+  Money capital{};  // the equity that stays. A purchase uses none of these three
+  Price mark{};
+  Price rate{};
+};
+BOOST_DESCRIBE_STRUCT(ResizeRow, (), (subscription, product, kind, capital, mark, rate))
+
+// It replaces any earlier request to the same subscriptions.
+struct ResizeRequested {
+  static constexpr About about{618, 1, Layer::intent, "strategy.intent", "investor number", all_fields, Speaker::shard, 9};
+  std::uint64_t number = 0;  // these four as in InvestmentDue
+  IdempotencyKey key;
+  OperatorId by;
+  InvestmentStep step = InvestmentStep::deposit;
+  InvestorId investor;
+  std::vector<ResizeRow> rows;
+  Money minimum_unit = one_cent;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(ResizeRequested, (), (number, key, by, step, investor, rows, minimum_unit, at))
+
+// The resize waits for the product's retry timer (messages/pending_entries.hpp).
+struct ResizeDeferred {
+  static constexpr About about{619, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 9};
+  SubscriptionId subscription;
+  std::uint64_t number = 0;  // the n-th deferral of the subscription
+  ProductId product;
+  RuleId obstacle;  // empty: it only needs the current price
+  Time retry_at;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(ResizeDeferred, (), (subscription, number, product, obstacle, retry_at, at))
+
+// The source's last signal at the current price, for its subscriptions that wait to resize.
+struct ResizeDue {
+  static constexpr About about{620, 1, Layer::intent, "strategy.batch", "product source number", all_fields, Speaker::shard, 9};
+  ProductId product;
+  SignalSourceId source;
+  std::uint64_t number = 0;  // as in EntriesDue
+  bool stopped = false;      // a protective stop has closed the source's position
+  Indirect<SignalReceived> signal;
+};
+BOOST_DESCRIBE_STRUCT(ResizeDue, (), (product, source, number, stopped, signal))
+
+struct ResizeEnded {
+  static constexpr About about{621, 1, Layer::intent, "strategy.intent", "subscription number key", all_fields, Speaker::shard,
+                               9};
+  SubscriptionId subscription;
+  std::uint64_t number = 0;  // these two of the request
+  IdempotencyKey key;
+  ResizeKind kind = ResizeKind::grow;
+  RuleId refusal{};  // empty: it is complete, or there was nothing to trade
+};
+BOOST_DESCRIBE_STRUCT(ResizeEnded, (), (subscription, number, key, kind, refusal))
+
+}  // namespace tally

@@ -1,0 +1,30 @@
+// Nested structs that have gained an optional field.
+#include <boost/json/serialize.hpp>
+
+#include "messages/formats.hpp"
+#include "messages/json.hpp"
+#include "messages/stored_codec.hpp"
+#include "tests/messages/random_message.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+TEST_CASE("A hurdle is flagged in the fee's kind, and takes no byte if it is absent") {
+  std::vector<FeeTerms> terms{{FactKind::performance_fee, {}, {}}};
+  std::vector<std::uint8_t> expected{1, 11, 0, 0, 0, 0, 2};
+  if (GENERATE(false, true)) {
+    terms.front().hurdle = Ratio::from_units(3);
+    expected = {1, 0x8b, 2, 0, 0, 0, 0, 2, 6};
+  }
+  CHECK(std::ranges::equal(store_state(terms), std::as_bytes(std::span(expected))));
+  CHECK(read_state<std::vector<FeeTerms>>(store_state(terms)) == terms);
+}
+
+TEST_CASE("Every message that holds a hurdle needs format 9") {
+  CHECK(format_of(SetFeeTerms{{}, {}, {FeeTerms{}}}) == 6);
+  for (const CatalogRow& row : catalog()) {
+    INFO(row.name);
+    const Message full = test::random_message(row, 1, true);
+    if (boost::json::serialize(to_json(full)).find("\"hurdle\"") != std::string::npos) CHECK(format_of(full) >= 9);
+  }
+}
