@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/investor/investor.hpp"
+#include "actors/term_checks.hpp"
 #include "actors/wording.hpp"
 #include "messages/codes.hpp"
 
@@ -10,12 +11,6 @@ namespace tally::investor_checks {
 using State = Investor::State;
 using Content = Investor::Content;
 using Outlet = Out<Investor::Events>;
-
-struct Denial {
-  std::optional<Code> rule{};
-  std::string reason{};
-  explicit operator bool() const { return rule.has_value(); }
-};
 
 void deny(const IdempotencyKey& key, Denial denial, Outlet& out);
 
@@ -36,9 +31,6 @@ Money unfunded_deliveries(const State& state);
 // Unallotted cash that is in no pool, is not owed and funds no delivery.
 Money allottable(const State& state);
 
-Denial judge_amount(Money amount, Money unit, const Moment& moment);
-Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment);
-Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment);
 Denial judge_debts(const State& state, SubscriptionId target, Money amount);
 Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment);
 Denial judge_loss_limit(const std::optional<Money>& level, Money equity);
