@@ -1,5 +1,6 @@
 #include "actors/netting_book/entry.hpp"
 
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
@@ -57,7 +58,10 @@ std::optional<EntryTerms> entry_at(const State& state, std::uint32_t place) {
 void order(const State& state, const Batch& batch, Side side, std::int64_t lots, const Moment& moment, Output& out) {
   NetOrderRequested order{batch.id, side, quantity_of(lots, batch.lot)};
   const auto entry = common_entry(state, batch, side);
-  if (!entry || !price(state, *entry, order)) return out(NetOrderRequested{batch.id, side, quantity_of(lots, batch.lot)});
+  // Its patience would end in this step, when the broker session has no order to change yet.
+  const bool is_hurried = hurries_blocking_entries(moment.rules) && entry && !entry->gives_up && !state.shared.waiting.empty();
+  if (!entry || is_hurried || !price(state, *entry, order))
+    return out(NetOrderRequested{batch.id, side, quantity_of(lots, batch.lot)});
   order.type = entry->type;
   order.time_in_force = entry->time_in_force;
   out(order);

@@ -32,6 +32,12 @@ std::vector<Money> possible_differences(const PendingTransfers& transfers, Money
   return differences;
 }
 
+// Thousands of combinations are then as plausible as this one, so one of them may fit an unrelated difference to the cent.
+bool may_match_by_chance(const std::vector<PendingTransfer>& transfers) {
+  const auto moved = std::ranges::count(transfers, true, &PendingTransfer::moved);
+  return transfers.size() > 12 && std::min(moved, std::ssize(transfers) - moved) > 3;
+}
+
 // Returns the difference that the transfers leave.
 Money explain_balance(const PendingTransfers& transfers, Money excess, Money tolerance, TransferMatch& result) {
   const std::vector<PendingTransfer> list = transfers.list();
@@ -54,6 +60,7 @@ BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess
   TransferMatch found;
   Money difference = explain_balance(transfers, excess, tolerance, found);
   if (abs(difference) < tolerance) difference = {};
+  if (found.match == BalanceMatch::one && may_match_by_chance(found.transfers)) found.match = BalanceMatch::several;
   const Money low = low_end(found.transfers), high = high_end(found.transfers);
   TALLY_ASSERT(low - tolerance - tolerance < excess - difference && excess - difference < high + tolerance + tolerance);
 
