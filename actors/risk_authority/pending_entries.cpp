@@ -94,6 +94,10 @@ void RiskAuthority::evolve(State& state, const SignalReceived& signal) {
   if (!state.previous_day) state.previous_day.emplace();  // only the live clock has windows
 }
 
+void RiskAuthority::evolve(State& state, const ResizeDue& due) {
+  note_retries(state, due.product, due.signal->received_at + ns_per_day);
+}
+
 void RiskAuthority::evolve(State& state, const EntryDeferred& deferred) {
   RetriedProduct& retried = note_retries(state, deferred.product, deferred.expires_at);
   const EntryObstacle* obstacle = temporary_obstacle(deferred.obstacle);

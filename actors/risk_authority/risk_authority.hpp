@@ -47,7 +47,7 @@ struct RiskAuthority {
   static constexpr int reducer_version = 15;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
-                        MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,
+                        MarketHoursReported, SignalReceived, EntryDeferred, ResizeDue, PayoutRequested, PayoutCleared, PayoutHeld,
                         NettingBatchFormed, FillSplit, InternalNettingSettled, InvestorLedgerUpdated, OrderCommanded, OrderFilled,
                         OrderRejected, OrderCanceled, IntentsReturned, DriftDetected, DriftResolved, FillCorrected, ShardStarted,
                         VenueStateRequested, InstructionsApplied, PriceConfirmed, StopLevelCrossed,
@@ -142,6 +142,7 @@ struct RiskAuthority {
   static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
   static void evolve(State&, const SignalReceived&);
   static void evolve(State&, const EntryDeferred&);
+  static void evolve(State&, const ResizeDue&);
   static void evolve(State&, const ClosedMarketsNoted&) {}
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const EntriesUnblocked&);

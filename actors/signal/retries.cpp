@@ -15,6 +15,8 @@ constexpr std::uint32_t early_retries_max = 8;  // in a row; further ones keep t
 constexpr std::int64_t early_retry_spacing_ns = 60 * ns_per_s;
 constexpr std::int64_t price_delay_max_ns =
     60 * ns_per_s;  // an older price than the last attempt less this belongs to a catch-up
+constexpr std::int64_t resize_quote_wait_ns = 5 * ns_per_s;
+constexpr std::size_t prompt_round_size_max = 100;
 constexpr std::size_t expired_names_max = 5;
 
 std::string retry_deadline(const Signal::Retries& retries) { return "entries:" + std::to_string(retries.rounds + 1); }
@@ -22,12 +24,17 @@ std::string retry_deadline(const Signal::Retries& retries) { return "entries:" +
 // An overdue timer is set again, because an operator may have quarantined its input.
 void retry_by(const Signal::Retries& retries, Time latest, const Moment& moment, Out<Signal::Events>& out) {
   const Time at = std::max(latest, moment.now);
-  if (retries.waiting.empty() || (retries.timer_at && moment.now <= *retries.timer_at && *retries.timer_at <= at)) return;
+  if (retries.is_idle() || (retries.timer_at && moment.now <= *retries.timer_at && *retries.timer_at <= at)) return;
   out(DeadlineSet{{Signal::kind, moment.self}, retry_deadline(retries), at});
 }
 
 void retry_early(const Signal::Retries& retries, const Moment& moment, Out<Signal::Events>& out) {
   retry_by(retries, retries.early < early_retries_max ? moment.now : retries.deferred_at + early_retry_spacing_ns, moment, out);
+}
+
+void note_retry_time(Signal::Retries& retries, Time retry_at, Time now) {
+  retries.due_at = retries.is_idle() ? retry_at : std::min(retries.due_at, retry_at);
+  retries.deferred_at = now;
 }
 
 AlertTriggered expiry_alert(const Signal::Retries& retries, const Moment& moment) {
@@ -71,6 +78,11 @@ void Signal::decide(const State& state, const InstrumentReported& instrument, co
 void Signal::decide(const State& state, const DeadlineReached& deadline, const Moment& moment, Out<Events>& out) {
   const Retries& retries = state.retries;
   if (deadline.name != retry_deadline(retries)) return;  // its round was brought forward
+  // Only the purchases that their cash may cap would wait for the quote, so they would need a second order.
+  const bool awaits_quote = state.quote && state.quote->status == QuoteStatus::missing && retries.waiting.empty() &&
+                            retries.due_at <= moment.now && moment.now - retries.due_at < resize_quote_wait_ns;
+  if (awaits_quote && !retries.resizing.empty())
+    return out(DeadlineSet{{kind, moment.self}, deadline.name, moment.now + ns_per_s});
   EntriesDue due{ProductId(moment.self),
                  retries.rounds + 1,
                  state.mark,
@@ -81,26 +93,43 @@ void Signal::decide(const State& state, const DeadlineReached& deadline, const M
                  {},
                  moment.now};
   due.subscriptions.assign(retries.waiting.begin(), retries.waiting.end());
-  apply_quote(state, due.subscriptions, moment, out);
+  std::vector<SubscriptionId> resizing = retries.resizing, all;
+  std::ranges::sort(resizing);
+  resizing.erase(std::ranges::unique(resizing).begin(), resizing.end());
+  std::ranges::set_union(due.subscriptions, resizing, std::back_inserter(all));
+  apply_quote(state, all, moment, out);
   out(std::move(due));
+  if (!resizing.empty()) repeat_for_resizes(state, resizing, moment, out);
 }
 
 void Signal::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
   const Retries& retries = state.retries;
   if (!retries.expired.empty()) out(expiry_alert(retries, moment));
+  if (retries.waiting.empty() && retries.timer_at >= moment.now && retries.timer_at <= moment.now + ns_per_s) return;
   const bool closed = retries.opens_at > moment.now;
   retry_by(retries, closed ? std::min(retries.due_at, *retries.opens_at) : retries.due_at, moment, out);
 }
 
 void Signal::evolve(State& state, const EntryDeferred& deferred) {
   Retries& retries = state.retries;
-  retries.due_at = retries.waiting.empty() ? deferred.retry_at : std::min(retries.due_at, deferred.retry_at);
+  note_retry_time(retries, deferred.retry_at, deferred.at);
   retries.waiting.insert(deferred.subscription);
-  retries.deferred_at = deferred.at;
   const EntryObstacle* obstacle = temporary_obstacle(deferred.obstacle);
   if (!obstacle || obstacle->awaits != EntryObstacle::Awaits::price) return;
   retries.awaits_price_of = deferred.product;
   retries.failed_mark_at = state.mark_at;
+}
+
+void Signal::evolve(State& state, const ResizeRequested& request, Row row) {
+  // Each round retries everybody, so a series of deposits in a closed market shares its rounds.
+  const bool is_crowded = state.retries.waiting.size() + state.retries.resizing.size() > prompt_round_size_max;
+  note_retry_time(state.retries, request.at + (is_crowded ? early_retry_spacing_ns : 0), request.at);
+  state.retries.resizing.push_back(request.rows.at(row.index).subscription);
+}
+
+void Signal::evolve(State& state, const ResizeDeferred& deferred) {
+  note_retry_time(state.retries, deferred.retry_at, deferred.at);
+  state.retries.resizing.push_back(deferred.subscription);
 }
 
 void Signal::evolve(State& state, const EntriesDue& due) {
@@ -108,6 +137,7 @@ void Signal::evolve(State& state, const EntriesDue& due) {
   retries.early = due.at < retries.due_at ? retries.early + 1 : 0;
   retries.rounds = due.number;
   retries.waiting.clear();
+  retries.resizing.clear();
   retries.timer_at.reset();
   retries.awaits_price_of = {};
 }

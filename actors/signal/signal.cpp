@@ -55,6 +55,24 @@ void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& 
   out(QuoteApplied{ProductId(moment.self), quote, state.tick, subscriptions, moment.now});
 }
 
+void repeat_for_resizes(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
+                        Out<Signal::Events>& out) {
+  const ProductId product(moment.self);
+  std::uint64_t levels = state.stop_levels;
+  for (const auto& [source, subscribers] : state.subscribers) {
+    const auto last = state.directions.find(source);
+    const Signal::Said said = last == state.directions.end() ? Signal::Said{} : last->second;
+    const EntryWindow window{moment.now, moment.now + entry_wait_ms_max * ns_per_ms};
+    SignalReceived signal = priced_signal(state, {{}, source, product, said.direction, said.stop_loss_ratio, false, window}, moment);
+    std::ranges::set_intersection(subscribers, subscriptions, std::back_inserter(signal.subscriptions));
+    if (signal.subscriptions.empty()) continue;
+    if (auto terms = present_stop_terms(state, source))
+      out(StopLevelSet{product, ++levels, source, terms, true, signal.subscriptions});
+    const bool stopped = state.openings.contains(source) && state.openings.at(source).stopped;
+    out(ResizeDue{product, source, state.retries.rounds + 1, stopped, std::move(signal)});
+  }
+}
+
 void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
   if (!sends_product_terms(moment.rules) || !state.terms || state.owners.empty()) return;
   ProductTermsApplied terms = next_terms(state, product.product);
@@ -126,7 +144,7 @@ void Signal::decide(const State& state, const LateEntryRequested& request, const
   apply_quote(state, {request.subscription}, moment, out);
   SignalReceived signal = priced_signal(state, repeated, moment);
   apply_stop_level(state, signal, request.subscription, out);
-  out(LateEntryGranted{request.key, request.subscription, std::move(signal)});
+  out(LateEntryGranted{request.key, request.subscription, std::move(signal), request.grows});
 }
 
 // Whether and when an investor asks for a value must change nothing later.

@@ -22,12 +22,13 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
-                        DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered, SignalPriced>;
+                        DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered, SignalPriced,
+                        ResizeRequested, ResizeDeferred>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
-                        LateEntryGranted, QuoteApplied, StopLevelSet>;
+                        LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue>;
 
   static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
 
@@ -50,6 +51,9 @@ struct Signal {
     std::uint64_t rounds = 0;
     std::uint32_t early = 0;                // rounds in a row that began before they were due
     std::vector<SubscriptionId> expired{};  // and not yet in an alert
+    std::vector<SubscriptionId> resizing{};  // they share the timer; in any order, and perhaps repeated
+
+    bool is_idle() const { return waiting.empty() && resizing.empty(); }
   };
 
   // An entry signal, as far as its stop level depends on it.
@@ -107,6 +111,8 @@ struct Signal {
   static void decide(const State&, const EntryDeferred&, const Moment&, Out<Events>&) {}  // follow_up sets one timer for all
   static void decide(const State&, const EntryExpired&, const Moment&, Out<Events>&) {}   // and raises one alert
   static void decide(const State&, const InstructionsApplied&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ResizeRequested&, const Moment&, Out<Events>&) {}  // follow_up sets the timer
+  static void decide(const State&, const ResizeDeferred&, const Moment&, Out<Events>&) {}
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State& state, const MarkCaptured& mark);
@@ -121,6 +127,9 @@ struct Signal {
   static void evolve(State&, const LateEntryGranted&) {}
   static void evolve(State& state, const EntryDeferred& deferred);
   static void evolve(State& state, const EntriesDue& due);
+  static void evolve(State& state, const ResizeRequested& request, Row row);
+  static void evolve(State& state, const ResizeDeferred& deferred);
+  static void evolve(State&, const ResizeDue&) {}
   static void evolve(State& state, const EntryExpired& expired) { state.retries.expired.push_back(expired.subscription); }
   static void evolve(State& state, const AlertTriggered&) { state.retries.expired.clear(); }
   static void evolve(State& state, const MarketHoursReported& hours) { state.retries.opens_at = hours.closure.opens_at; }
@@ -134,7 +143,8 @@ struct Signal {
 BOOST_DESCRIBE_STRUCT(Signal::Opening, (), (direction, ratio, mark, mark_at, decided_at, spun_off))
 BOOST_DESCRIBE_STRUCT(Signal::Openings, (), (first, latest, stopped))
 BOOST_DESCRIBE_STRUCT(Signal::Retries, (),
-                      (waiting, due_at, deferred_at, timer_at, opens_at, awaits_price_of, failed_mark_at, rounds, early, expired))
+                      (waiting, due_at, deferred_at, timer_at, opens_at, awaits_price_of, failed_mark_at, rounds, early, expired,
+                       resizing))
 BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
@@ -145,9 +155,15 @@ BOOST_DESCRIBE_STRUCT(Signal::State, (),
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
                  Out<Signal::Events>& out);
 
+// Repeats each source's last signal for its subscriptions among these, which ascend.
+void repeat_for_resizes(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
+                        Out<Signal::Events>& out);
+
 // stop_levels.cpp. A late entrant gets the level of the signal that opened the source's position.
 void apply_stop_level(const Signal::State& state, const SignalReceived& signal, std::optional<SubscriptionId> late_entrant,
                       Out<Signal::Events>& out);
+// The stop of the source's present position; none if it has no instruction.
+std::optional<StopTerms> present_stop_terms(const Signal::State& state, SignalSourceId source);
 void record_opening(Signal::State& state, const SignalReceived& signal);
 void convert_openings(Signal::State& state, const PositionsConverted& converted);
 

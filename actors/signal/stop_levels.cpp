@@ -54,6 +54,13 @@ void apply_stop_level(const Signal::State& state, const SignalReceived& signal, 
                    late_entrant ? std::vector{*late_entrant} : signal.subscriptions});
 }
 
+std::optional<StopTerms> present_stop_terms(const Signal::State& state, SignalSourceId source) {
+  const auto instruction = std::ranges::find(state.stops, source, &StopInstruction::source);
+  const auto known = state.openings.find(source);
+  if (instruction == state.stops.end() || known == state.openings.end()) return std::nullopt;
+  return stop_terms_of(known->second.first, *instruction);
+}
+
 void record_opening(Signal::State& state, const SignalReceived& signal) {
   if (!state.directions.contains(signal.source)) {
     state.openings.erase(signal.source);

@@ -60,14 +60,6 @@ bool withdrawal_can_convert(const State& state) {
          state.withdrawal->conversions < Subscription::withdrawal_conversions_max;
 }
 
-// The foreign cash to sell for `short_by`, as a quantity of the pair. One per cent more covers the fee and the spread.
-Quantity sale_for_withdrawal(const State& state, Money short_by) {
-  if (!withdrawal_can_convert(state)) return {};
-  const Money needed = scaled(in_foreign_currency(short_by, state.foreign->rate), Ratio::whole(101), Ratio::whole(100), Rounding::up);
-  return std::min(conversion_quantity(state, needed, Rounding::up),
-                  conversion_quantity(state, convertible_cash(state, state.price), Rounding::down));
-}
-
 }  // namespace
 
 bool is_withdrawal_covered(const State& state, const Moment& moment) { return releasable(state, moment) == left_to_release(state); }
@@ -100,7 +92,7 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
     return {};
   }
   if (free == left) return finish_withdrawal(state, moment, out);
-  if (const Quantity sale = sale_for_withdrawal(state, left - free); sale > Quantity{}) {
+  if (const Quantity sale = currency_to_sell(state, left - free); sale > Quantity{} && withdrawal_can_convert(state)) {
     convert(state, -sale, ask.key, moment, out);
     return {};
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
@@ -32,7 +33,10 @@ Ratio entry_fee_rate(const State& state) {
   return std::clamp(per_mille(static_cast<std::int64_t>(std::min<Int128>(paid, 1'000))), assumed_fee_min, assumed_fee_max);
 }
 
-bool has_price_limit(const State& state) { return state.entry && has_limit(state.entry->type) && state.entry->gives_up; }
+bool has_price_limit(const State& state) {
+  if (is_growing(state) && held(state) != Quantity{}) return false;  // it is a market order
+  return state.entry && has_limit(state.entry->type) && state.entry->gives_up;
+}
 
 // The expected price of an entry whose mark is `mark`.
 Price price_to_pay(const State& state, Price mark) {

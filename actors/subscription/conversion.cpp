@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/entry_obstacles.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "actors/wording.hpp"
 
@@ -46,6 +47,25 @@ Quantity conversion_quantity(const State& state, Money amount, Rounding rounding
   return amount < Money{} ? -size : size;
 }
 
+Quantity currency_to_sell(const State& state, Money short_by) {
+  if (!state.pair || !state.foreign || state.foreign->rate == Price{} || short_by <= Money{}) return {};
+  const Money needed =
+      scaled(in_foreign_currency(short_by, state.foreign->rate), Ratio::whole(101), Ratio::whole(100), Rounding::up);
+  return std::min(conversion_quantity(state, needed, Rounding::up),
+                  conversion_quantity(state, convertible_cash(state, state.price), Rounding::down));
+}
+
+Quantity currency_to_buy(const State& state, Quantity entry, const Moment& moment) {
+  if (entry <= Quantity{} || state.margin) return {};
+  const IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
+  if (quote_wait(state, intent, entry, moment)) return {};
+  entry = within_cash(state, intent, entry, true);
+  Money cost = std::max(notional(state.price, entry, state.multiplier), Money{});
+  if (!state.allows_credit) cost = scaled(cost, Ratio::whole(1), Subscription::cash_entry_share, Rounding::up);
+  cost = std::max(cost, cost_with_reserve(state, entry));
+  return conversion_quantity(state, std::max(cost - state.foreign->cash + state.foreign->payable, Money{}), Rounding::up);
+}
+
 void convert(const State& state, Quantity quantity, const IdempotencyKey& cause, const Moment& moment, Outlet& out) {
   IntentCreated intent = next_intent(state, moment, IntentReason::conversion, cause);
   intent.product = state.pair->product;
@@ -67,7 +87,8 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
                        returned.reason});
     const bool for_entry = state.stage == Subscription::Stage::converted && !works(state) && !state.withdrawal;
     if (for_entry && defer_entry(state, returned.rule, returned.reason, {}, moment, out, returned.cause)) return;
-    waits = defer_withdrawal(state, returned.rule, returned.reason, returned.cause, moment, out);
+    waits = defer_withdrawal(state, returned.rule, returned.reason, returned.cause, moment, out) ||
+            (!state.withdrawal && is_resizing(state) && state.resize->converted && temporary_obstacle(state.resize->obstacle));
   }
   if (failed && !waits) {
     out(AlertTriggered{rules::conversion_failed, Severity::warning, std::string(moment.self.text()),

@@ -3,6 +3,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/subscription/legacy_wording.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
 
@@ -24,16 +25,21 @@ SubscriptionTerms sizing_terms(const State& state, bool will_convert) {
   if (terms.notional_max) terms.notional_max = in_product_currency(state, *terms.notional_max);
   if (state.allows_credit || state.margin || will_convert) return terms;
   const Money owned = std::max(state.foreign->cash - state.foreign->payable, Money{});  // the currency cannot be borrowed
-  const Money spendable = scaled(owned, Subscription::cash_entry_share, Ratio::whole(1), Rounding::down);
+  Money spendable = scaled(owned, Subscription::cash_entry_share, Ratio::whole(1), Rounding::down);
+  if (is_growing(state)) spendable += std::max(notional(state.price, state.position, state.multiplier), Money{});
   terms.notional_max = std::min(terms.notional_max.value_or(spendable), spendable);
   return terms;
 }
 
-Opening opening_of(const State& state, Price price, Money capital) {
-  const Subscription::Heard& signal = *state.heard;
-  Opening opening{in_product_currency(state, capital), signal.stop_loss_ratio.value_or(Ratio::whole(1)), price, state.lot,
-                  state.multiplier};
-  if (state.contract) opening.exposure_price = exposure_price(state.contract, price, signal.direction.value < 0);
+// A signal that repeats the direction while a purchase is pending does not change the position's ratio.
+Ratio entry_stop_ratio(const State& state) {
+  const bool keeps_ratio = is_growing(state) && state.stop_loss_ratio && !unwanted(state);
+  return keeps_ratio ? *state.stop_loss_ratio : state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
+}
+
+Opening opening_of(const State& state, Price price, Money capital, Ratio stop_ratio, bool is_short) {
+  Opening opening{in_product_currency(state, capital), stop_ratio, price, state.lot, state.multiplier};
+  if (state.contract) opening.exposure_price = exposure_price(state.contract, price, is_short);
   if (state.margin) opening.margin_per_lot = broker_margin(*state.margin, state.lot, price, state.multiplier);
   return opening;
 }
@@ -101,7 +107,7 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
   if (capital <= Money{}) return refused_entry(rules::vc_exhausted, "no virtual capital is left");
   if (state.investor_insolvent) return refused_entry(rules::vc_exhausted, "the investor's total equity is negative");
   try {
-    const Opening opening = opening_of(state, price, capital);
+    const Opening opening = opening_of(state, price, capital, entry_stop_ratio(state), state.heard->direction.value < 0);
     if (opening.margin_per_lot > opening.virtual_capital)
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
     const Quantity size = within_split_size(state, attempt_size(state, opening, will_convert));
@@ -112,6 +118,15 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
   } catch (const DecimalError&) {
     return refused_entry(rules::size_out_of_range, worded(moment.rules, legacy::size_out_of_range,
                                                           "the position size exceeds the largest supported quantity"));
+  }
+}
+
+Quantity size_with_capital(const State& state, Money capital, Ratio stop_ratio) {
+  if (capital <= Money{}) return {};
+  try {
+    return size_of(opening_of(state, state.price, capital, stop_ratio, state.position < Quantity{}), sizing_terms(state, true));
+  } catch (const DecimalError&) {
+    return abs(state.position);
   }
 }
 
@@ -126,9 +141,13 @@ bool await_quote(const State& state, const IntentCreated& intent, Quantity entry
 }
 
 void set_entry_terms(const State& state, IntentCreated& intent, const Moment& moment) {
-  if (!state.heard->at_market) intent.entry = state.entry;
+  // An exit of the open position would wait for a resting order that others share.
+  if (!state.heard->at_market && !(is_growing(state) && held(state) != Quantity{})) intent.entry = state.entry;
   intent.expires_at = expiry_in_book(state, moment);
   intent.cash_bound = is_bound_by_cash(state, intent);
+  if (!is_growing(state) || intent.close != Quantity{}) return;
+  intent.signal = state.resize->key;
+  intent.by = state.resize->by;
 }
 
 void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped, const Moment& moment, Outlet& out) {
@@ -138,7 +157,7 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped,
   intent.open = sized.quantity;
   intent.target += sized.quantity;
   if (sized.rule.empty()) {
-    intent.stop_loss_ratio = state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
+    intent.stop_loss_ratio = entry_stop_ratio(state);
     set_entry_terms(state, intent, moment);
   }
   out(std::move(intent));

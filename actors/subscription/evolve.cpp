@@ -1,6 +1,8 @@
 // How a subscription records what happened. Nothing here judges.
 #include "actors/entry_obstacles.hpp"
+#include "actors/plan_keys.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/subscription.hpp"
 
 #include "actors/given_back.hpp"
@@ -22,6 +24,7 @@ void see_price(State& state, Price price, std::string source, Time at) {
 
 // A position begins when it leaves zero or changes side: then the stop ratio of what opened it is frozen.
 void note_position(State& state, int side_before, std::optional<Ratio> stop_loss_ratio) {
+  if (state.resize) note_trade_in_resize(state, side_before);
   const int side = sign(held(state));
   if (side == side_before) return;
   state.stop_loss_ratio = side == 0 ? std::nullopt : stop_loss_ratio;
@@ -32,6 +35,7 @@ void note_position(State& state, int side_before, std::optional<Ratio> stop_loss
 }
 
 void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why) {
+  if (state.resize && is_purchase(state.resize->kind)) state.resize.reset();
   end_pending_entry(state, why.rule, {});
   state.missed = std::move(why);
   state.entry_size = {};
@@ -72,7 +76,8 @@ void want_exited_part(State& state) {
 
 void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_ratio) {
   const int before = sign(held(state));
-  const bool superseded = state.intent && state.intent->newer_signal && state.intent->reason != IntentReason::withdrawal;
+  const bool superseded = state.intent && state.intent->newer_signal && state.intent->reason != IntentReason::withdrawal &&
+                          !wishes::is_rebalance(*state.intent);
   const bool exits = sign(fill.quantity) == -before && (unwanted(state) || (superseded && wishes::works(state)));
   state.size_before_exit = exits ? std::max(state.size_before_exit, abs(state.position)) : Quantity{};
   state.position += fill.quantity;
@@ -109,7 +114,8 @@ std::optional<Time> entry_expiry(const State& state, const SignalReceived& signa
   if (signal.direction.value == 0) return std::nullopt;
   if (signal.roll && state.rolled_expiry) return state.rolled_expiry;
   const bool is_paused = state.pending && state.pending->obstacle == Code::DAILY_LOSS_PAUSE;
-  if (is_paused && signal.direction == state.heard->direction) return state.heard->expires_at;
+  const bool is_purchase = wishes::is_growing(state) && state.heard && state.heard->expires_at;
+  if ((is_paused || is_purchase) && signal.direction == state.heard->direction) return state.heard->expires_at;
   if (state.slot) return (signal.window ? signal.window->from : signal.received_at) + GroupTiming{}.exit_wait_ms * ns_per_ms;
   return signal.window ? std::optional(signal.window->until) : std::nullopt;
 }
@@ -123,7 +129,7 @@ void begin_conversion(State& state, const IntentCreated& created) {
   } else if (state.stage == Subscription::Stage::due && created.signal == state.heard->key) {
     state.stage = Subscription::Stage::converted;
     state.converts_back = true;  // in case the entry fails
-  } else if (!created.signal.empty()) {
+  } else if (!created.signal.empty() && !(is_resizing(state) && created.signal == state.resize->key)) {
     state.answered.remember(wishes::conversion_key(created.signal), created.price_at, pair_amount(created.close));
   }
 }
@@ -172,12 +178,12 @@ void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
   state.entry = updated.entry;
   state.loss_limit = updated.loss_limit;
   state.version = updated.version;
-  state.taken.add(fingerprint_of(ScopedKey{{}, updated.key}), 0);
+  if (!is_plan_step(updated.key)) state.taken.add(fingerprint_of(ScopedKey{{}, updated.key}), 0);
 }
 
 void Subscription::evolve(State& state, const CapitalAllotted& allotted) {
   state.cash += allotted.amount;
-  if (!state.slot) state.taken.add(fingerprint_of(ScopedKey{{}, allotted.key}), 0);
+  if (!state.slot && !is_plan_step(allotted.key)) state.taken.add(fingerprint_of(ScopedKey{{}, allotted.key}), 0);
 }
 
 void Subscription::evolve(State& state, const BufferAdjusted& adjusted, Row row) {
@@ -188,14 +194,14 @@ void Subscription::evolve(State& state, const BufferAdjusted& adjusted, Row row)
 
 void Subscription::evolve(State& state, const SignalReceived& signal) {
   if (signal.product != state.product || signal.source != state.source) return;
-  see_price(state, signal.mark, signal.mark_source, signal.mark_at);
-  state.lot = signal.lot;
-  state.multiplier = multiplier_of(signal);
-  if (!state.currency_differs) see_rate(state, rate_or_zero(signal.rate));
+  wishes::see_signal_price(state, signal);
   if (state.loss_exit) return;  // no signal interrupts the exit
   const bool exits = signal.direction.value == 0;
   if (signal.roll && !exits && !state.rolling) return;  // the roll has nothing to move
   if (state.stop && wishes::precedes_stop(state, signal)) return wishes::hold_flat_after_stop(state);
+  // The entry of another direction uses all the capital anyway.
+  if (state.resize && state.heard && signal.direction != state.heard->direction && (wishes::is_growing(state) || !is_resizing(state)))
+    state.resize.reset();
   const bool invested = held(state) != Quantity{} || outstanding(state) != Quantity{} || state.stage != Stage::none || state.pending;
   const std::optional<Time> expires_at = entry_expiry(state, signal);
   state.rolling = signal.roll && exits && ((!held_flat(state) && invested) || (state.ended && state.rolling));
@@ -325,6 +331,8 @@ void Subscription::evolve(State& state, const PriceReached& reached) {
 void Subscription::evolve(State& state, const IntentsReturned& returned, Row row) {
   const IntentId& id = returned.rows.at(row.index).intent;
   const bool stopped = returned.rule == given_back::signals_stopped;
+  if (state.resize && returned.rows[row.index].unfilled != Quantity{})
+    wishes::note_unfilled_in_resize(state, id, returned.rule, returned.reason, returned.cause);
   if (stopped || returned.rule == given_back::not_judged) state.stage = Stage::none;
   if (wishes::is_conversion(state, id) && !stopped) state.conversion->open = false;
   if (!state.intent || id.number != state.intent->number) return;
@@ -335,6 +343,7 @@ void Subscription::evolve(State& state, const IntentsReturned& returned, Row row
 
 void Subscription::evolve(State& state, const IntentCreated& created) {
   state.intents = created.intent.number;
+  if (state.resize) wishes::note_in_resize(state, created);
   if (created.reason == IntentReason::conversion) return begin_conversion(state, created);
   if (created.reason == IntentReason::signal && created.close == Quantity{}) {  // the entry of a staged signal
     state.stage = Stage::none;
@@ -355,6 +364,7 @@ void Subscription::evolve(State& state, const IntentCreated& created) {
 }
 
 void Subscription::evolve(State& state, const IntentReleased& released) {
+  if (state.resize) wishes::note_unfilled_in_resize(state, released.intent, released.rule, released.reason, {});
   if (wishes::is_conversion(state, released.intent)) return;
   const bool unsized = released.quantity == Quantity{};
   if (unsized) state.pending.reset();
@@ -386,7 +396,7 @@ void Subscription::evolve(State& state, const CapitalReleased& released) {
   if (released.investor != state.investor) return;
   if (state.heard) state.heard->uncapped_size = {};
   if (!state.withdrawal || state.withdrawal->key != released.key) {
-    if (!state.slot) state.answered.remember({{}, released.key}, released.at, released.amount);
+    if (!state.slot && !is_plan_step(released.key)) state.answered.remember({{}, released.key}, released.at, released.amount);
     return;
   }
   state.withdrawal->released += released.amount;

@@ -3,6 +3,7 @@
 //   EnterLate --> LateEntryRequested --> LateEntryGranted --> as after any signal
 #include "actors/denial.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -17,7 +18,9 @@ void accept_missed_entry(const Subscription::State& state, const EnterLate& comm
     return deny(command.key, Code::EXIT_INCOMPLETE, "a missed exit cannot be accepted. See its cause with `tally status`", out);
   if (wishes::works(state))
     return deny(command.key, Code::ORDER_OPEN, "the subscription has an open order. Retry when it has ended", out);
-  if (!state.heard || held_flat(state) || (held(state) != Quantity{} && !unwanted(state) && !is_incomplete_entry(state)))
+  const bool misses_resize = is_resizing(state) ? is_purchase(state.resize->kind) : !resize_refusal(state).empty();
+  if (!misses_resize &&
+      (!state.heard || held_flat(state) || (held(state) != Quantity{} && !unwanted(state) && !is_incomplete_entry(state))))
     return deny(command.key, Code::NOTHING_MISSED, "the subscription has missed no entry. See `tally subscription mismatches`",
                 out);
   out(MissedEntryAccepted{command.key, command.by, command.subscription, moment.now});
@@ -25,6 +28,33 @@ void accept_missed_entry(const Subscription::State& state, const EnterLate& comm
 
 bool can_complete_entry(const Subscription::State& state, const Moment& moment) {
   return completes_partial_entries(moment.rules) && !wishes::works(state) && is_incomplete_entry(state);
+}
+
+// Whether it has a complete position, to which new money could be added.
+bool may_add_to_position(const Subscription::State& state) {
+  const bool sells = is_resizing(state) && !is_purchase(state.resize->kind);
+  return held(state) != Quantity{} && !unwanted(state) && !is_incomplete_entry(state) && !wishes::is_busy(state) &&
+         !state.pending && !sells;
+}
+
+bool adds_to_position(const Subscription::State& state, const LateEntryGranted& granted) {
+  return granted.grows && may_add_to_position(state) && sign(state.position) == granted.signal.direction.value;
+}
+
+// Starts the purchase if the capital pays for another lot.
+void begin_addition(Subscription::State& state, const LateEntryGranted& granted) {
+  const SignalReceived& signal = granted.signal;
+  wishes::see_signal_price(state, signal);
+  IntentCreated priced;
+  priced.price = state.price;
+  priced.virtual_capital = virtual_capital(state, state.price);
+  if (!wishes::can_be_sized(state) ||
+      wishes::within_cash(state, priced, wishes::room_to_grow(state, signal), true) != Quantity{}) {
+    state.answered.remember(late_entry_key(granted.key), signal.received_at, Money{});
+    state.resize.emplace({.key = granted.key, .at = signal.received_at, .intents_before = state.intents});
+    wishes::begin_purchase(state, signal);
+  }
+  if (state.stop) state.stop->offered.reset();
 }
 
 }  // namespace
@@ -55,17 +85,25 @@ void Subscription::decide(const State& state, const EnterLate& command, const Mo
                 out);
 
   Quantity expected = wishes::works(state) ? state.position + outstanding(state) : held(state);
-  if (can_complete_entry(state, moment)) expected = {};
+  const bool grows = grows_open_positions(moment.rules) && may_add_to_position(state);
+  if (grows || can_complete_entry(state, moment)) expected = {};
   out(LateEntryRequested{command.key, command.subscription, state.source, state.product,
-                         Direction{static_cast<std::int8_t>(sign(expected))}, moment.now + command.wait_ms * ns_per_ms});
+                         Direction{static_cast<std::int8_t>(sign(expected))}, moment.now + command.wait_ms * ns_per_ms, grows});
 }
 
 void Subscription::decide(const State& state, const LateEntryGranted& granted, const Moment& moment, Out<Events>& out) {
+  if (wishes::is_growing(state) && state.resize->key == granted.key) return;  // follow_up makes the purchase
+  if (adds_to_position(state, granted))
+    return deny(granted.key, Code::ALREADY_ENTERED,
+                "the subscription already has a position in the direction of " + std::string(state.source.text()) +
+                    ", and its capital pays for no further lot. Allot more with `tally subscription allot` first",
+                out);
   if (!can_complete_entry(state, moment)) return decide(state, granted.signal, moment, out);
   if (!wishes::enforce_loss_limit(state, moment, out)) wishes::retry_entry(state, state.entry_size, moment, out);
 }
 
 void Subscription::evolve(State& state, const LateEntryGranted& granted) {
+  if (adds_to_position(state, granted)) return begin_addition(state, granted);
   state.answered.remember(late_entry_key(granted.key), granted.signal.received_at, Money{});
   if (state.stop) {
     state.stop->stopped.reset();
@@ -80,6 +118,7 @@ void Subscription::evolve(State& state, const MissedEntryAccepted& accepted) {
   state.answered.remember(late_entry_key(accepted.key), accepted.at, Money{});
   wishes::end_pending_entry(state, why.rule, {});
   state.stage = Stage::none;
+  if (state.resize && (is_purchase(state.resize->kind) || !is_resizing(state))) state.resize.reset();
   state.missed = why;
   state.entry_accepted = true;
 }

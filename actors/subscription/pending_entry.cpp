@@ -10,6 +10,7 @@
 #include "actors/epoch.hpp"
 #include "actors/resolved_order.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
@@ -71,18 +72,22 @@ void emit_deferral(const State& state, const RuleId& obstacle, Quantity target, 
 
 void retry_entry(const State& state, Quantity target, const Moment& moment, Outlet& out) {
   IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
-  Sized sized = size_entry(state, state.price, intent.virtual_capital, is_stale(*state.heard, moment), moment);
+  const bool grows = is_growing(state) && held(state) != Quantity{} && !unwanted(state);
+  const bool will_convert = grows && state.auto_convert && state.foreign && state.pair && !state.resize->converted;
+  Sized sized = size_entry(state, state.price, intent.virtual_capital, is_stale(*state.heard, moment), moment, will_convert);
   if (sign(held(state)) != state.heard->direction.value) {
     intent.close = -held(state);
     return emit_entry(state, std::move(intent), sized, moment, out);
   }
   intent.target = state.position;
   if (sized.rule.empty()) {
-    const Quantity missing = std::min(abs(sized.quantity), abs(target)) - abs(state.position);
+    const Quantity missing = std::min(abs(sized.quantity), abs(grows ? sized.quantity : target)) - abs(state.position);
     const Int128 lots = missing.units() / state.lot.units();
     sized.quantity = Quantity::from_units(lots * state.lot.units() * sign(state.position));
     if (lots <= 0) sized = {{}, rules::below_min_lot, "the rest of the entry is less than one lot at the current price"};
   }
+  if (const Quantity purchase = will_convert ? currency_to_buy(state, sized.quantity, moment) : Quantity{}; purchase > Quantity{})
+    return convert(state, purchase, state.resize->key, moment, out);
   emit_entry(state, std::move(intent), sized, moment, out);
 }
 
@@ -153,6 +158,7 @@ bool resume_after_exit(const State& state, const Moment& moment, Outlet& out) {
 }
 
 void end_pending_entry(State& state, const RuleId& rule, std::string reason) {
+  if (state.pending && is_growing(state)) state.resize->obstacle = rule == rules::drift_assigned ? Code::ACCEPTED : rule;
   if (state.pending || state.rolled_expiry) note_cancellation(state, rule);
   if (state.pending || state.rolled_expiry) state.missed = Subscription::MissedEntry{rule, std::move(reason)};
   if (state.rolled_expiry) state.rolling = false;
@@ -188,6 +194,7 @@ void convert_waiting_entry(State& state, const PositionsConverted& split) {
   const auto convert = [&](Quantity& size) { size = Quantity::from_units(size.units() * split.new_shares / split.old_shares); };
   convert(state.entry_size);
   convert(state.size_before_exit);
+  if (state.resize && state.resize->size) convert(*state.resize->size);
   if (state.heard) {
     convert(state.heard->uncapped_size);
     convert(state.heard->funded_size);
@@ -277,6 +284,7 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
 }
 
 void Subscription::evolve(State& state, const EntryExpired& expired) {
+  if (wishes::is_growing(state)) state.resize->obstacle = rules::entry_expired;
   state.pending.reset();
   state.heard->expires_at.reset();
   state.heard->is_final = true;
@@ -292,6 +300,7 @@ void Subscription::evolve(State& state, const EntriesCancelled& cancelled) {
     if (rests && wishes::works(state) && wishes::opens(*state.intent) && !state.intent->cancelling) state.intent->paused = true;
     return;
   }
+  if (state.resize) wishes::note_in_resize(state, cancelled);
   const char* reason = cancelled.rule == rules::withdrawal ? rules::withdrawal_text
                                                            : "a halt, a flatten or a switched-off strategy cancelled the entry";
   if (state.stage != Stage::none || wishes::works(state)) state.missed = MissedEntry{cancelled.rule, reason};

@@ -6,6 +6,7 @@
 #include "actors/given_back.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
 #include "messages/codes.hpp"
@@ -105,6 +106,13 @@ void retry_reduction_later(const State& state, bool is_routine, const Moment& mo
   out(DeadlineSet{{Subscription::kind, moment.self}, reduction_retry, moment.now + flat_retry_ns(state.flat_retries)});
 }
 
+// The broker's minimum has refused the sale of a part of the position. That does not make the position dust.
+bool is_small_reduction(const State& state, const RuleId& why, const Moment& moment) {
+  const bool reduces = is_rebalance(*state.intent) || state.intent->reason == IntentReason::withdrawal;
+  return survives_small_reductions(moment.rules) && reduces && given_back::is_dust(why) && abs(state.position + outstanding(state)) >= state.lot &&
+         outstanding(state) != -state.position;
+}
+
 bool is_late(const SignalReceived& signal, const Moment& moment) { return moment.now > signal.received_at; }
 
 bool is_ours(const State& state, const SignalReceived& signal) {
@@ -191,7 +199,7 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
   intent.price_at = state.price_at;
   intent.virtual_capital = virtual_capital(state, state.price);
   intent.signal = cause;
-  intent.report_end = stages_entries(state) || withdrawal_awaits_open(state);
+  intent.report_end = stages_entries(state) || withdrawal_awaits_open(state) || is_resizing(state);
   if (state.loss_exit) intent.by = state.loss_exit->by;
   else if (is_stopped_out(state) && cause == state.heard->key) intent.by = state.stop->stopped->by;
   return intent;
@@ -199,7 +207,10 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
 
 void supersede_intent(const State& state, const Moment& moment, Outlet& out) {
   if (!works(state) || state.intent->cancelling || state.intent->reason == IntentReason::withdrawal) return;
-  out(IntentCancelRequested{intent_id(moment, state.intent->number), state.product});
+  // The book reports the end of a rebalance's sale anyway. An exit replaces that sale.
+  const bool is_sale = is_rebalance(*state.intent);
+  if (is_sale && !unwanted(state)) return;
+  out(IntentCancelRequested{intent_id(moment, state.intent->number), state.product, std::nullopt, is_sale});
 }
 
 void open_position(const State& state, Money released, bool late, const Moment& moment, Outlet& out) {
@@ -255,12 +266,13 @@ void retry_exit(const State& state, const Moment& moment, Outlet& out) {
 void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out,
                   OrderCause cause) {
   const Subscription::Intent& over = *state.intent;
-  const bool again = why == given_back::ask_again;
+  const bool again = why == given_back::ask_again && !is_rebalance(over);  // the resize repeats its own sale
   const bool by_market = !again && why != given_back::openings_stopped && why != given_back::stale;
   const bool turns = !over.newer_signal && over.close != Quantity{} && !again;  // and its closing is not done
   // Before its first signal a subscription does not know the lot size, so the book has to tell it that nothing can be sold.
   const bool unsellable =
-      given_back::is_dust(why) || (sends_product_terms(moment.rules) && why == rules::below_min_lot && state.lot == Quantity{});
+      (given_back::is_dust(why) && !is_small_reduction(state, why, moment)) ||
+      (sends_product_terms(moment.rules) && why == rules::below_min_lot && state.lot == Quantity{});
   if (state.pending && over.new_shares != 0 && !state.withdrawal && unwanted(state))  // both parts of the reversal share one order
     return defer_exit(state, Code::STOCK_SPLIT, moment.now, moment, out);
   if (!unsellable && closable(state, held(state)) && (held_flat(state) || (turns && unwanted(state)))) {
@@ -292,7 +304,8 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   if (goes_on && refused && state.flat_retries < Subscription::reduction_retries_max) {
     retry_reduction_later(state, is_routine_refusal(state, why, text, cause, moment), moment, out);
   } else if (goes_on) {
-    step = refused ? finish_withdrawal(state, moment, out) : continue_withdrawal(state, moment, out);
+    const bool gives_up = refused || is_small_reduction(state, why, moment);
+    step = gives_up ? finish_withdrawal(state, moment, out) : continue_withdrawal(state, moment, out);
     if (!step.finished) return;
   }
   if (held_flat(state)) return;
@@ -354,7 +367,8 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   const Quantity unfilled = abs(back.unfilled) < abs(working) ? back.unfilled : working;
   TALLY_ASSERT(unfilled == Quantity{} || sign(back.unfilled) == sign(working));
   if (unfilled != Quantity{}) {
-    out(IntentReleased{back.intent, state.product, unfilled, returned.rule, returned.reason});
+    const RuleId& rule = is_small_reduction(state, returned.rule, moment) ? rules::below_min_lot : returned.rule;
+    out(IntentReleased{back.intent, state.product, unfilled, rule, returned.reason});
     defer_released_entry(state, returned.rule, returned.reason, moment, out, returned.cause);
   }
   if (unfilled == working) after_intent(state, returned.rule, returned.reason, moment, out, returned.cause);

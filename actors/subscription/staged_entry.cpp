@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "actors/rule_changes.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -19,25 +20,13 @@ void emit_staged_entry(const State& state, const Sized& sized, const Moment& mom
   emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key), sized, moment, out);
 }
 
-// The foreign cash to buy so that the entry borrows none. Shorts and margined products pay no notional.
-Quantity purchase_for_entry(const State& state, Quantity entry, const Moment& moment) {
-  if (entry <= Quantity{} || state.margin) return {};
-  const IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
-  if (quote_wait(state, intent, entry, moment)) return {};
-  entry = within_cash(state, intent, entry, true);
-  Money cost = std::max(notional(state.price, entry, state.multiplier), Money{});
-  if (!state.allows_credit) cost = scaled(cost, Ratio::whole(1), Subscription::cash_entry_share, Rounding::up);
-  cost = std::max(cost, cost_with_reserve(state, entry));
-  return conversion_quantity(state, std::max(cost - state.foreign->cash + state.foreign->payable, Money{}), Rounding::up);
-}
-
 bool advance_entry(const State& state, const Moment& moment, Outlet& out) {
   const bool late = is_stale(*state.heard, moment);
   const bool has_capital = !state.slot || state.slot->granted;
   if (!has_capital && entry_refusal(state, state.price, late, moment).rule.empty()) return false;
   const bool will_convert = state.auto_convert && state.foreign && state.pair && state.stage == Stage::due;
   const Sized sized = size_entry(state, state.price, virtual_capital(state, state.price), late, moment, will_convert);
-  const Quantity purchase = will_convert ? purchase_for_entry(state, sized.quantity, moment) : Quantity{};
+  const Quantity purchase = will_convert ? currency_to_buy(state, sized.quantity, moment) : Quantity{};
   if (purchase > Quantity{})
     convert(state, purchase, state.heard->key, moment, out);
   else
@@ -56,6 +45,7 @@ bool convert_back(const State& state, const Moment& moment, Outlet& out) {
 // A member keeps only the cash that its position needs without leverage.
 bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   if (!state.slot || (state.slot->granted && state.stage != Stage::none)) return false;
+  if (is_resizing(state) && (held(state) != Quantity{} || !is_purchase(state.resize->kind))) return false;
   // An operator may still complete the entry.
   if (completes_partial_entries(moment.rules) && is_partial_entry(state) && !state.entry_accepted &&
       (state.quote || state.heard->has_window) && !(state.entry && state.entry->gives_up))
@@ -103,6 +93,7 @@ void Subscription::follow_up(const State& state, const Moment& moment, Out<Event
   }
   if (state.stop && advance_stop(state, moment, out)) return;
   if (state.pending && resume_after_exit(state, moment, out)) return;
+  if (is_resizing(state) && advance_resize(state, moment, out)) return;
   if (state.stage == Stage::none && !stages_entries(state)) return;
   if (!works(state) && !converting(state) && !state.withdrawal && !state.pending) {
     const bool flat = !closable(state, held(state));

@@ -6,6 +6,7 @@
 //   one wish     at most one intent works at a time. A signal that wants something else meanwhile asks for it back, waits, and
 //                is acted on when the intent is over; of several the latest counts
 //   no resizing  a signal in the direction held does nothing; the stop ratio an opening was sized with stays until flat
+//   resized      only new money or an operator makes a position larger, and only a rebalance makes it smaller (resize.cpp)
 //   forced flat  direction 0 is always a success; it closes at once, closes late fills too, and holds until the next
 //                opening signal. It is never limited, denied or given up: where the market refuses, it tries again
 //   withdrawn    a withdrawal sells no more than its cash needs, however often the market refuses. What is refused is tried again,
@@ -54,7 +55,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 12;
+  static constexpr int reducer_version = 13;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -62,11 +63,12 @@ struct Subscription {
                         DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
                         SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted, MarginUpdated,
-                        QuoteApplied, StopLevelSet, StopTriggered, WithdrawalCancelled, ClosedMarketsNoted>;
+                        QuoteApplied, StopLevelSet, StopTriggered, WithdrawalCancelled, ClosedMarketsNoted, ResizeRequested,
+                        ResizeDue>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
                         SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
-                        MissedEntryAccepted, PositionProtected, PayoutHeld>;
+                        MissedEntryAccepted, PositionProtected, PayoutHeld, ResizeDeferred, ResizeEnded>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -175,6 +177,28 @@ struct Subscription {
     OperatorId by{};  // of a close-out
   };
 
+  enum class ResizePhase : std::uint8_t { waiting, due, attempted, ended };
+
+  // The latest request to resize the position. It is kept after its end only if it has sold something, or was refused.
+  struct Resize {
+    ResizeKind kind = ResizeKind::grow;
+    ResizePhase phase = ResizePhase::waiting;
+    std::uint64_t number = 0;  // 0: an operator's late entry
+    IdempotencyKey key{};
+    OperatorId by{};
+    Time at{};
+    std::uint64_t intents_before = 0;
+    Money capital{};  // these four of a sale
+    Money surplus{};  // the equity above `capital` when it was requested
+    Money minimum_unit{};
+    std::optional<Quantity> size{};  // the position that stays, unsigned, from the first attempt on
+    RuleId obstacle{};               // of the last attempt; after the end, the refusal
+    std::uint32_t waits = 0;
+    std::uint32_t refusals = 0;
+    bool converted = false;        // in this attempt
+    bool buys_afterwards = false;  // this release has interrupted a purchase
+  };
+
   // The part of the state that pending_entry.cpp maintains.
   struct EntryAttempts {
     std::optional<PendingEntry> pending{};
@@ -190,6 +214,7 @@ struct Subscription {
     bool entry_accepted = false;  // an operator has accepted that it is missing or partial
     Quantity size_before_exit{};  // unsigned, while an exit is filled in part. It is wanted again if the source turns back
     bool exit_delayed = false;    // only brief obstacles have refused the exit so far, and no alert was raised
+    Boxed<Resize> resize{};
   };
 
   // The part of the state that cash_cap.cpp reads.
@@ -309,6 +334,8 @@ struct Subscription {
   static void decide(const State&, const StopTriggered&, const Moment&, Out<Events>&);
   static void decide(const State&, const WithdrawalCancelled&, const Moment&, Out<Events>&);
   static void decide(const State&, const ClosedMarketsNoted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ResizeRequested&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ResizeDue&, const Moment&, Out<Events>&) {}  // follow_up makes the attempt
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const SubscriptionUpdated&);
@@ -341,6 +368,8 @@ struct Subscription {
   static void evolve(State&, const StopLevelSet&);
   static void evolve(State&, const StopTriggered&);
   static void evolve(State&, const WithdrawalCancelled&);
+  static void evolve(State&, const ResizeRequested&, Row);
+  static void evolve(State&, const ResizeDue&);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -361,6 +390,8 @@ struct Subscription {
   static void evolve(State&, const LateEntryRequested&);
   static void evolve(State&, const PositionProtected&);
   static void evolve(State&, const PayoutHeld&);
+  static void evolve(State&, const ResizeDeferred&);
+  static void evolve(State&, const ResizeEnded&);
   static void evolve(State& state, const PendingEntryCancelled&) { state.cancelled.clear(); }
 
   static State shown(State state);   // for people: as it is, without each old key
@@ -382,7 +413,11 @@ BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor, by))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (),
                       (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection, entry_size, entry_accepted,
-                       size_before_exit, exit_delayed))
+                       size_before_exit, exit_delayed, resize))
+BOOST_DESCRIBE_ENUM(Subscription::ResizePhase, waiting, due, attempted, ended)
+BOOST_DESCRIBE_STRUCT(Subscription::Resize, (),
+                      (kind, phase, number, key, by, at, intents_before, capital, surplus, minimum_unit, size, obstacle, waits,
+                       refusals, converted, buys_afterwards))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, traded_notional, traded_fees))
 BOOST_DESCRIBE_STRUCT(Subscription::Stopped, (), (key, direction, level, at, by))
 BOOST_DESCRIBE_STRUCT(Subscription::Stop, (), (offered, terms, unreported, reports, signalled_at, rolled_from, stopped, reopen_until))
@@ -412,6 +447,15 @@ Quantity held(const Subscription::State& state);
 bool is_incomplete_entry(const Subscription::State& state);
 // The same, if it holds less than 90 % of the entry.
 bool is_partial_entry(const Subscription::State& state);
+
+// Whether a purchase with new money, or a sale for a rebalance, is still to come or under way.
+inline bool is_resizing(const Subscription::State& state) {
+  return state.resize && state.resize->phase != Subscription::ResizePhase::ended;
+}
+// The rule by which the last of those was refused; empty if it was not, or the position has traded since.
+inline RuleId resize_refusal(const Subscription::State& state) {
+  return state.resize && !is_resizing(state) ? state.resize->obstacle : RuleId{};
+}
 
 // The entry of its reversal has ended unfilled, and the exit is still unfinished.
 bool has_missed_reversal(const Subscription::State& state);

@@ -82,6 +82,9 @@ struct Sized {
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment);
 // Sizes the latest signal's entry. With `will_convert`, the foreign cash that it holds now is no limit.
 Sized size_entry(const State& state, Price price, Money capital, bool late, const Moment& moment, bool will_convert = false);
+inline bool can_be_sized(const State& state) { return state.price != Price{} && (!state.foreign || state.foreign->rate != Price{}); }
+// The size that the open position would get as an entry with this capital at the last price, unsigned.
+Quantity size_with_capital(const State& state, Money capital, Ratio stop_ratio);
 // Emits `intent` with this entry, and its release if it is refused. `intent.target` is the position without the entry.
 void emit_entry(const State& state, IntentCreated intent, const Sized& sized, const Moment& moment, Outlet& out);
 // If `entry` has to wait for a quote, emits `intent` without it and returns true.
@@ -117,6 +120,7 @@ inline constexpr std::int64_t short_wait_ns = 60 * ns_per_s;
 void emit_deferral(const State& state, const RuleId& obstacle, Quantity target, Time retry_at, Time expires_at,
                    const Moment& moment, Outlet& out);
 // Sizes the entry again. If a part of it is filled, the position grows to the smaller of `target` and the new size.
+// A purchase with new money ignores `target`.
 void retry_entry(const State& state, Quantity target, const Moment& moment, Outlet& out);
 // Lets the latest signal's entry wait if this refusal is temporary and the signal allows it. Returns whether it waits.
 bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment, Outlet& out,
@@ -143,6 +147,10 @@ void renew_entry_after_split(const State& state, const Moment& moment, Outlet& o
 inline ScopedKey conversion_key(const IdempotencyKey& key) { return {Symbol("convert"), key}; }
 // The amount of foreign cash in whole lots of the pair; `rounding` applies to its magnitude. The subscription has a pair.
 Quantity conversion_quantity(const State& state, Money amount, Rounding rounding);
+// The foreign cash to sell for `short_by`, as a quantity of the pair. One per cent more covers the fee and the spread.
+Quantity currency_to_sell(const State& state, Money short_by);
+// The foreign cash to buy so that the entry borrows none. Shorts and margined products pay no notional.
+Quantity currency_to_buy(const State& state, Quantity entry, const Moment& moment);
 void convert(const State& state, Quantity quantity, const IdempotencyKey& cause, const Moment& moment, Outlet& out);
 void after_conversion(const State& state, const IntentsReturned& returned, Quantity unfilled, const Moment& moment, Outlet& out);
 

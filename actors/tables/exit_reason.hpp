@@ -9,11 +9,12 @@
 
 namespace tally {
 
-// One of: signal, stop, close_out, loss_limit, withdrawal, operator.
+// One of: signal, stop, close_out, loss_limit, withdrawal, operator, rebalance.
 inline std::string_view exit_reason_of(const IntentCreated& intent) {
   if (intent.signal.text().starts_with(close_out_key_prefix)) return "close_out";
   if (is_loss_limit_withdrawal(intent.signal)) return "loss_limit";
-  if (intent.reason == IntentReason::protective_stop || !intent.by.empty()) return "stop";
+  if (intent.reason == IntentReason::rebalance) return "rebalance";
+  if (intent.reason == IntentReason::protective_stop || (!intent.by.empty() && intent.close != Quantity{})) return "stop";
   if (intent.reason == IntentReason::withdrawal) return "withdrawal";
   return intent.reason == IntentReason::operator_command ? "operator" : "signal";
 }

@@ -1,0 +1,43 @@
+// A subscription's purchase with new money, or its sale for a rebalance.
+//
+//   ResizeRequested --> waiting --ResizeDue--> due --> attempted --ResizeEnded--> ended
+//                          ^                              |
+//                          '--------ResizeDeferred--------'
+//
+// A purchase is a late entry, with the same sizing, limits and pending entry. Unlike a signal's entry, it outlasts a halt. A sale
+// starts as due, and an exit replaces it.
+#pragma once
+
+#include "actors/subscription/wishes.hpp"
+
+namespace tally::wishes {
+
+using ResizePhase = Subscription::ResizePhase;
+
+// Whether the latest signal's entry belongs to a purchase.
+inline bool is_growing(const State& state) {
+  return is_resizing(state) && is_purchase(state.resize->kind) && state.resize->phase != ResizePhase::waiting;
+}
+
+inline bool is_rebalance(const Subscription::Intent& intent) { return intent.reason == IntentReason::rebalance; }
+
+// Whether the resize has to wait for another trade.
+bool is_busy(const State& state);
+bool is_halt(const RuleId& rule);
+
+// The whole lots by which the position is below the size of a late entry on this signal, unsigned.
+Quantity room_to_grow(const State& state, const SignalReceived& signal);
+
+// A step of follow_up(). Returns whether it emitted anything.
+bool advance_resize(const State& state, const Moment& moment, Outlet& out);
+
+// ---- folds (resize_folds.cpp) ----
+void see_signal_price(State& state, const SignalReceived& signal);
+// The following ones require `state.resize`.
+void begin_purchase(State& state, const SignalReceived& repeated);
+void note_in_resize(State& state, const IntentCreated& created);
+void note_in_resize(State& state, const EntriesCancelled& cancelled);
+void note_unfilled_in_resize(State& state, const IntentId& intent, const RuleId& rule, std::string_view reason, OrderCause cause);
+void note_trade_in_resize(State& state, int side_before);
+
+}  // namespace tally::wishes

@@ -1,0 +1,171 @@
+// The folds that start a resize, and that record the outcome of its attempts.
+#include <algorithm>
+#include <array>
+
+#include "actors/entry_obstacles.hpp"
+#include "actors/given_back.hpp"
+#include "actors/subscription/resize.hpp"
+
+namespace tally {
+namespace wishes {
+namespace {
+
+bool is_flat_by_choice(const State& state) {
+  if (state.entry_accepted || (state.heard && state.heard->by_operator)) return true;
+  // After a roll, only the reason is left. A halt or a withdrawal during the exit may have replaced it with its own.
+  if (held_flat(state) && state.missed && state.missed->intent == 0) return true;
+  constexpr std::array reasons{Code::FLATTENED,      Code::PROTECTIVE_STOP, Code::ACCEPTED,
+                               Code::DRIFT_ASSIGNED, Code::NO_FREE_SLOT,    Code::ORDER_RESOLVED};
+  return state.missed && std::ranges::any_of(reasons, [&](Code reason) { return state.missed->rule == reason; });
+}
+
+// Empty if the subscription is to try its purchase now.
+RuleId obstacle_to_purchase(const State& state, const ResizeDue& due) {
+  const auto direction = due.signal->direction.value;
+  if (!state.terms.active || state.ended || state.loss_exit) return rules::inactive;
+  if (is_busy(state) || state.pending || state.stage != Subscription::Stage::none) return Code::ORDER_OPEN;
+  if (direction == 0 || sign(held(state)) == -direction) return Code::SOURCE_FLAT;
+  if (held(state) != Quantity{} && !unwanted(state))
+    return can_be_sized(state) && room_to_grow(state, *due.signal) == Quantity{} ? Code::ALREADY_ENTERED : RuleId{};
+  if (due.stopped || is_flat_by_choice(state)) return Code::ACCEPTED;
+  return state.slot || equity(state, state.price) >= state.resize->minimum_unit ? RuleId{} : rules::vc_exhausted;
+}
+
+}  // namespace
+
+void see_signal_price(State& state, const SignalReceived& signal) {
+  see_price(state, signal.mark, signal.mark_source, signal.mark_at);
+  state.lot = signal.lot;
+  state.multiplier = multiplier_of(signal);
+  if (!state.currency_differs) see_rate(state, rate_or_zero(signal.rate));
+}
+
+// An open position keeps its stop ratio and its stop.
+void begin_purchase(State& state, const SignalReceived& repeated) {
+  const bool holds = held(state) != Quantity{};
+  if (state.stop && holds && state.stop->terms) state.stop->offered.reset();
+  const SignalReceived signal{state.resize->key,
+                              repeated.source,
+                              repeated.product,
+                              repeated.direction,
+                              holds && state.stop_loss_ratio ? state.stop_loss_ratio : repeated.stop_loss_ratio,
+                              repeated.received_at,
+                              repeated.mark,
+                              repeated.mark_source,
+                              repeated.mark_at,
+                              repeated.lot,
+                              repeated.multiplier,
+                              {},
+                              false,
+                              repeated.contract_size,
+                              repeated.rate,
+                              repeated.window};
+  Subscription::evolve(state, signal);
+  if (!state.resize) return;  // a stop holds it flat
+  state.entry_accepted = false;
+  state.resize->phase = state.stage == Subscription::Stage::none ? ResizePhase::due : ResizePhase::attempted;
+}
+
+void note_in_resize(State& state, const IntentCreated& created) {
+  Subscription::Resize& resize = *state.resize;
+  const bool converts = created.reason == IntentReason::conversion && created.signal == resize.key;
+  if (!is_resizing(state) ||
+      !(converts || created.reason == (is_growing(state) ? IntentReason::signal : IntentReason::rebalance)))
+    return;
+  resize.phase = ResizePhase::attempted;
+  resize.obstacle = {};
+  resize.converted = resize.converted || converts;
+  if (converts && is_growing(state)) state.pending.reset();
+  if (created.reason == IntentReason::rebalance) resize.size = abs(created.target);
+}
+
+// The end of a halt cancels entries too, which is the moment to try again.
+void note_in_resize(State& state, const EntriesCancelled& cancelled) {
+  Subscription::Resize& resize = *state.resize;
+  if (is_growing(state) && !works(state)) {
+    resize.obstacle = cancelled.rule;
+  } else if (resize.phase == ResizePhase::waiting && is_halt(resize.obstacle)) {
+    resize.phase = ResizePhase::attempted;
+    resize.obstacle = Code::ORDER_OPEN;
+  }
+}
+
+void note_unfilled_in_resize(State& state, const IntentId& intent, const RuleId& rule, std::string_view reason,
+                             OrderCause cause) {
+  Subscription::Resize& resize = *state.resize;
+  const bool is_latest = state.intent && state.intent->number == intent.number;
+  const bool is_own =
+      is_conversion(state, intent) ? resize.converted : is_latest && (is_growing(state) || is_rebalance(*state.intent));
+  if (resize.phase != ResizePhase::attempted || !resize.obstacle.empty() || !is_own) return;
+  const EntryObstacle* obstacle = temporary_obstacle(rule, reason, cause);
+  resize.obstacle = obstacle ? obstacle->code : rule;
+}
+
+// An entry that was sized after the request has used the new money already.
+void note_trade_in_resize(State& state, int side_before) {
+  Subscription::Resize& resize = *state.resize;
+  const bool has_turned = sign(held(state)) != side_before;
+  if (has_turned) resize.size.reset();
+  const bool has_entered =
+      has_turned && held(state) != Quantity{} && state.intent && state.intent->number > resize.intents_before;
+  if (!is_resizing(state) || (has_entered && is_purchase(resize.kind) && !is_growing(state))) state.resize.reset();
+}
+
+}  // namespace wishes
+
+void Subscription::evolve(State& state, const ResizeRequested& request, Row row) {
+  using namespace wishes;
+  if (request.investor != state.investor) return;
+  if (request.step == InvestmentStep::purchase && state.resize && state.resize->key == request.key) return;  // it has sold
+  const ResizeRow& mine = request.rows.at(row.index);
+  const bool was_buying = is_resizing(state) && (is_purchase(state.resize->kind) || state.resize->buys_afterwards);
+  Resize& resize = state.resize.emplace({mine.kind,
+                                         ResizePhase::waiting,
+                                         request.number,
+                                         request.key,
+                                         request.by,
+                                         request.at,
+                                         state.intents,
+                                         mine.capital,
+                                         {},
+                                         request.minimum_unit});
+  if (state.heard) state.heard->uncapped_size = {};
+  if (mine.kind == ResizeKind::rejoin) {
+    state.missed.reset();
+    state.entry_accepted = false;
+    if (state.heard) state.heard->by_operator = false;
+  }
+  if (is_purchase(mine.kind)) {
+    if (state.pending && !is_busy(state)) resize.phase = ResizePhase::attempted;  // its next attempt uses the new money
+    return;
+  }
+  if (mine.mark != Price{}) see_price(state, mine.mark, "rebalance", request.at);
+  if (!state.currency_differs) see_rate(state, mine.rate);
+  resize.phase = ResizePhase::due;
+  resize.surplus = equity(state, state.price) - mine.capital;
+  resize.buys_afterwards = was_buying && mine.kind == ResizeKind::release;
+  if (!was_buying || (!state.pending && !resize.buys_afterwards)) return;
+  end_pending_entry(state, rules::withdrawal, "its capital was reduced");
+  state.stage = Stage::none;
+  state.entry_size = {};
+}
+
+void Subscription::evolve(State& state, const ResizeDue& due) {
+  using namespace wishes;
+  if (due.source != state.source) return;
+  if (state.resize && state.resize->phase == ResizePhase::waiting) {
+    Resize& resize = *state.resize;
+    const bool has_rolled = due.product != state.product, buys = is_purchase(resize.kind);
+    if (!has_rolled) see_signal_price(state, *due.signal);
+    resize.obstacle = has_rolled ? Code::ORDER_OPEN : buys ? obstacle_to_purchase(state, due) : RuleId{};
+    if (due.stopped && !state.heard && resize.obstacle == Code::ACCEPTED)
+      state.missed = MissedEntry{Code::PROTECTIVE_STOP, "a protective stop has closed the source's position"};
+    if (buys && resize.obstacle.empty())
+      begin_purchase(state, *due.signal);
+    else
+      resize.phase = resize.obstacle.empty() ? ResizePhase::due : ResizePhase::attempted;
+  }
+  if (state.stop) state.stop->offered.reset();
+}
+
+}  // namespace tally
