@@ -128,6 +128,8 @@ void Investor::follow_up(const State& state, const Moment& moment, Out<Events>& 
 
 void Investor::evolve(State& state, const InvestorClosingStarted& started) {
   state.closing = Closing{started.key, started.minimum_unit, {started.subscriptions.begin(), started.subscriptions.end()}};
+  for (auto& [subscription, holding] : state.holdings)
+    if (holding.plan) holding.plan = PlanLink{.retired = true};
   if (state.withdrawal) return state.withdrawal.reset();  // it has restarted
   state.answered.remember({{}, started.key}, started.at, closing_content());
 }

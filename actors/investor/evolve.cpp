@@ -1,5 +1,7 @@
 // How an investor records what happened. Nothing here judges.
 #include "actors/investor/groups.hpp"
+#include "actors/investor/portfolio.hpp"
+#include "actors/plan_keys.hpp"
 #include "actors/stake_changes.hpp"
 #include "actors/transfer_keys.hpp"
 #include "messages/assert.hpp"
@@ -17,6 +19,7 @@ Investor::Holding& holding_of(State& state, SubscriptionId subscription) {
 }
 
 void remember(State& state, const IdempotencyKey& key, Time at, Investor::Content content) {
+  if (is_plan_step(key)) return;
   const Symbol scope = content.subscription.symbol();   // empty for deposits and withdrawals
   state.answered.remember({scope, key}, at, std::move(content));
 }
@@ -122,7 +125,8 @@ void Investor::evolve(State& state, const CapitalReleased& released) {
   state.unallotted += released.amount;
   if (!state.withdrawal || state.withdrawal->key != released.key) {
     if (holding.group) state.groups.at(*holding.group).pool += released.amount;
-    else state.released.add(fingerprint_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
+    else if (!is_plan_step(released.key))
+      state.released.add(fingerprint_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
     fit_pools(state);
     return;
   }
@@ -210,6 +214,7 @@ void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
 
 void Investor::evolve(State& state, const SubscriptionUpdated& updated) {
   Holding& holding = state.holdings[updated.subscription];
+  note_in_link(holding, updated);
   const bool moved = updated.version > 1 && holding.product != updated.product;
   if (moved) {
     forget_terms(holding.stake);
@@ -246,6 +251,7 @@ void Investor::evolve(State& state, const CapitalAllotted& allotted) {
   TALLY_ASSERT(state.unallotted >= Money{});
   Money* const pool = holding.group ? &state.groups.at(*holding.group).pool : nullptr;
   if (pool) *pool -= std::min(*pool, allotted.amount);  // a write-off repays a member's debt from free cash
+  else if (is_plan_step(allotted.key)) return;
   else if (Content* addition = state.answered.find({allotted.subscription.symbol(), allotted.key})) addition->amount = allotted.amount;
   else remember(state, allotted.key, allotted.at, {Asked::allotment, allotted.subscription, {}, {}, allotted.amount, false, {}});
 }

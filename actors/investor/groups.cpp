@@ -6,6 +6,7 @@
 
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
+#include "actors/plan_keys.hpp"
 #include "actors/rule_changes.hpp"
 #include "messages/codes.hpp"
 
@@ -14,8 +15,6 @@ namespace tally {
 using namespace investor_checks;
 
 namespace {
-
-constexpr std::int64_t group_wait_ms_max = 30 * (ns_per_day / ns_per_ms);
 
 std::size_t group_size_max(const Moment& moment) { return allows_wide_groups(moment.rules) ? group_products_max : 500; }
 
@@ -90,9 +89,7 @@ Denial judge_new_group(const Investor::State& state, const AddGroup& command, co
   if (state.groups.contains(command.group)) return {Code::GROUP_EXISTS, "a group with this name already exists"};
   if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
   if (Denial denial = judge_slots(command.slots, moment)) return denial;
-  for (const std::int64_t ms : {command.timing.window_ms, command.timing.exit_wait_ms})
-    if (ms < 0 || ms > group_wait_ms_max)
-      return group_out_of_range("the window and the wait for exits must be from 0 to 30 days");
+  if (Denial denial = judge_timing(command.timing)) return denial;
   if (Denial denial = judge_terms(command.terms, moment)) return denial;
   if (command.by_investor)
     if (Denial denial = judge_by_ceiling(command.terms, ceiling_of_new(state))) return denial;
@@ -187,7 +184,7 @@ void Investor::evolve(State& state, const GroupUpdated& updated) {
   group.same_open = updated.same_open;
   group.minimum_unit = updated.minimum_unit;
   group.pool += updated.capital;
-  state.answered.remember({{}, updated.key}, updated.at, group_content(updated.digest));
+  if (!is_plan_step(updated.key)) state.answered.remember({{}, updated.key}, updated.at, group_content(updated.digest));
 }
 
 }  // namespace tally

@@ -5,7 +5,7 @@
 //   slots      a request is granted only while fewer members than slots hold or exit a position
 //   answered   each request that is not withdrawn gets one SlotAssigned, at most window_ms + exit_wait_ms after the first one.
 //              If the market of an exit stays closed, the wait lasts until closed_market_wait_ns after its last price
-//   no resize  capital moves to a member only with its entry
+//   no resize  capital moves to a member only with its entry, or by a plan (investing.cpp)
 #pragma once
 
 #include <algorithm>

@@ -40,16 +40,17 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 10;
+  static constexpr int reducer_version = 11;
   using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
                         BalancesImported, CloseInvestor, SubscriptionExited, MarginUpdated, ShortfallWrittenOff,
-                        ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied, LeaverPayoutDue>;
+                        ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied, LeaverPayoutDue,
+                        PlanFollowed, InvestmentDue>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
                         BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
-                        InvestorOpened, InvestorClosingStarted, InvestorClosed,
+                        InvestorOpened, InvestorClosingStarted, InvestorClosed, ResizeRequested,
                         GroupUpdated, SlotAssigned, DeadlineSet, ApprovalRequested, ApprovedWithdrawalDenied, AlertTriggered>;
 
   // What comes in at once, and lies unallotted: so sums over a hundred thousand investors, and what they may hold with leverage,
@@ -79,6 +80,13 @@ struct Investor {
     std::string text() const;
   };
 
+  // The tie of a subscription to the investor's plan.
+  struct PlanLink {
+    SubscriptionTerms limits{Ratio::whole(1), leverage_max, {}, {}, false, true};  // the lower settings that a person has chosen
+    bool retired = false;     // a rebalance or a closing has deactivated it, and a plan may activate it again
+    ProductId rolled_from{};  // the plan may still name this contract
+  };
+
   // A subscription as its investor sees it: what it holds is the subscription's own, mirrored here to plan withdrawals with.
   struct Holding {
     SignalSourceId source;
@@ -96,6 +104,7 @@ struct Investor {
     bool auto_convert = false;
     std::optional<GroupId> group{};
     SlotStatus slot = SlotStatus::free;
+    Boxed<PlanLink> plan{};
 
     // Shares from a merger belong to the group until they are sold, but their subscription is no member and uses no slot.
     bool is_member_of(GroupId name) const { return group == name && source != delivery_source(); }
@@ -191,6 +200,8 @@ struct Investor {
   static void decide(const State&, const BooksAmended&, const Moment&, Out<Events>&);
   static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PlanFollowed&, const Moment&, Out<Events>&);
+  static void decide(const State&, const InvestmentDue&, Row, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const CapitalReleased&);
@@ -208,6 +219,8 @@ struct Investor {
   static void evolve(State&, const PositionsConverted&, Row);
   static void evolve(State&, const PositionsSettled&, Row);
   static void evolve(State&, const SlotUpdated&);
+  static void evolve(State&, const PlanFollowed&);
+  static void evolve(State&, const InvestmentDue&);
   static void evolve(State&, const SubscriptionExited&);
   static void evolve(State& state, const TransferPolicyApplied& applied) { state.transfer_control = applied.policy.control(); }
 
@@ -222,6 +235,7 @@ struct Investor {
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const LotsReceived&) {}
+  static void evolve(State&, const ResizeRequested&) {}
   static void evolve(State&, const InvestorOpened&) {}
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State& state, const InvestorClosed&) { state.closing.reset(); }
@@ -238,7 +252,8 @@ BOOST_DESCRIBE_ENUM(Investor::Asked, deposit, withdrawal, subscription, terms, a
 BOOST_DESCRIBE_STRUCT(Investor::Content, (), (what, subscription, source, product, amount, immediate, terms, entry, digest))
 BOOST_DESCRIBE_STRUCT(Investor::Holding, (),
                       (source, product, terms, version, allotted, buffer, stake, ceiling, entry, loss_limit, currency,
-                       currency_differs, auto_convert, group, slot))
+                       currency_differs, auto_convert, group, slot, plan))
+BOOST_DESCRIBE_STRUCT(Investor::PlanLink, (), (limits, retired, rolled_from))
 BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
 BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end, wait_end, same_open))
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),

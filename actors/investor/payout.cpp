@@ -183,8 +183,9 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   std::vector<WithdrawalRow> rows;
   if (due.immediate)
     rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{}, moment);
-  // The other investors would otherwise bear the exchange rate risk of a leaver's shortfall.
-  const bool leaves_debt = pays_leavers(moment.rules) && state.closing && virtual_capital(state) < receivables(state);
+  // The other investors would otherwise bear the exchange rate risk of a leaver's debt. Held-back equity does not cover it.
+  const bool lacks_cover = virtual_capital(state) < receivables(state) || (cleared.held_back > Money{} && payable == Money{});
+  const bool leaves_debt = pays_leavers(moment.rules) && state.closing && lacks_cover;
   if (due.immediate && rows.empty() && (leaves_debt || covered < std::min(due.asked, payable)))
     rows = payout::rows_to_repay(state, due, moment);
   if (rows.empty() && cleared.sales_only) return out(payout::clearance_for(due, moment, true));

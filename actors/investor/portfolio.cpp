@@ -1,0 +1,193 @@
+#include "actors/investor/portfolio.hpp"
+
+#include <algorithm>
+
+#include "actors/plan_keys.hpp"
+#include "actors/stake_changes.hpp"
+
+namespace tally {
+namespace {
+
+// None is no cap.
+std::optional<Money> lower_cap(const std::optional<Money>& one, const std::optional<Money>& other) {
+  return one && other ? std::min(one, other) : std::max(one, other);
+}
+
+// A setting that was lowered becomes a limit. One that was raised stays a limit only below its ceiling.
+void note_chosen_terms(SubscriptionTerms& limits, const SubscriptionTerms& before, const SubscriptionTerms& after,
+                       const SubscriptionTerms& ceiling) {
+  const SubscriptionTerms unlimited = Investor::PlanLink{}.limits;
+  for (const auto ratio : {&SubscriptionTerms::risk_fraction, &SubscriptionTerms::leverage_max})
+    if (after.*ratio != before.*ratio)
+      limits.*ratio = (after.*ratio < std::max(before.*ratio, ceiling.*ratio) ? after : unlimited).*ratio;
+  for (const auto cap : {&SubscriptionTerms::loss_max, &SubscriptionTerms::notional_max})
+    if (after.*cap != before.*cap) limits.*cap = after.*cap;
+  for (const auto flag : {&SubscriptionTerms::stop_required, &SubscriptionTerms::active})
+    if (after.*flag != before.*flag) limits.*flag = after.*flag;
+}
+
+// Matches each holding with at most one part.
+class PartMatcher {
+ public:
+  explicit PartMatcher(const Investor::State& state) : state_(state), is_taken_(state.holdings.size()) {}
+
+  PlanPortfolio::Part match(const PlanPart& planned) {
+    PlanPortfolio::Part part{&planned};
+    const auto best = best_match(planned);
+    if (best && planned.slots > 0) {
+      match_group(*at(*best).group, part);
+    } else if (best) {
+      part.members.push_back(take(*best, true));
+    } else {
+      for (const ProductId product : planned.products) part.members.push_back({{}, product});
+    }
+    part.equity = part.pool;
+    for (const PlanPortfolio::Member& member : part.members) {
+      part.equity += member.equity;
+      part.is_active = part.is_active || (member.is_listed && member.is_active() && (member.holding || !best));
+    }
+    // A group that was deactivated stays so when it gets new products, but not when all its products are replaced.
+    if (std::ranges::none_of(part.members,
+                             [](const PlanPortfolio::Member& member) { return member.holding && member.is_listed; }))
+      part.is_active = true;
+    return part;
+  }
+
+  std::vector<PlanPortfolio::Member> rest() {
+    std::vector<PlanPortfolio::Member> others;
+    for (std::size_t i = 0; i < is_taken_.size(); ++i)
+      if (!is_taken_[i]) others.push_back(take(i, false));
+    return others;
+  }
+
+ private:
+  const Investor::Holding& at(std::size_t index) const { return state_.holdings.nth(index)->second; }
+
+  PlanPortfolio::Member take(std::size_t index, bool is_listed) {
+    is_taken_[index] = true;
+    const auto& [subscription, holding] = *state_.holdings.nth(index);
+    return {subscription, holding.product, &holding, equity(holding.stake, mark_of(state_, holding.product)), is_listed};
+  }
+
+  // It prefers one that belongs to the plan already, then an active one, and then one with capital.
+  std::optional<std::size_t> best_match(const PlanPart& planned) const {
+    const ProductId product = planned.products.front();
+    const auto rank = [&](std::size_t i) {
+      return std::tuple(at(i).plan.has_value(), at(i).terms.active, at(i).product == product,
+                        !at(i).plan || at(i).plan->rolled_from.empty(),
+                        at(i).stake.cash != Money{} || at(i).stake.position != Quantity{});
+    };
+    std::optional<std::size_t> best;
+    for (std::size_t i = 0; i < is_taken_.size(); ++i) {
+      const Investor::Holding& holding = at(i);
+      if (is_taken_[i] || holding.source != planned.source || holding.group.has_value() != (planned.slots > 0)) continue;
+      if (!holding.group && holding.product != product && !(holding.plan && holding.plan->rolled_from == product)) continue;
+      if (!best || rank(i) > rank(*best)) best = i;
+    }
+    return best;
+  }
+
+  void match_group(GroupId group, PlanPortfolio::Part& part) {
+    part.group = group;
+    part.pool = state_.groups.at(group).pool;
+    boost::container::flat_set<ProductId> missing(part.planned->products.begin(), part.planned->products.end());
+    for (std::size_t i = 0; i < is_taken_.size(); ++i) {
+      const Investor::Holding& holding = at(i);
+      if (holding.group != group) continue;
+      const bool is_listed = holding.is_member_of(group) && (missing.erase(holding.product) > 0 ||
+                                                             (holding.plan && missing.erase(holding.plan->rolled_from) > 0));
+      part.members.push_back(take(i, is_listed));
+    }
+    for (const ProductId product : missing) part.members.push_back({{}, product});
+  }
+
+  const Investor::State& state_;
+  boost::container::small_vector<bool, 16> is_taken_;
+};
+
+void link_matching_holdings(Investor::State& state, const InvestmentPlan& plan) {
+  if (std::ranges::all_of(state.holdings,
+                          [](const auto& entry) { return entry.second.plan && entry.second.plan->rolled_from.empty(); }))
+    return;
+  const PlanPortfolio portfolio = portfolio_of(state, plan);
+  for (const PlanPortfolio::Part& part : portfolio.parts)
+    for (const PlanPortfolio::Member& member : part.members) {
+      if (member.holding && member.holding->plan && !member.holding->stake.contract &&
+          std::ranges::count(part.planned->products, member.product) > 0)
+        state.holdings.at(member.subscription).plan->rolled_from = {};  // the plan names its present product
+      if (!member.is_listed || !member.holding || member.holding->plan) continue;
+      // An operator's risk and leverage give way to the plan's. Lower caps stay, and so does each choice below the ceiling.
+      Investor::Holding& holding = state.holdings.at(member.subscription);
+      SubscriptionTerms& limits = holding.plan.emplace().limits;
+      note_chosen_terms(limits, holding.ceiling, holding.terms, holding.ceiling);
+      for (const auto cap : {&SubscriptionTerms::loss_max, &SubscriptionTerms::notional_max})
+        if (lower_cap(holding.terms.*cap, part.planned->terms.*cap) != part.planned->terms.*cap) limits.*cap = holding.terms.*cap;
+      limits.active = holding.terms.active;
+    }
+}
+
+}  // namespace
+
+PlanPortfolio portfolio_of(const Investor::State& state, const InvestmentPlan& plan) {
+  PlanPortfolio portfolio;
+  PartMatcher matcher(state);
+  for (const PlanPart& planned : plan.parts) portfolio.parts.push_back(matcher.match(planned));
+  portfolio.others = matcher.rest();
+  for (const PlanPortfolio::Member& other : portfolio.others)
+    if (const auto& group = other.holding->group;
+        group && other.is_dropped() && std::ranges::count(portfolio.dropped_groups, *group) == 0)
+      portfolio.dropped_groups.push_back(*group);
+  return portfolio;
+}
+
+SubscriptionTerms planned_ceiling(const Investor::State& state, const PlanPart& part) {
+  SubscriptionTerms ceiling = part.terms;
+  ceiling.risk_fraction = state.risk_ceiling.value_or(ceiling.risk_fraction);
+  ceiling.leverage_max = state.leverage_ceiling.value_or(ceiling.leverage_max);
+  return ceiling;
+}
+
+SubscriptionTerms planned_terms(const Investor::State& state, const PlanPart& part, const Investor::Holding* holding) {
+  const SubscriptionTerms ceiling = planned_ceiling(state, part);
+  const SubscriptionTerms limits = holding && holding->plan ? holding->plan->limits : Investor::PlanLink{}.limits;
+  return {std::min({part.terms.risk_fraction, ceiling.risk_fraction, limits.risk_fraction}),
+          std::min({part.terms.leverage_max, ceiling.leverage_max, limits.leverage_max}),
+          lower_cap(part.terms.loss_max, limits.loss_max),
+          lower_cap(part.terms.notional_max, limits.notional_max),
+          part.terms.stop_required || limits.stop_required,
+          true};
+}
+
+void note_in_link(Investor::Holding& holding, const SubscriptionUpdated& updated) {
+  if (is_plan_step(updated.key)) {
+    if (!holding.plan) holding.plan.emplace();
+    holding.plan->retired = !updated.terms.active;
+    return;
+  }
+  if (!holding.plan) return;
+  if (holding.plan->retired && updated.terms.active) return holding.plan.reset();  // a person wants it beside the plan
+  const bool is_switched_off = holding.ceiling.active && !updated.ceiling.value_or(updated.terms).active;  // by an operator
+  if (is_switched_off && !holding.terms.active) holding.plan->limits.active = false;
+  // A plan follows only contracts, so it still names the first of several shares.
+  if (updated.previous_product && (holding.stake.contract || holding.plan->rolled_from.empty()))
+    holding.plan->rolled_from = *updated.previous_product;
+  note_chosen_terms(holding.plan->limits, holding.terms, updated.terms, updated.ceiling.value_or(updated.terms));
+}
+
+void Investor::evolve(State& state, const PlanFollowed& followed) {
+  if (!followed.plan.name.empty()) return link_matching_holdings(state, followed.plan);
+  for (auto& [subscription, holding] : state.holdings)
+    if (holding.plan && !holding.plan->retired) holding.plan.reset();
+}
+
+void Investor::evolve(State& state, const InvestmentDue& due) {
+  for (auto& [subscription, holding] : state.holdings) {
+    const auto mark = std::ranges::lower_bound(due.marks, holding.product, {}, &ProductMark::product);
+    if (mark == due.marks.end() || mark->product != holding.product) continue;
+    state.marks[holding.product] = mark->price;
+    if (!holding.currency_differs) see_rate(holding.stake, mark->rate);
+  }
+  link_matching_holdings(state, due.plan);
+}
+
+}  // namespace tally
