@@ -157,6 +157,18 @@ inline void to_instructed_products(const InstructionsApplied& applied, Keys& out
   for (const ProductId product : applied.products) out(product);
 }
 
+inline void purchases_to_products(const ResizeRequested& request, Keys& out) {
+  for (std::uint32_t i = 0; i < request.rows.size(); ++i)
+    if (is_purchase(request.rows[i].kind)) out(request.rows[i].product, i);
+}
+inline void to_resizing(const ResizeDue& due, Keys& out) { to_subscribers(*due.signal, out); }
+inline void if_sales(const ResizeRequested& request, Keys& out) {
+  if (request.step == InvestmentStep::sale) out(out.shard());
+}
+inline void if_sale(const ResizeEnded& ended, Keys& out) {
+  if (!is_purchase(ended.kind)) out(out.shard());
+}
+
 }  // namespace tally::keys
 
 namespace tally {
@@ -320,7 +332,7 @@ using AccountTopology = Topology<
         decides<PayoutCleared, Investor, keys::of_investor>,
         decides<PayoutHeld, Investor, keys::of_investor>,
         decides<PayoutHeld, Reconciliation, keys::if_querying>,
-        folds<WithdrawalSettled, Treasury, keys::of_account>,
+        decides<WithdrawalSettled, Treasury, keys::of_account>,
         decides<ConfirmPrice, Treasury, keys::of_account>,
         decides<PriceReached, Treasury, keys::to_treasury>,
         folds<ShortfallUpdated, Investor, keys::of_investor>,
@@ -384,6 +396,20 @@ using AccountTopology = Topology<
         decides<ChangeGroup, Investor, keys::of_investor>,
         decides<SlotUpdated, Investor, keys::of_investor>,
         decides<SlotAssigned, Subscription, keys::of_subscription>,
+        // plans
+        decides<SetPlan, Treasury, keys::of_account>,
+        decides<FollowPlan, Treasury, keys::of_account>,
+        decides<KeepCash, Treasury, keys::of_account>,
+        decides<RebalanceInvestors, Treasury, keys::of_account>,
+        decides<PlanFollowed, Investor, keys::of_investor>,
+        decides<InvestmentDue, Investor, keys::rows_to_investors>,
+        decides<ResizeRequested, Signal, keys::purchases_to_products>,
+        decides<ResizeRequested, Subscription, keys::rows_to_holders>,
+        folds<ResizeRequested, Treasury, keys::if_sales>,
+        decides<ResizeDeferred, Signal, keys::of_product>,
+        decides<ResizeDue, Subscription, keys::to_resizing>,
+        folds<ResizeDue, RiskAuthority, keys::of_account>,
+        decides<ResizeEnded, Treasury, keys::if_sale>,
         // opening balances, and closing an investor
         decides<ImportBalances, Treasury, keys::of_account>,
         decides<BalancesImported, Investor, keys::rows_to_investors>,

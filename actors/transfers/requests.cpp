@@ -55,7 +55,8 @@ std::string guarded_change_content(const GuardedCommand& command) {
     for (const FeeTerms& terms : command.fees->terms)
       text += fill_placeholders(" {} {} {} {} {} {}", {std::to_string(static_cast<int>(terms.kind)), terms.rate.text(),
                                                        std::string(terms.recipient.text()), std::string(terms.investor.text()),
-                                                       std::string(terms.source.text()), std::to_string(terms.period_months)});
+                                                       std::string(terms.source.text()), std::to_string(terms.period_months)}) +
+              (terms.hurdle ? " hurdle " + terms.hurdle->text() : "");
     return text;
   }
   if (command.ceiling) return "leverage " + command.ceiling->leverage_max.value_or(Ratio{}).text();
@@ -199,6 +200,10 @@ void Transfers::decide(const State& state, const BookingHeld& held, const Moment
   if (held.amendment) {
     transfer.kind = TransferKind::amendment;
     transfer.approval_reason = "it changes past interest, fees or balances";
+  }
+  if (held.plan || held.following) {
+    transfer.kind = TransferKind::plan;
+    transfer.approval_reason = "it decides how investors' money is invested";
   }
   if (held.opening) {
     transfer.kind = TransferKind::opening;

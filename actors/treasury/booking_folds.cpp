@@ -7,6 +7,7 @@
 #include "actors/treasury/amendments.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/instructions.hpp"
+#include "actors/treasury/plans.hpp"
 #include "actors/treasury/write_off.hpp"
 #include "actors/venue_operator.hpp"
 #include "actors/treasury/booking_edits.hpp"
@@ -72,6 +73,8 @@ void note_opening_lots(TreasuryState& state, const PositionsConverted& event) {
 std::uint32_t held_digest(const BookingHeld& held) {
   if (held.reverses) return reversal_digest(*held.reverses);
   if (held.instructions) return instruction_digest(*held.instructions);
+  if (held.plan) return plan_digest(*held.plan);
+  if (held.following) return plan_digest(*held.following);
   if (held.opening) return opening_digest(held.opening->rows);
   if (held.write_off) return write_off_digest(held.write_off->investor, held.write_off->undo);
   return held.amendment ? amendment_digest(*held.amendment) : charge_digest(*held.charge);
@@ -265,6 +268,7 @@ void restore_holder(TreasuryState& state, const DriftResolved& reversal) {
 void Treasury::evolve(State& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   note_step_in_doubt(state, updated);
+  note_in_plans(state, updated);
   const BookingKind kind = transfer.is_recorded_deposit() ? BookingKind::deposit : BookingKind::withdrawal;
   if ((kind != BookingKind::deposit && transfer.kind != TransferKind::withdrawal) ||
       transfer.status < TransferStatus::collected || transfer.status > TransferStatus::confirmed)
@@ -283,6 +287,7 @@ void Treasury::evolve(State& state, const TransferUpdated& updated) {
 }
 
 void Treasury::evolve(State& state, const BookingReversed& reversed) {
+  note_in_plans(state, reversed);
   if (Booking* booking = kept_booking(state.bookings, reversed.booking)) booking->reversed_by = reversed.key;
   const std::uint64_t key = fingerprint_of(reversed.key.text());
   if (!state.bookings.keys.find(key)) state.bookings.keys.add(key, reversal_digest(reversed.booking));

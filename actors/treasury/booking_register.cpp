@@ -53,8 +53,8 @@ BookedRow& booked_row(BookingRegister& bookings, Booking& booking, const CashPla
 }
 
 BookedFee& booked_fee(BookingRegister& bookings, Booking& booking, const FeeBalance& balance) {
-  const auto [fee, is_new] =
-      booking.fees.try_emplace({balance.investor, balance.kind, balance.source}, BookedFee{balance.recipient, balance.rate});
+  const auto [fee, is_new] = booking.fees.try_emplace({balance.investor, balance.kind, balance.source},
+                                                      BookedFee{balance.recipient, balance.rate, {}, balance.hurdle_rate()});
   if (is_new) ++bookings.rows;
   return fee->second;
 }

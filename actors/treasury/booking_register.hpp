@@ -48,8 +48,9 @@ struct BookedFee {
   InvestorId recipient{};
   Ratio rate{};
   Money charged{};
+  Ratio hurdle_rate{};
 };
-BOOST_DESCRIBE_STRUCT(BookedFee, (), (recipient, rate, charged))
+BOOST_DESCRIBE_STRUCT(BookedFee, (), (recipient, rate, charged, hurdle_rate))
 
 using CashPlace = std::pair<InvestorId, SubscriptionId>;
 

@@ -15,6 +15,7 @@
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/instructions.hpp"
 #include "actors/treasury/leavers.hpp"
+#include "actors/treasury/plans.hpp"
 #include "actors/treasury/postings.hpp"
 #include "actors/wording.hpp"
 #include "market/calendar/civil_day.hpp"
@@ -258,6 +259,7 @@ void Treasury::decide(const State& state, const ProductDefined& product, const M
 
 void Treasury::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
+  if (reached.name == investment_deadline) return make_due_investments(draft);
   if (reached.name == treasury_deadline::day_end)
     end_day(state, reached.at, draft);
   else if (reached.name.starts_with(treasury_deadline::fact))

@@ -9,6 +9,7 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/close_out.hpp"
 #include "actors/treasury/leavers.hpp"
+#include "actors/treasury/plans.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
@@ -108,10 +109,17 @@ void note_payables(const HeldMarket& market, Money amount, ProRataBasis basis, U
 
 // If positions have changed since a payment that longs and shorts share, its shares are not known here and have no bound.
 void note_unknown_payables(const HeldMarket& market, Time at, UnassignedDrift& drift) {
-  const auto traded_since = [at](const auto& holder) { return holder.second.traded_at > at; };
-  if (market.holders.size() < 2 || std::ranges::none_of(market.holders, traded_since)) return;
+  if (market.holders.size() < 2) return;
   for (const auto& [subscription, holder] : market.holders)
     if (holder.held_since(at)) drift.payable[holder.investor] = boundary::amount_max;
+}
+
+// News of a trade changes who held the product at each later payment.
+void note_late_trade(TreasuryState& state, ProductId product, Time traded_at) {
+  if (!doubts_shares_after_late_fill(state.rules)) return;
+  for (auto& [number, drift] : state.drifts)
+    if (drift.shared_by_both_sides && drift.product == product && traded_at < drift.origin.last_at)
+      note_unknown_payables(state.markets.at(product), drift.origin.first_at, drift);
 }
 
 // The `amount` of a position drift without a price: the worst result that its trades may have had, <= 0. Its net quantity does
@@ -171,6 +179,7 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
     for (auto& [product, listed] : state.facts.by_product) listed.newest_under_rules_6 = listed.newest_booked;
   state.rules = started.rules;
   state.instructions.live_clock = started.live_clock;
+  state.plans.timer_set = false;  // a wrong clock may have set it far ahead
   for (auto& [product, doubt] : state.instructions.doubts) doubt.at = std::min(doubt.at, started.at);
   if (started.set_back_ns > 0 || boundary::is_future(Time{state.reserves.today * ns_per_day}, started.at))
     forget_days_after(state.reserves, started.at);
@@ -189,7 +198,10 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
 
 void Treasury::evolve(State& state, const MarkCaptured& mark) { take_mark(state, mark.product, mark.price, mark.at, mark.rate); }
 
-void Treasury::evolve(State& state, const DeadlineReached& reached) { record_ended_days(state, reached.at); }
+void Treasury::evolve(State& state, const DeadlineReached& reached) {
+  record_ended_days(state, reached.at);
+  if (reached.name == investment_deadline) state.plans.timer_set = false;
+}
 
 void Treasury::evolve(State& state, const MarketHoursReported& hours) { state.markets[hours.product].closure = hours.closure; }
 
@@ -207,6 +219,7 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   book.product = updated.product;
   book.leverage_max = updated.terms.leverage_max;
   book.in_group = updated.group.has_value();
+  note_in_plans(state, updated);
 }
 
 void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
@@ -221,6 +234,7 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
     state.supplements.awaited.erase(moved.investor);  // an operator is correcting the payout
   note_flow_in_doubt(state, moved);
   note_booking(state, moved);
+  note_in_plans(state, moved);
   const InvestorIndex investor = open_account(state, moved.investor);
   // An uncovered reserve is shared like a shortfall, so a withdrawal must not shift its shares either.
   if (state.insolvent.empty() && uncovered_reserves(state, moved.at).empty())
@@ -258,7 +272,10 @@ void Treasury::evolve(State& state, const TransferPolicyApplied& applied) {
   state.bookings.approval_above = state.second_approval ? applied.policy.approval_above : std::nullopt;
 }
 
-void Treasury::evolve(State& state, const FillSplit& fill) { book_trade(state, fill, fill.price, fill.at, fill.at); }
+void Treasury::evolve(State& state, const FillSplit& fill) {
+  book_trade(state, fill, fill.price, fill.at, fill.at);
+  note_late_trade(state, fill.batch.product, fill.at);
+}
 
 void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
   book_trade(state, cross, cross.mid, cross.mid_at, cross.mid_at + cross_delay_ns);
@@ -270,6 +287,7 @@ void Treasury::evolve(State& state, const FillCorrected& corrected) {
   HolderLedger ledger(state, corrected.product, corrected.at, corrected.currency);
   for (const CorrectedRow& row : corrected.rows)
     ledger.book(row.intent.subscription, row.investor, corrected.change_of(row.quantity), row.cash);
+  if (corrected.change_of(corrected.quantity) != Quantity{}) note_late_trade(state, corrected.product, Time{INT64_MIN});
 }
 
 void Treasury::evolve(State& state, const ReportMismatched& report) {
@@ -289,6 +307,7 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
     added -= before.mapped().amount;
     drift.payable = std::move(before.mapped().payable);
     drift.charges = before.mapped().charges;
+    drift.shared_by_both_sides = before.mapped().shared_by_both_sides;
     if (found.kind == DriftKind::cash) drift.quantity = before.mapped().quantity;
     if (tracks_unknown_results(state.rules) && found.kind == DriftKind::position && !origin.cash)
       drift.amount = worst_drift_result(state, before.mapped(), drift);
@@ -299,7 +318,11 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
   if (by_position && added < Money{}) drift.charges -= added;
   const ProRataBasis basis = basis_named_by(found.cause).value_or(ProRataBasis::net_side);
   if (by_position) note_payables(market->second, added, basis, drift);
-  if (by_position && basis == ProRataBasis::all_holders) note_unknown_payables(market->second, origin.last_at, drift);
+  if (by_position && basis == ProRataBasis::all_holders) {
+    drift.shared_by_both_sides = true;
+    const auto traded_since = [&](const auto& holder) { return holder.second.traded_at > origin.last_at; };
+    if (std::ranges::any_of(market->second.holders, traded_since)) note_unknown_payables(market->second, origin.last_at, drift);
+  }
   state.drifts.insert_or_assign(found.drift, std::move(drift));
 }
 
@@ -350,6 +373,7 @@ void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
     state.cash_check = *completed.cash;
   }
   note_missing_cash(state, missing_before);
+  note_in_plans(state, completed);
   std::uint64_t known = state.cash_check.missing > Money{} ? 1 : 0;
   for (const auto& [number, drift] : state.drifts) known += drift.kind == DriftKind::position ? 1 : 0;
   if (completed.differences > known) {
@@ -365,6 +389,7 @@ void Treasury::evolve(State& state, const EntityStopped& stopped) { state.stoppe
 
 // The reports that were queued take several steps to arrive here.
 void Treasury::evolve(State& state, const EntityResumed& resumed) {
+  state.plans.timer_set = false;  // its deadline may have been quarantined
   if (state.stopped.erase(resumed.entity) > 0 && must_wait_for(TreasuryCommand::payout, resumed.entity.kind))
     state.unverified = BrokerDoubt{};
 }

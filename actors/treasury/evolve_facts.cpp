@@ -1,9 +1,11 @@
 // The treasury's folds of its own facts and fees.
 #include "actors/epoch.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/plans.hpp"
 #include "actors/treasury/reserves.hpp"
 #include "actors/treasury/write_off.hpp"
 
@@ -52,6 +54,7 @@ void price_delivery(TreasuryState& state, const PositionsConverted& event) {
 
 void Treasury::evolve(State& state, const DeadlineSet& set) {
   if (set.name == treasury_deadline::day_end) state.day_end = set.at;
+  if (set.name == investment_deadline) state.plans.timer_set = true;
   if (set.name.starts_with(treasury_deadline::expiry))
     state.markets[ProductId(set.name.substr(treasury_deadline::expiry.size()))].expiry_deadline = set.at;
 }
@@ -77,6 +80,9 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
   note_income_in_proof(state, cash);
   state.sequence = cash.sequence;
   for (const CashRow& row : cash.rows) {
+    // A fee that is paid after a waiting day's end, such as a leaver's, still earns its payer that day's interest.
+    if (is_fee(cash.kind) && row.cash != Money{} && dates_fee_payments(state.rules))
+      state.waiting.note({.at = cash.effective_at, .investor = row.investor, .cash = row.cash, .unpaid = -row.cash});
     if (row.subscription.empty()) {
       const InvestorIndex investor = open_account(state, row.investor);
       state.accounts[investor].unpaid += row.receivable - row.payable;

@@ -79,7 +79,8 @@ class InvestorAssessment {
       Stake stake = stake_of(state_, book);
       stake.payable -= placed_on(subscription);
       const Price mark = mark_of(state_, book);
-      const Money free = std::min(book.cash, free_cash(stake, abs(stake.position), mark, book.leverage_max));
+      Money free = free_cash(stake, abs(stake.position), mark, book.leverage_max);
+      if (!request_.may_borrow || !state_.allows_credit || book.leverage_max <= Ratio::whole(1)) free = std::min(free, book.cash);
       Stake measured = &valued_ == &state_ ? stake : stake_of(valued_, valued_.book_of(subscription));
       measured.payable = stake.payable;
       sources_.push_back({subscription, book.source, equity(measured, mark_of(valued_, book)), whole(at_least_zero(free))});
@@ -117,7 +118,10 @@ class InvestorAssessment {
     const FeeTerms* terms = fee_terms_of(state_.fees, {investor_, balance.kind, balance.source});
     if (!terms) return FeeTermsChange::none;  // an imported high-water mark waits for them
     const Ratio rate = terms->recipient == investor_ ? Ratio{} : terms->rate;
-    if (rate == balance.rate && terms->recipient == balance.recipient) return FeeTermsChange::none;
+    std::optional<FeeHurdle> hurdle;
+    if (rate > Ratio{} && terms->hurdle_rate() > Ratio{}) hurdle = FeeHurdle{terms->hurdle_rate(), balance.accrued_hurdle()};
+    if (rate == balance.rate && terms->recipient == balance.recipient && hurdle == balance.hurdle) return FeeTermsChange::none;
+    balance.hurdle = hurdle;
     balance.rate = rate;
     balance.recipient = terms->recipient;
     return is_new ? FeeTermsChange::first : FeeTermsChange::changed;
@@ -179,7 +183,9 @@ class InvestorAssessment {
     const Money carried = balance.kind == FactKind::management_fee ? balance.accrued : balance.high_water_mark;
     bases_.push_back({investor_, balance.kind, balance.source, balance.recipient, balance.rate, measured, carried, line.outflow,
                       terms, period_ends && !is_doubted ? state_.fees.history.count + 1 : 0});
+    if (balance.hurdle) bases_.back().hurdle = HurdleBasis{balance.hurdle->rate, balance.hurdle->accrued, later_deposits_};
     const FeeResult fee = compute_fee(bases_.back(), request_.occasion, unit_);
+    if (balance.hurdle) balance.hurdle->accrued = fee.hurdle;
     balance.high_water_mark = fee.high_water_mark;
     balance.accrued = fee.accrued;
     balance.charged += fee.charged;
@@ -235,6 +241,7 @@ class InvestorAssessment {
       if (found == corrections.end()) continue;
       balance.high_water_mark += found->second.high_water_mark;
       balance.accrued = at_least_zero(balance.accrued + found->second.accrued);
+      if (balance.hurdle) balance.hurdle->accrued = at_least_zero(balance.hurdle->accrued + found->second.hurdle);
       for (const auto& [recipient, amount] : found->second.charged) {
         const Money cash = recipient == balance.recipient ? at_least_zero(-amount - balance.due) : -amount;
         balance.charged += amount;
@@ -335,7 +342,7 @@ class InvestorAssessment {
   InvestorId investor_;
   FeeAssessment::Rows& rows_;
   Money unit_;
-  Money later_deposits_;  // they have raised the high-water mark already, but bear no management fee yet
+  Money later_deposits_;  // they have raised the high-water mark already, but accrue no management fee or hurdle yet
   InvestorFees fees_;
   std::vector<FeeLine> before_;
   std::vector<DelayedPeriod> delayed_;

@@ -27,6 +27,7 @@ struct FeeRequest {
   std::map<FeeScope, FeeCorrection> corrections{};
   std::map<CashPlace, Money> paid{};  // refunds go here first
   bool reverses_deposit = false;
+  bool may_borrow = false;  // a leveraged subscription pays with its free margin, as for a withdrawal
 };
 
 class FeeAssessment {

@@ -92,6 +92,7 @@ std::string dated_terms_title(const FeeTerms& terms) {
   return "the " + fact_title({terms.kind, {}}) + " of " + terms.rate.text() + " from " +
          (terms.investor.empty() ? "all investors" : std::string(terms.investor.text())) + " to " +
          std::string(terms.recipient.text()) + (terms.source.empty() ? "" : " for " + std::string(terms.source.text())) +
+         (terms.hurdle ? " above a hurdle of " + terms.hurdle->text() : "") +
          " (period in months: " + std::to_string(terms.period_months) + "), ";
 }
 

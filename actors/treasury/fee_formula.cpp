@@ -11,13 +11,14 @@ namespace {
 
 Money fee_on_gain(Money gain, Ratio rate) { return scaled(std::max(gain, Money{}), rate, Ratio::whole(1), Rounding::down); }
 
-// An outflow of a fraction of net equity charges that fraction of the accrued fee, and shrinks the mark by it.
+// An outflow of a fraction of net equity charges that fraction of the accrued fee, and shrinks the mark and the hurdle by it.
 void take_fee_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
+  const Money hurdle = std::exchange(fee.hurdle, {});  // a leaver keeps none
   if (basis.terms == FeeTermsChange::leaves && fee.high_water_mark > basis.equity + basis.outflow) {
     fee.high_water_mark -= basis.outflow;
     return;
   }
-  const Money accrued = fee_on_gain(basis.equity + basis.outflow - fee.high_water_mark, basis.rate);
+  const Money accrued = fee_on_gain(basis.equity + basis.outflow - fee.high_water_mark - hurdle, basis.rate);
   const Money net = basis.equity + basis.outflow - accrued;
   if (net - basis.outflow < unit) {
     fee.charged = whole_units(accrued, unit).whole;
@@ -27,20 +28,27 @@ void take_fee_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
   fee.charged = whole_units(proportion_of(accrued, basis.outflow.units(), net.units()), unit).whole;
   const Money shrink = proportion_of(abs(fee.high_water_mark), basis.outflow.units(), net.units());
   fee.high_water_mark -= fee.high_water_mark < Money{} ? -shrink : shrink;
+  fee.hurdle = hurdle - proportion_of(hurdle, basis.outflow.units(), net.units());
 }
 
 // A provider's share measures subscriptions, whose equity falls only when a fee is paid from them. Its mark therefore includes
 // what was charged, and the payment lowers it.
-FeeResult compute_gain_fee(const FeeBasis& basis, Money unit) {
+FeeResult compute_gain_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit) {
   FeeResult fee{basis.carried};
   if (basis.terms == FeeTermsChange::first) fee.high_water_mark = basis.equity;
   if (basis.terms == FeeTermsChange::changed) fee.high_water_mark = std::max(basis.carried, basis.equity);
+  const bool continues_hurdle = basis.hurdle && basis.terms != FeeTermsChange::first && basis.terms != FeeTermsChange::changed;
+  if (continues_hurdle) fee.hurdle = std::max(basis.hurdle->carried, Money{});
   if (basis.outflow > Money{}) take_fee_outflow(basis, unit, fee);
-  fee.accrued = fee_on_gain(basis.equity - fee.charged - fee.high_water_mark, basis.rate);
+  if (continues_hurdle && occasion == FeeOccasion::day_end)
+    fee.hurdle += daily_hurdle(std::max(fee.high_water_mark - basis.hurdle->later_deposits, Money{}), basis.hurdle->rate);
+  fee.accrued = fee_on_gain(basis.equity - fee.charged - fee.high_water_mark - fee.hurdle, basis.rate);
   if (basis.charged_by != 0 && fee.accrued >= unit) {
     fee.charged += whole_units(std::exchange(fee.accrued, {}), unit).whole;
     fee.high_water_mark = basis.equity - fee.charged;
   }
+  // A gain within the hurdle raises the mark too. Otherwise the next period would charge it.
+  if (basis.charged_by != 0 && basis.hurdle) return {std::max(fee.high_water_mark, basis.equity - fee.charged), {}, fee.charged};
   if (basis.kind == FactKind::provider_share) fee.high_water_mark += fee.charged;
   return fee;
 }
@@ -53,8 +61,11 @@ Money daily_management_fee(Money equity, Ratio yearly_rate) {
                           : scaled(equity, yearly_rate, Ratio::whole(365), Rounding::up);
 }
 
+// It is rounded down for the same reason, because it reduces a fee.
+Money daily_hurdle(Money high_water_mark, Ratio yearly_rate) { return -daily_management_fee(-high_water_mark, yearly_rate); }
+
 FeeResult compute_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit) {
-  if (basis.kind != FactKind::management_fee) return compute_gain_fee(basis, unit);
+  if (basis.kind != FactKind::management_fee) return compute_gain_fee(basis, occasion, unit);
   Money accrued = std::max(basis.carried, Money{});
   if (occasion == FeeOccasion::day_end) accrued += daily_management_fee(std::max(basis.equity, Money{}), basis.rate);
   const Money charged = basis.charged_by == 0 ? Money{} : whole_units(accrued, unit).whole;

@@ -13,12 +13,16 @@ struct FeeResult {
   Money high_water_mark{};  // these three as in FeeBalance
   Money accrued{};
   Money charged{};
+  Money hurdle{};  // FeeHurdle::accrued
 };
 
 FeeResult compute_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit);
 
 // It has the sign of `equity`.
 Money daily_management_fee(Money equity, Ratio yearly_rate);
+
+// It has the sign of `high_water_mark`.
+Money daily_hurdle(Money high_water_mark, Ratio yearly_rate);
 
 // The cost that a restatement adds to each past assessment, for readers of the journal. A restating FeeBasisRecorded lists each
 // row twice: as it was, and as it is now.

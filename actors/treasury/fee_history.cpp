@@ -62,9 +62,10 @@ void keep_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
 // The booking of a charge shows its restated amount.
 void note_restated_charge(BookingRegister& bookings, std::uint64_t assessment, const FeeBasis& row, Money change) {
   if (change == Money{}) return;
+  FeeBalance terms{row.investor, row.kind, row.source, row.recipient, row.rate};
+  if (row.hurdle) terms.hurdle = FeeHurdle{row.hurdle->rate};
   for (auto& [serial, booking] : bookings.kept)
-    if (booking.assessment == assessment && !booking.reversed_by)
-      booked_fee(bookings, booking, {row.investor, row.kind, row.source, row.recipient, row.rate}).charged += change;
+    if (booking.assessment == assessment && !booking.reversed_by) booked_fee(bookings, booking, terms).charged += change;
 }
 
 }  // namespace

@@ -44,6 +44,7 @@ std::uint32_t fee_terms_digest(const std::vector<FeeTerms>& terms) {
     text += ' ' + std::to_string(static_cast<int>(one.kind)) + ' ' + one.rate.text() + ' ' + std::to_string(one.period_months);
     for (const std::string_view name : {one.recipient.text(), one.investor.text(), one.source.text()})
       text.append(" ").append(name);
+    if (one.hurdle) text += " hurdle " + one.hurdle->text();
   }
   return static_cast<std::uint32_t>(fingerprint_of(text));
 }

@@ -26,6 +26,8 @@ struct ReplayedPayer {
   std::int64_t days = 0;                 // their number
   std::int64_t revised_days = 0;         // of those, the ones after FeeRevision::from
   Money accrued_before{};                // the recorded management fee before them
+  Time performance_at{INT64_MIN};        // of the last row of the performance fee
+  std::int64_t revised_hurdle_days = 0;  // as `revised_days`, since that row
 };
 
 class FeeReplay {
@@ -36,6 +38,11 @@ class FeeReplay {
     if (!news.reversed) return;
     for (const auto& [scope, fee] : news.reversed->fees) payers_.try_emplace(scope.investor);
     reversed_serial_ = state.bookings.serials.at(news.reversed->id);
+    if (news.reversed->id.kind != BookingKind::fee) return;
+    // The end of a period has also restarted the hurdles of those who paid nothing.
+    for (const auto& [number, basis] : state.fees.history.kept)
+      for (const FeeBasis& row : basis.rows)
+        if (row.hurdle && row.charged_by == news.reversed->assessment) payers_.try_emplace(row.investor);
   }
 
   RestatedFees run() {
@@ -73,6 +80,7 @@ class FeeReplay {
         payer.equity_days += equities[investor].total - deducted(payer, FactKind::management_fee);
         ++payer.days;
         payer.revised_days += basis.effective_at > news_.revision.from ? 1 : 0;
+        add_thinned_hurdle(basis.effective_at, investor, equities[investor].flows, payer);
         continue;
       }
       const auto own = std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor);
@@ -92,6 +100,7 @@ class FeeReplay {
       if (again.charged_by != 0 || again.outflow != Money{} || again.terms != FeeTermsChange::none) changed.only_accrues = false;
     }
     if (row.kind == FactKind::management_fee) add_thinned_days(basis, row, again, payer);
+    if (row.kind == FactKind::performance_fee) settle_hurdle(basis, row, again, payer);
     const Money cost = compare(row, again, basis.occasion, equity.flows, payer);
     if (cost != Money{} && news_.released.empty()) earned_[again.recipient] += cost;
     if (again != row || cost != Money{}) changed.rows.insert(changed.rows.end(), {row, again});
@@ -185,6 +194,8 @@ class FeeReplay {
     row.equity += row.kind == FactKind::provider_share ? equity.by_source[row.source] : equity.total - deducted(payer, row.kind);
     if (row.kind != FactKind::management_fee) {
       row.carried += fee.high_water_mark + (row.kind == FactKind::performance_fee ? equity.flows : Money{});
+      if (!row.hurdle && fee.hurdle != Money{}) row.hurdle.emplace();  // a revision may give it a rate
+      if (row.hurdle) row.hurdle->carried += fee.hurdle;
       return row;
     }
     row.carried += fee.accrued;
@@ -202,6 +213,26 @@ class FeeReplay {
     payer.equity_days = {};
     payer.days = payer.revised_days = 0;
     payer.accrued_before = compute_fee(row, basis.occasion, state_.minimum_unit).accrued;
+  }
+
+  // The hurdle of a day without rows changes in proportion to the high-water mark.
+  void add_thinned_hurdle(Time day_end, InvestorId investor, Money flows, ReplayedPayer& payer) const {
+    const FeeScope scope{investor, FactKind::performance_fee, {}};
+    const DatedTerms* dated = fee_terms_at(state_.fees, scope, day_end + -1);
+    if (!dated || dated->terms.hurdle_rate() == Ratio{} || dated->terms.recipient == investor) return;
+    if (news_.revision.payers.contains(investor) && news_.revision.withdrawn_at >= payer.performance_at) return;
+    FeeCorrection& fee = payer.fees[scope];
+    fee.hurdle += daily_hurdle(fee.high_water_mark + flows, dated->terms.hurdle_rate());
+    payer.revised_hurdle_days += day_end > news_.revision.from ? 1 : 0;
+  }
+
+  // If a revision stops the hurdle's accrual, that applies to the preceding days without rows too.
+  static void settle_hurdle(const FeeBasisRecorded& basis, const FeeBasis& row, FeeBasis& again, ReplayedPayer& payer) {
+    payer.performance_at = basis.effective_at;
+    const std::int64_t days = std::exchange(payer.revised_hurdle_days, 0);
+    if (!again.hurdle || again.hurdle->rate > Ratio{}) return;
+    if (!row.hurdle) return again.hurdle.reset();
+    again.hurdle->carried -= Money::from_units(daily_hurdle(again.carried, row.hurdle->rate).units() * days);
   }
 
   bool is_released(const FeeBasisRecorded& basis, const FeeBasis& row) const {
@@ -241,6 +272,7 @@ class FeeReplay {
     FeeCorrection& fee = payer.fees[scope];
     fee.high_water_mark = is.high_water_mark - was.high_water_mark - (row.kind == FactKind::performance_fee ? flows : Money{});
     fee.accrued = is.accrued - was.accrued;
+    fee.hurdle = is.hurdle - was.hurdle;
     fee.charged[again.recipient] += is.charged - was.charged;
     const Money payable = whole_units(is.accrued, unit).whole - whole_units(was.accrued, unit).whole;
     return is.charged - was.charged + payable - std::exchange(payer.payables[scope], payable);

@@ -24,7 +24,8 @@ struct FeeRevision {
   std::function<void(const FeeBasisRecorded&, FeeBasis&)> revise{};
   // Adds rows at a rate of zero to those of one investor, for fees that the assessment left out.
   std::function<void(const FeeBasisRecorded&, InvestorId, std::vector<FeeBasis>&)> complete{};
-  Time from{INT64_MIN};  // another rate applies only to the days that end after this
+  Time from{INT64_MIN};                // another rate applies only to the days that end after this
+  std::optional<Time> withdrawn_at{};  // the value date of a withdrawal, which moves the mark only at the next row
 };
 
 struct FeeNews {
@@ -43,6 +44,7 @@ struct FeeCorrection {
   Money high_water_mark{};  // apart from reversed transfers and earned fees, whose own folds move it
   Money accrued{};
   std::map<InvestorId, Money> charged{};  // by recipient; zeros are left out
+  Money hurdle{};
 
   Money total_charged() const;
   bool operator==(const FeeCorrection&) const = default;

@@ -69,8 +69,8 @@ RestatedFees without_opening(const TreasuryState& state, InvestorId investor) {
   RestatedFees restated;
   if (const auto fees = state.fees.balances.find(investor); fees != state.fees.balances.end())
     for (const FeeLine& line : fees->second.lines)
-      restated.corrections[{investor, line.balance.kind, line.balance.source}] = {-line.balance.high_water_mark,
-                                                                                  -line.balance.accrued};
+      restated.corrections[{investor, line.balance.kind, line.balance.source}] = {
+          -line.balance.high_water_mark, -line.balance.accrued, {}, -line.balance.accrued_hurdle()};
   return restated;
 }
 

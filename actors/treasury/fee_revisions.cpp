@@ -98,6 +98,13 @@ class PastTerms {
     return dated && dated->terms.recipient != investor ? dated->terms.rate : Ratio{};
   }
 
+  static std::optional<HurdleBasis> hurdle_for(const FeeBasis& row, const DatedTerms& dated) {
+    if (dated.terms.recipient == row.investor || dated.terms.hurdle_rate() == Ratio{}) return std::nullopt;
+    HurdleBasis hurdle = row.hurdle.value_or(HurdleBasis{});
+    hurdle.rate = dated.terms.hurdle_rate();
+    return hurdle;
+  }
+
   // Each of the manager's fees gives the equity for the other.
   std::optional<Money> equity_at(const FeeBasisRecorded& basis, InvestorId investor, const std::vector<FeeBasis>& rows) {
     for (const FeeBasis& row : rows) {
@@ -123,7 +130,7 @@ class PastTerms {
     const bool closes =
         next && next->since == at && (is_day || (at != from_ && basis.occasion == FeeOccasion::terms && row.charged_by != 0));
     if (closes && at == from_) {
-      if (rate_for(row.investor, next) == row.rate) return;
+      if (rate_for(row.investor, next) == row.rate && hurdle_for(row, *next) == row.hurdle) return;
       if (row.rate == Ratio{} && row.terms == FeeTermsChange::none) row.terms = FeeTermsChange::changed;
       if (row.charged_by == 0) row.charged_by = basis.assessment;
       return;
@@ -133,6 +140,7 @@ class PastTerms {
     if (is_day && (chain.is_added || changes_periods_ || row.recipient.empty()))
       row.charged_by = closes || ends_period(at, dated->terms.period_months) ? basis.assessment : 0;
     row.rate = rate_for(row.investor, dated);
+    row.hurdle = hurdle_for(row, *dated);
     row.recipient = dated->terms.recipient;
     if (basis.occasion == FeeOccasion::terms && !closes) row.charged_by = 0;  // that change of the terms is superseded
     if (row.terms == FeeTermsChange::changed) row.terms = FeeTermsChange::none;
@@ -164,15 +172,16 @@ FeeRevision dated_deposit_revision(const TreasuryState& state, InvestorId invest
 
 // The replay has moved the mark by the whole amount, as for a deposit. That is right if the fee only begins afterwards.
 FeeRevision dated_withdrawal_revision(const TreasuryState& state, InvestorId investor, Time value_at, Money amount) {
-  return {{investor}, [value_at, amount, unit = state.minimum_unit](const FeeBasisRecorded& basis, FeeBasis& row) mutable {
-            if (row.kind != FactKind::performance_fee || basis.effective_at <= value_at) return;
-            const Money outflow = std::max(std::exchange(amount, {}), -row.outflow);
-            if (row.terms == FeeTermsChange::first || row.terms == FeeTermsChange::changed) return;
-            row.outflow += outflow;
-            row.carried += outflow;
-            if (outflow != Money{})
-              row.terms = outflow > Money{} && row.equity < unit ? FeeTermsChange::leaves : FeeTermsChange::none;
-          }};
+  FeeRevision revision{.payers = {investor}, .withdrawn_at = value_at};
+  revision.revise = [value_at, amount, unit = state.minimum_unit](const FeeBasisRecorded& basis, FeeBasis& row) mutable {
+    if (row.kind != FactKind::performance_fee || basis.effective_at <= value_at) return;
+    const Money outflow = std::max(std::exchange(amount, {}), -row.outflow);
+    if (row.terms == FeeTermsChange::first || row.terms == FeeTermsChange::changed) return;
+    row.outflow += outflow;
+    row.carried += outflow;
+    if (outflow != Money{}) row.terms = outflow > Money{} && row.equity < unit ? FeeTermsChange::leaves : FeeTermsChange::none;
+  };
+  return revision;
 }
 
 FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee) {
@@ -214,6 +223,7 @@ FeeRevision set_back_revision(const TreasuryState& state, Time now) {
   revision.revise = [now](const FeeBasisRecorded& basis, FeeBasis& row) {
     if (basis.effective_at <= now) return;
     if (row.kind == FactKind::management_fee) row.rate = {};
+    if (row.hurdle) row.hurdle->rate = {};
     if (basis.occasion == FeeOccasion::day_end) row.charged_by = 0;
   };
   return revision;

@@ -35,6 +35,10 @@ std::optional<FactRefusal> check_terms(const TreasuryState& state, const FeeTerm
   if (terms.rate < Ratio{} || terms.rate >= Ratio::whole(1) || (is_management && terms.rate > management_rate_max))
     return invalid_terms("the rate " + terms.rate.text() + " is out of range. Give a fraction, such as " +
                          (is_management ? "0.02 for 2 % a year, up to 0.2" : "0.2 for 20 %, below 1"));
+  if (terms.hurdle && terms.kind != FactKind::performance_fee) return invalid_terms("only a performance fee can have a hurdle");
+  if (terms.hurdle && (*terms.hurdle < Ratio{} || *terms.hurdle >= Ratio::whole(1)))
+    return invalid_terms("the hurdle " + terms.hurdle->text() +
+                         " is out of range. Give a fraction, such as 0.05 for 5 % a year, below 1");
   if (terms.recipient.empty()) return invalid_terms("the fee needs a recipient");
   if (terms.recipient == terms.investor) return invalid_terms("an investor cannot pay a fee to themselves");
   if (terms.source.empty() == (terms.kind == FactKind::provider_share))
@@ -56,13 +60,14 @@ const FeeTerms* replacement_for(const TreasuryState& state, const SetFeeTerms& c
   }
   const FeeTerms* present = fee_terms_of(state.fees, scope);
   const bool same = next && present && next->rate == present->rate && next->recipient == present->recipient &&
-                    next->period_months == present->period_months;
+                    next->period_months == present->period_months && next->hurdle_rate() == present->hurdle_rate();
   return same ? nullptr : next;
 }
 
 bool raises_a_fee(const TreasuryState& state, const SetFeeTerms& command) {
   return std::ranges::any_of(command.terms, [&](const FeeTerms& terms) {
     const FeeTerms* present = fee_terms_of(state.fees, {terms.investor, terms.kind, terms.source});
+    if (present && terms.rate > Ratio{} && terms.hurdle_rate() < present->hurdle_rate()) return true;
     return present ? terms.rate > present->rate || terms.recipient != present->recipient : terms.rate > Ratio{};
   });
 }

@@ -10,6 +10,7 @@
 #include "actors/treasury/fact_validation.hpp"
 #include "actors/treasury/instructions.hpp"
 #include "actors/treasury/opening_balances.hpp"
+#include "actors/treasury/plans.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/treasury/write_off.hpp"
 #include "actors/wording.hpp"
@@ -78,6 +79,7 @@ std::optional<FactRefusal> book_approved_import(const ImportBalances& command, T
 
 std::optional<FactRefusal> book_import_or_reversal(const BookingHeld& held, TreasuryDraft& draft) {
   if (auto refused = check_stopped_entities(TreasuryCommand::other, draft)) return refused;
+  if (held.plan || held.following) return apply_approved_plan(held, draft);
   if (held.amendment) return amend_books(*held.amendment, draft);
   if (held.write_off) return book_approved_write_off(held, draft);
   if (!held.reverses) return book_approved_import(*held.opening, draft);

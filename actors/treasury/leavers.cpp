@@ -7,6 +7,7 @@
 #include "actors/small_balance.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/plans.hpp"
 #include "actors/treasury/reserves.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/unattended_withdrawals.hpp"
@@ -186,6 +187,7 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
 
 void Treasury::evolve(State& state, const InvestorClosingStarted& started) {
   state.leavers[started.investor] = false;
+  if (!started.by.empty()) leave_plan(state.plans, started.investor);
   state.payouts.erase(started.investor);  // if pooled fractions have restarted the closing
   state.supplements.awaited.erase(started.investor);
 }

@@ -104,6 +104,9 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
         return FactRefusal{Code::FEE_TERMS_CHANGED,
                            "a fee of " + std::string(scope.investor.text()) +
                                " has another recipient or a higher rate by now. Restore its terms with `tally fee set` first"};
+      if (fee.charged > Money{} && balance.rate > Ratio{} && balance.hurdle_rate() < fee.hurdle_rate)
+        return FactRefusal{Code::FEE_TERMS_CHANGED, "a fee of " + std::string(scope.investor.text()) +
+                                                        " has a lower hurdle by now. Restore it with `tally fee set` first"};
     }
   const RestatedFees restated = fees_without(state, booking);
   for (const auto& [scope, correction] : restated.corrections)
@@ -123,6 +126,8 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
 // Fees, charges and an overdraft that were paid from the deposit do not count as spending it.
 std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, const Booking& deposit) {
   const auto& [place, row] = *deposit.rows.begin();
+  if (state.plans.followers.contains(row.investor))
+    return std::nullopt;  // the plan recalls idle cash, and a task names the sales
   const InvestorAccount& account = account_named(state, row.investor);
   Money free = unallotted_cash(state, account) + account.payable;
   if (lists_pending_transfers(state.rules)) free += deposit.overdraft;

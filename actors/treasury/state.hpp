@@ -12,6 +12,7 @@
 #include "actors/treasury/payout_registers.hpp"
 #include "actors/treasury/instruction_register.hpp"
 #include "actors/treasury/periods.hpp"
+#include "actors/treasury/plan_register.hpp"
 #include "actors/treasury/waiting_days.hpp"
 #include "messages/orders.hpp"
 #include "messages/solvency.hpp"
@@ -47,11 +48,12 @@ struct SubscriptionBook {
   Money cash{};              // without its share of the buffer
   Money receivable{};
   Money payable{};
-  ForeignCash foreign{};  // its rate is not used
+  ForeignCash foreign{};        // its rate is not used
+  std::uint64_t rebalance = 0;  // the one that waits for its sale
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionBook, (),
                       (subscription, investor, source, product, leverage_max, in_group, is_receiver, cash, receivable, payable,
-                       foreign))
+                       foreign, rebalance))
 
 // A subscription that holds a product, or once did.
 struct ProductHolder {
@@ -112,8 +114,10 @@ struct UnassignedDrift {
   // A cash drift stores the sum of its costs on a product. Its income may belong to other holders, so it does not offset them.
   // A position drift stores the cash that is missing beyond the cost of all unassigned trades (cash_proof.hpp).
   Money charges{};
+  bool shared_by_both_sides = false;
 };
-BOOST_DESCRIBE_STRUCT(UnassignedDrift, (), (kind, product, quantity, amount, currency, origin, payable, charges))
+BOOST_DESCRIBE_STRUCT(UnassignedDrift, (),
+                      (kind, product, quantity, amount, currency, origin, payable, charges, shared_by_both_sides))
 
 // A withdrawal from its first PayoutRequested until it is settled or denied.
 struct OpenPayout {
@@ -178,6 +182,7 @@ struct TreasuryState {
   ShortfallRegister shortfalls{};
   std::map<InvestorId, bool> leavers{};  // from their closing until they return; true: its payout has ended
   SupplementRegister supplements{};
+  PlanRegister plans{};
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
     return subscriptions[subscription_index.at(subscription)];
@@ -189,6 +194,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
                        sequence, day_end, second_approval, waiting, bookings, opening, imports, instructions, proof, reserves,
-                       shortfalls, leavers, supplements))
+                       shortfalls, leavers, supplements, plans))
 
 }  // namespace tally

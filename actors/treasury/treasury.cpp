@@ -123,6 +123,13 @@ void clear_payout(const TreasuryState& state, const OpenPayout& payout, const In
   out(std::move(cleared));
 }
 
+// A plan leaves little other free cash, so the other investors would finance this payout until the deposit arrives.
+bool spends_pending_deposit(const TreasuryState& state, InvestorIndex investor, const InvestorSolvency& solvency, Money payout) {
+  const InvestorAccount& account = state.accounts[investor];
+  return payout > Money{} && solvency.pending_deposits > Money{} && state.plans.followers.contains(account.investor) &&
+         payout > unallotted_cash(state, account) + account.buffer - solvency.pending_deposits;
+}
+
 enum class ReviewScope : std::uint8_t {
   debtors,     // those whose equity is known without current prices, and those who are already insolvent
   everybody,   // the input brought current prices
@@ -152,7 +159,8 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
     }
     if (solvency.empty()) solvency = solvency_of(state, moment.now);
     const Money amount = std::min(payout.request.amount, whole_units(solvency[index].available, state.minimum_unit).whole);
-    const bool lacks_cash = exceeds_broker_cash(state, cleared + amount);
+    const bool lacks_cash =
+        exceeds_broker_cash(state, cleared + amount) || spends_pending_deposit(state, index, solvency[index], amount);
     if (lacks_cash && payout.request.raised) {
       hold_payout(payout, broker_cash_hold(), false, moment, out);
       continue;
@@ -328,11 +336,12 @@ void Treasury::decide(const State& state, const ConfirmPrice& command, const Mom
   const KeyStanding standing = standing_in(state.confirmed, command.key, fingerprint_of(command.product.text()));
   if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft, "to confirm another product's price"))
     return;
-  const bool delays_fees = !state.fees.terms.empty() && (is_mark_stale(state, command.product, moment.now) ||
-                                                         may_have_split(state, command.product, moment.now));
+  const bool needs_values = !state.fees.terms.empty() || offers_plans(moment.rules);  // for a fee or a rebalance
+  const bool delays_valuation =
+      needs_values && (is_mark_stale(state, command.product, moment.now) || may_have_split(state, command.product, moment.now));
   const bool delays_close_out = state.instructions.in_force.close_out.enabled &&
                                 std::ranges::count(investor_margins(state), command.product, &InvestorMargin::doubted) > 0;
-  if (!state.jumps.contains(command.product) && !delays_fees && !delays_close_out)
+  if (!state.jumps.contains(command.product) && !delays_valuation && !delays_close_out)
     return deny(command.key, Code::NO_PRICE_JUMP,
                 "there is no unconfirmed jump in the price of '" + std::string(command.product.text()) + "'", out);
 

@@ -24,23 +24,25 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
 
   using Inputs =
-      inputs<ImportBalances, AmendBooks, SetInstructions, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined,
-             ShardStarted, MarkCaptured, PriceReached, SubscriptionUpdated, InvestorLedgerUpdated, FillSplit,
-             InternalNettingSettled, FillCorrected, ReportMismatched, DriftDetected, DriftResolved, VenueStateRequested,
-             ReconciliationCompleted, EntityStopped, EntityResumed, PayoutRequested, WithdrawalSettled, ConfirmPrice,
-             VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact,
-             ReverseBooking, TransferUpdated, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied,
-             CommandApproved, MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted,
-             WriteOffShortfall, ReleaseReserve, VenueConnected>;
+      inputs<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, ResizeRequested, ResizeEnded, ImportBalances, AmendBooks,
+             SetInstructions, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined, ShardStarted, MarkCaptured,
+             PriceReached, SubscriptionUpdated, InvestorLedgerUpdated, FillSplit, InternalNettingSettled, FillCorrected,
+             ReportMismatched, DriftDetected, DriftResolved, VenueStateRequested, ReconciliationCompleted, EntityStopped,
+             EntityResumed, PayoutRequested, WithdrawalSettled, ConfirmPrice, VenuePermissionsReported, CapitalAllotted,
+             CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact, ReverseBooking, TransferUpdated,
+             SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
+             ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve,
+             VenueConnected>;
   using Events =
-      events<BalancesImported, BooksAmended, AccrualsRecorded, InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld,
-             ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded,
-             FactAllocated, FactMismatched, CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed,
-             PeriodClosed, InvestorNamed, ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded,
-             BookingReversed, BookingHeld, BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue>;
+      events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
+             InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
+             VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched,
+             CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed,
+             ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, BookingReversed, BookingHeld,
+             BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue>;
   using State = TreasuryState;
 
   // While a payout is open, every price of a held product. With the close-out, any move that could reach one of its levels.
@@ -87,6 +89,14 @@ struct Treasury {
   // write_off.cpp and reserves.cpp
   static void decide(const State&, const WriteOffShortfall&, const Moment&, Out<Events>&);
   static void decide(const State&, const ReleaseReserve&, const Moment&, Out<Events>&);
+  // plans.cpp and investments.cpp
+  static void decide(const State&, const SetPlan&, const Moment&, Out<Events>&);
+  static void decide(const State&, const FollowPlan&, const Moment&, Out<Events>&);
+  static void decide(const State&, const KeepCash&, const Moment&, Out<Events>&);
+  static void decide(const State&, const RebalanceInvestors&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ResizeEnded&, const Moment&, Out<Events>&) {}  // follow_up goes on after these two
+  static void decide(const State&, const WithdrawalSettled&, const Moment&, Out<Events>&) {}
+  static void follow_up(const State&, const Moment&, Out<Events>&);
   // periods.cpp
   static void decide(const State&, const ClosePeriod&, const Moment&, Out<Events>&);
   static void decide(const State&, const NameInvestor&, const Moment&, Out<Events>&);
@@ -122,7 +132,13 @@ struct Treasury {
   static void evolve(State&, const InvestorClosed&);
   static void evolve(State&, const VenueConnected&);
   static void evolve(State&, const DeadlineReached&);
+  static void evolve(State&, const ResizeRequested&);
+  static void evolve(State&, const ResizeEnded&);
 
+  static void evolve(State&, const PlanSet&);
+  static void evolve(State&, const PlanFollowed&);
+  static void evolve(State&, const CashKept&);
+  static void evolve(State&, const InvestmentDue&);
   static void evolve(State&, const PayoutCleared&);
   static void evolve(State&, const PayoutHeld&);
   static void evolve(State&, const ShortfallUpdated&);

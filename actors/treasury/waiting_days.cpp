@@ -8,7 +8,11 @@ namespace tally {
 namespace {
 
 void take_out(TreasuryState& books, const LaterChange& change) {
-  if (change.subscription.empty()) return book_cash(books, books.account_index.at(change.investor), -change.cash);
+  if (change.subscription.empty()) {
+    const InvestorIndex investor = books.account_index.at(change.investor);
+    books.accounts[investor].unpaid -= change.unpaid;
+    return book_cash(books, investor, -change.cash);
+  }
   if (!change.product.empty())
     return HolderLedger(books, change.product, change.at, change.currency)
         .book(change.subscription, change.investor, -change.quantity, -change.cash);
@@ -50,7 +54,7 @@ TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecor
 Money deposits_since(const WaitingDays& waiting, InvestorId investor, Time day_end) {
   Money sum;
   for (const LaterChange& change : waiting.changes)
-    if (change.subscription.empty() && change.investor == investor && change.at >= day_end) sum += change.cash;
+    if (change.subscription.empty() && change.investor == investor && change.at >= day_end) sum += change.cash + change.unpaid;
   return sum;
 }
 

@@ -73,7 +73,9 @@ std::vector<Message> Stage::captured_for(const Message& message) const {
   std::vector<Message> captured;
   if (const auto* signal = std::get_if<SendSignal>(&message)) capture(signal->product, captured);
   if (const auto* withdraw = std::get_if<WithdrawFunds>(&message)) capture_marks(withdraw->investor, captured);
-  if (std::holds_alternative<BookFact>(message) || std::holds_alternative<ChargeFees>(message)) capture_marks({}, captured);
+  if (std::holds_alternative<BookFact>(message) || std::holds_alternative<ChargeFees>(message) ||
+      std::holds_alternative<RebalanceInvestors>(message))
+    capture_marks({}, captured);
   if (std::holds_alternative<ConvertCash>(message) || std::holds_alternative<EnterLate>(message))
     for (const auto& [product, at] : market) capture(product, captured);
   const auto* deadline = std::get_if<DeadlineReached>(&message);

@@ -91,6 +91,8 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - ReconciliationCompleted: spends one response of the broker.
   //  - StopLevelCrossed: the book asks again only after a back-off, whose deadline is a new input.
   //  - BooksAmended, ShortfallWrittenOff: follow once from one command.
+  //  - PlanFollowed, InvestmentDue: follow once from one command or deadline.
+  //  - ResizeDeferred, ResizeEnded: lead only to a deadline.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
@@ -100,7 +102,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved",
       "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",
       "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff", "WithdrawalCancelled",
-      "ClosedMarketsNoted", "LeaverPayoutDue"};
+      "ClosedMarketsNoted", "LeaverPayoutDue", "PlanFollowed", "InvestmentDue", "ResizeDeferred", "ResizeEnded"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);

@@ -1,0 +1,236 @@
+// The folds that maintain the plan register.
+#include <algorithm>
+
+#include "actors/transfer_keys.hpp"
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/plans.hpp"
+
+namespace tally {
+namespace {
+
+constexpr Ratio joining_deviation_max = Ratio::from_units(50'000'000);  // five percentage points
+
+void remember_plan_command(TreasuryState& state, const IdempotencyKey& key, std::uint32_t digest) {
+  const std::uint64_t fingerprint = fingerprint_of(key.text());
+  if (!state.bookings.keys.find(fingerprint)) state.bookings.keys.add(fingerprint, digest);  // it may have been held first
+}
+
+// Before the first reconciliation, that is not known.
+bool broker_reports_no_cash(const TreasuryState& state) {
+  return state.proof.compared > 0 && !state.balance_reported && !state.proof.doubt;
+}
+
+void keep_deposit(PlanRegister& plans, InvestorId investor, const IdempotencyKey& deposit) {
+  std::vector<IdempotencyKey>& keys = plans.kept[investor].keys;
+  if (keys.size() == kept_deposits_max) keys.erase(keys.begin());
+  keys.push_back(deposit);
+}
+
+// Returns whether it was waiting.
+bool drop_waiting_investment(PlanRegister& plans, InvestorId investor, const IdempotencyKey& key) {
+  return std::erase_if(plans.waiting,
+                       [&](const WaitingInvestment& waiting) { return waiting.investor == investor && waiting.key == key; }) > 0;
+}
+
+// `investors` ascend.
+void drop_from_rebalances(PlanRegister& plans, const std::vector<InvestorId>& investors) {
+  for (auto& [number, rebalance] : plans.rebalances) {
+    std::vector<InvestorId> rest;
+    std::ranges::set_difference(rebalance.investors, investors, std::back_inserter(rest));
+    rebalance.investors = std::move(rest);
+  }
+  std::erase_if(plans.rebalances, [](const auto& open) { return open.second.investors.empty(); });
+}
+
+void set_open_sale(TreasuryState& state, SubscriptionBook& book, std::uint64_t rebalance) {
+  auto& open = state.plans.rebalances;
+  if (const auto before = open.find(std::exchange(book.rebalance, rebalance)); before != open.end()) --before->second.open_sales;
+  if (const auto after = open.find(rebalance); after != open.end()) ++after->second.open_sales;
+}
+
+// The others in the investor's rebalance must not wait for these sales, because a later request may replace them.
+void forget_open_sales(TreasuryState& state, InvestorId investor) {
+  if (state.plans.rebalances.empty() || !state.account_index.contains(investor)) return;
+  for (const SubscriptionId subscription : state.accounts[state.account_index.at(investor)].subscriptions)
+    set_open_sale(state, state.subscriptions[state.subscription_index.at(subscription)], 0);
+}
+
+void list_unposted_deposits(TreasuryState& state) {
+  for (const auto& [serial, booking] : state.bookings.kept) {
+    if (booking.id.kind != BookingKind::deposit || booking.reversed_by || (!booking.pending && state.proof.compared > 0))
+      continue;
+    const auto& row = booking.rows.begin()->second;
+    state.plans.unposted[{row.investor, booking.key}] = row.amount;
+  }
+}
+
+// A strategy's first roll starts at the underlying, after which its contracts are named.
+bool is_contract_roll(const TreasuryState& state, ProductId from, ProductId to) {
+  const auto is_dated = [&](ProductId product) {
+    return state.markets.contains(product) && state.markets.at(product).terms.contract;
+  };
+  return is_dated(to) && (is_dated(from) || to.text().starts_with(std::string(from.text()) + '-'));
+}
+
+// Whether a part exceeds its share of all equity, or of the single parts' equity. A group's pool counts as free cash here.
+bool has_overweight_part(const TreasuryState& state, InvestorIndex investor, const InvestmentPlan& plan) {
+  std::vector<Money> equities;
+  Money single_equity;
+  Ratio single_weight;
+  for (const PlanPart& part : plan.parts) {
+    Money& sum = equities.emplace_back();
+    for (const SubscriptionId subscription : state.accounts[investor].subscriptions)
+      if (const SubscriptionBook& book = state.book_of(subscription);
+          book.source == part.source &&
+          (part.slots > 0 ? book.in_group : !book.in_group && book.product == part.products.front()))
+        sum += std::max(equity(stake_of(state, book), mark_of(state, book)), Money{});
+    if (part.slots > 0) continue;
+    single_equity += sum;
+    single_weight += part.weight;
+  }
+  const Money total = std::max(equity_of(state, investor), single_equity);
+  for (std::size_t i = 0; i < equities.size(); ++i) {
+    const Ratio most = plan.parts[i].weight + joining_deviation_max;
+    if (equities[i] > scaled(total, most, Ratio::whole(1), Rounding::up)) return true;
+    if (plan.parts[i].slots == 0 && most < single_weight &&
+        equities[i] > scaled(single_equity, most, single_weight, Rounding::up))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+void leave_plan(PlanRegister& plans, InvestorId investor) {
+  plans.followers.erase(investor);
+  std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) { return waiting.investor == investor; });
+  drop_from_rebalances(plans, {investor});
+}
+
+void note_in_plans(TreasuryState& state, const InvestorLedgerUpdated& moved) {
+  PlanRegister& plans = state.plans;
+  if (plans.offered.empty() || moved.reason != LedgerReason::deposit || state.opening.contains(moved.investor)) return;
+  const bool follows = plans.followers.contains(moved.investor);
+  if (moved.amount < Money{}) {
+    if (follows && !is_kept_deposit(plans, moved.investor, moved.key))
+      plans.waiting.push_back({moved.investor, moved.key, InvestmentStep::recall, {}, moved.at});
+    return;
+  }
+  const bool is_confirmed = transfer_of_deposit_key(moved.key) != 0;
+  if (!is_confirmed && !broker_reports_no_cash(state)) plans.unposted[{moved.investor, moved.key}] = moved.amount;
+  if (follows && !is_kept_deposit(plans, moved.investor, moved.key))
+    plans.waiting.push_back({moved.investor, moved.key, InvestmentStep::deposit, moved.amount, moved.at});
+}
+
+void note_in_plans(TreasuryState& state, const TransferUpdated& updated) {
+  const Transfer& transfer = updated.transfer;
+  if (transfer.kind != TransferKind::deposit || transfer.is_open()) return;
+  const IdempotencyKey key = transfer.is_recorded_deposit() ? transfer.key : deposit_key_of(transfer.number, false);
+  state.plans.unposted.erase({transfer.investor, key});
+  if (transfer.status == TransferStatus::reversed) drop_waiting_investment(state.plans, transfer.investor, key);
+}
+
+void note_in_plans(TreasuryState& state, const ReconciliationCompleted& completed) {
+  if (completed.range || broker_reports_no_cash(state)) state.plans.unposted.clear();
+  if (!completed.range || state.plans.offered.empty()) return;
+  for (const PendingTransfer& pending : completed.range->pending)
+    if (pending.kind == PendingKind::deposit) state.plans.unposted[{pending.investor, pending.key}] = pending.amount;
+}
+
+// A deposit that only gets another date is not invested a second time.
+void note_in_plans(TreasuryState& state, const BookingReversed& reversed) {
+  if (state.plans.offered.empty() || reversed.booking.kind != BookingKind::deposit) return;
+  const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
+  state.plans.unposted.erase({reversed.investor, key});
+  const bool was_waiting = drop_waiting_investment(state.plans, reversed.investor, key);
+  if (!was_waiting && reversed.rebooked_to == reversed.investor) keep_deposit(state.plans, reversed.investor, reversed.key);
+}
+
+// A plan follows a roll when its last follower has left the old contract, or when everybody has.
+void note_in_plans(TreasuryState& state, const SubscriptionUpdated& moved) {
+  if (!moved.previous_product || !is_contract_roll(state, *moved.previous_product, moved.product)) return;
+  for (auto& [name, plan] : state.plans.offered) {
+    InvestmentPlan rolled = plan;
+    for (PlanPart& part : rolled.parts)
+      if (part.source == moved.source) std::ranges::replace(part.products, *moved.previous_product, moved.product);
+    const auto follows = [&, own = &plan](InvestorId investor) { return plan_of(state, investor) == own; };
+    const auto stays = [&](const SubscriptionBook& book) {
+      return book.source == moved.source && book.product == moved.previous_product &&
+             (book.cash != Money{} || book.foreign.cash != Money{} || stake_of(state, book).position != Quantity{}) &&
+             (!follows(moved.investor) || follows(state.accounts[book.investor].investor));
+    };
+    if (rolled != plan && std::ranges::none_of(state.subscriptions, stays) && !check_plan(state, rolled))
+      plan = std::move(rolled);
+  }
+}
+
+void Treasury::evolve(State& state, const PlanSet& set) {
+  PlanRegister& plans = state.plans;
+  remember_plan_command(state, set.key, set.digest);
+  if (set.action == PlanAction::remove) return void(plans.offered.erase(set.plan.name));
+  if (plans.offered.empty()) list_unposted_deposits(state);
+  if (std::exchange(plans.offered[set.plan.name], set.plan).parts == set.plan.parts) return;
+  for (auto& [investor, follower] : plans.followers)
+    if (follower.plan == set.plan.name) follower.differs = true;
+}
+
+// An investor's deposits that are still on their way follow the plan too.
+void Treasury::evolve(State& state, const PlanFollowed& followed) {
+  PlanRegister& plans = state.plans;
+  const InvestorId investor = followed.investor;
+  remember_plan_command(state, followed.key, followed.digest);
+  if (followed.plan.name.empty()) return leave_plan(plans, investor);
+  const auto [follower, is_new] = plans.followers.try_emplace(investor);
+  if (follower->second.plan == followed.plan.name) return;
+  follower->second = {followed.plan.name, followed.at, !is_new};
+  if (!is_new) return;
+  if (const auto index = state.account_index.find(investor); index != state.account_index.end())
+    follower->second.differs = has_overweight_part(state, index->second, followed.plan);
+  for (auto deposit = plans.unposted.lower_bound({investor, {}});
+       deposit != plans.unposted.end() && deposit->first.first == investor; ++deposit)
+    if (!is_kept_deposit(plans, investor, deposit->first.second))
+      plans.waiting.push_back({investor, deposit->first.second, InvestmentStep::deposit, deposit->second, followed.at});
+}
+
+void Treasury::evolve(State& state, const CashKept& kept) {
+  PlanRegister& plans = state.plans;
+  remember_plan_command(state, kept.key, kept.digest);
+  if (kept.deposit.empty())
+    plans.kept[kept.investor].until = kept.at;
+  else
+    keep_deposit(plans, kept.investor, kept.deposit);
+  for (const auto& [deposit, amount] : plans.unposted)  // they would follow a plan that the investor joins later
+    if (kept.deposit.empty() && deposit.first == kept.investor) keep_deposit(plans, kept.investor, deposit.second);
+  std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) {
+    return waiting.investor == kept.investor && waiting.step == InvestmentStep::deposit &&
+           (kept.deposit.empty() || is_kept_deposit(plans, waiting.investor, waiting.key));
+  });
+}
+
+void Treasury::evolve(State& state, const InvestmentDue& due) {
+  PlanRegister& plans = state.plans;
+  plans.steps = due.number;
+  if (due.step == InvestmentStep::deposit || due.step == InvestmentStep::recall)
+    return void(drop_waiting_investment(plans, due.rows.front().investor, due.key));
+  std::vector<InvestorId> investors;
+  for (const InvestmentRow& row : due.rows) investors.push_back(row.investor);
+  drop_from_rebalances(plans, investors);
+  if (due.step == InvestmentStep::purchase) return;
+  remember_plan_command(state, due.key, due.digest);
+  for (const InvestorId investor : investors) forget_open_sales(state, investor);
+  for (auto& [investor, follower] : plans.followers)
+    if (follower.differs && std::ranges::binary_search(investors, investor)) follower.differs = false;
+  plans.rebalances[due.number] = {due.key, due.by, due.plan, std::move(investors), 0, due.at};
+}
+
+void Treasury::evolve(State& state, const ResizeRequested& sales) {
+  for (const ResizeRow& row : sales.rows)
+    set_open_sale(state, state.subscriptions[state.subscription_index.at(row.subscription)], sales.number);
+}
+
+void Treasury::evolve(State& state, const ResizeEnded& sale) {
+  SubscriptionBook& book = state.subscriptions[state.subscription_index.at(sale.subscription)];
+  if (book.rebalance == sale.number) set_open_sale(state, book, 0);
+}
+
+}  // namespace tally
