@@ -1,6 +1,7 @@
 // An account of many subscriptions to one source on a live node, whose venue fills every order whole at the mark.
 #pragma once
 
+#include <atomic>
 #include <cstdlib>
 #include <string>
 
@@ -28,6 +29,7 @@ class Wire {
     const auto* order = std::get_if<OrderCommanded>(&event.body);
     if (!order) return;
     arrived_at = seconds_now();
+    ++orders;
     OrderSendReported sent;
     sent.order = order->order;
     node.submit(shard, {sent}, "venue");
@@ -36,7 +38,7 @@ class Wire {
     fill.venue_order = VenueOrderId("v-" + std::string(order->order.text()));
     fill.execution = ExecutionId(std::string(order->order.text()) + "-1");
     fill.type = ExecutionType::trade;
-    fill.product = product;
+    fill.product = order->batch.product;
     fill.side = order->side;
     fill.last_quantity = fill.cumulative_quantity = order->quantity;
     fill.last_price = Price::whole(100);
@@ -44,6 +46,7 @@ class Wire {
     node.submit(shard, {fill}, "venue");
   }
   double arrived_at = 0;
+  std::atomic<int> orders = 0;
 };
 
 class Account {
@@ -78,6 +81,7 @@ class Account {
     limits.leverage_max = Ratio::whole(100);
     limits.drawdown_max = Ratio::whole(1);
     limits.open_positions_max = 100;
+    limits.mark_age_ms_max = 3'600'000;
     must(ChangeLimits{IdempotencyKey("limits"), OperatorId("bench"), limits});
   }
 
@@ -124,15 +128,17 @@ class Account {
   double booked_at = 0;  // when the newest fill's allocation was committed
   Node node;  // last: its destructor stops what calls the wire
 
- private:
   void must(Message message) {
     if (!node.submit_for(shard, std::move(message), "bench").get().accepted) std::abort();
   }
+
+ private:
   void capture(const Message& input, std::vector<Message>& captured) {
-    if (!std::holds_alternative<SendSignal>(input)) return;
-    MarkCaptured mark{product, Price::whole(100), "bench", node.time().now(), {}};
+    const auto* signal = std::get_if<SendSignal>(&input);
+    if (!signal) return;
+    MarkCaptured mark{signal->product, Price::whole(100), "bench", node.time().now(), {}};
     MidPriceCaptured mid;
-    mid.product = product;
+    mid.product = signal->product;
     mid.state = BookState::two_sided;
     mid.bid = Price::whole(99);
     mid.ask = Price::whole(101);

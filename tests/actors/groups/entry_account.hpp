@@ -24,10 +24,6 @@ struct EntryAccount : MultiProductAccount {
     submit(InstrumentReported{
         ProductId(product), AccountId(rig.shard()), Quantity::whole(1), Price::parse("0.01"), {}, {}, {}, open, "", rig.now});
   }
-  void restart() {
-    rig.restart();
-    rig.host().watch_prices();
-  }
   void defer_long() {
     set_open("A", false);
     submit(timed("A", 1));

@@ -18,6 +18,7 @@ class MultiProductAccount {
   scenario::Stage rig;
   std::set<std::string> unfilled;  // products whose orders stay open
   std::set<std::string> rejected;  // products whose orders the broker rejects
+  std::optional<Money> balance;    // as the broker reports it
 
   explicit MultiProductAccount(std::int64_t deposit) {
     rig.venue = scenario::HandVenue(0);
@@ -75,6 +76,10 @@ class MultiProductAccount {
   std::string withdraw(const char* amount, bool immediate) {
     return submit(WithdrawFunds{key(), ann, Money::parse(amount), immediate});
   }
+  void restart() {
+    rig.restart();
+    rig.host().watch_prices();
+  }
   void wait_seconds(std::int64_t seconds) {
     rig.advance(seconds * ns_per_s);
     settle();
@@ -121,6 +126,7 @@ class MultiProductAccount {
       for (const Message& effect : std::exchange(rig.to_venue, {})) perform(effect);
       for (const ClientOrderId& id : rig.venue.open_orders()) {
         const scenario::HandVenue::Order& order = rig.venue.orders().at(id);
+        if (order.command.batch.kind == BatchKind::stop) continue;
         if (!unfilled.contains(std::string(order.command.batch.product.text()))) fill(id, order.leaves());
       }
     }
@@ -144,6 +150,7 @@ class MultiProductAccount {
     std::map<ProductId, Quantity> positions;
     for (const VenuePosition& listed : state.positions) positions[listed.product] = rig.venue.position(listed.product);
     for (const VenuePosition& change : request.adjustments) positions[change.product] += change.quantity;
+    state.cash = balance;
     state.positions.clear();
     for (const auto& [product, quantity] : positions)
       if (quantity != Quantity{}) state.positions.push_back({product, quantity});

@@ -235,6 +235,17 @@ TEST_CASE("Higher leverage, a higher fee, a drift assignment and a new limit wai
     account.submit(SetFeeTerms{account.key(), ada, {{FactKind::performance_fee, Ratio::parse("0.2"), InvestorId("boss")}}});
     applied = [&] { return !account.treasury().fees.terms.empty(); };
   }
+  SECTION("Lower hurdle") {
+    const auto set_hurdle = [&](const char* hurdle) {
+      const FeeTerms fee{FactKind::performance_fee, Ratio::parse("0.2"), InvestorId("boss"), {}, {}, 1, Ratio::parse(hurdle)};
+      account.submit(SetFeeTerms{account.key(), ada, {fee}});
+    };
+    set_hurdle("0.05");
+    REQUIRE(account.advance(Action::approve).empty());
+    set_hurdle("0.08");  // needs no approval
+    set_hurdle("0.06");
+    applied = [&] { return account.treasury().fees.terms.begin()->second.hurdle == Ratio::parse("0.06"); };
+  }
   SECTION("Drift") {
     account.broker_books("-30", "data fee");
     ResolveDrift command = account.resolution();
