@@ -40,6 +40,8 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
                           venue_is_remote() && !profile_.service.simulated_broker};
   };
   if (auto refused = tally::admit(message, context)) return done(refused_with(refused->code, std::move(refused->text)));
+  if (std::string why = refusal_of_plan_sources(message, sources_, context); !why.empty())
+    return done(refused_with("", std::move(why)));
   note_history_read(message, context);
   for (std::string& doubt : doubts_about(message, sources_, investors_)) context.notes.push_back(std::move(doubt));
   if (!context.notes.empty())

@@ -9,4 +9,9 @@ namespace tally {
 // One line per warning.
 std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const KnownInvestors& investors);
 
+struct AdmissionContext;
+
+// A mistyped source in a plan would leave every deposit idle, so it is refused. Empty if the command passes.
+std::string refusal_of_plan_sources(const Message& command, const HeardSources& sources, AdmissionContext& context);
+
 }  // namespace tally

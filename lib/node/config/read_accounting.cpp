@@ -107,7 +107,10 @@ void read_fee_item(YamlSection& section, std::vector<FeeTerms>& all) {
     terms.rate = read_fraction(section, key);
     if (kind == FactKind::provider_share) terms.source = section.value<SignalSourceId>("source");
     all.push_back(terms);
+    if (kind != FactKind::performance_fee || !section.has("hurdle")) continue;
+    if (const Ratio hurdle = read_fraction(section, "hurdle"); hurdle != Ratio{}) all.back().hurdle = hurdle;
   }
+  if (section.has("hurdle") && !section.has("performance")) section.refuse("hurdle", "needs a performance fee in the same item");
   section.finish();
   if (all.size() == before) section.refuse("to", "needs a rate: management, performance or providerShare");
 }

@@ -10,9 +10,9 @@ namespace {
 
 constexpr std::string_view quoted_command_start = "`tally ";
 constexpr std::string_view decisive_commands[] = {
-    "tally alert ack",           "tally drift resolve",     "tally entity resume", "tally flatten --subscription",
-    "tally period close",        "tally reconcile",         "tally risk resume",   "tally strategy switch",
-    "tally subscription accept", "tally subscription enter"};
+    "tally alert ack",           "tally drift resolve",      "tally entity resume",      "tally flatten --subscription",
+    "tally period close",        "tally reconcile",          "tally risk resume",        "tally strategy switch",
+    "tally subscription accept", "tally subscription enter", "tally investor rebalance", "tally investor keep-cash"};
 
 std::string remedy_shell_word(const std::string& word) {
   const auto is_plain = [](unsigned char c) {
@@ -32,8 +32,8 @@ std::string completed_command(std::string command, const RemedyOptions& options)
   const auto add = [&](const char* option, const std::string& value) {
     if (!value.empty() && command.find(option) == std::string::npos) command.append(option).append(remedy_shell_word(value));
   };
-  if (!options.can_confirm && (command.starts_with("tally flatten") || command.starts_with("tally config apply")))
-    command += " --yes";
+  for (const char* asking : {"tally flatten", "tally config apply", "tally investor rebalance"})
+    if (!options.can_confirm && command.starts_with(asking)) command += " --yes";
   add(" --data ", options.data);
   if (!command.starts_with("tally cluster") && !command.starts_with("tally user")) add(" --account ", options.account);
   return command;

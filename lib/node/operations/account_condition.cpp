@@ -145,6 +145,8 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
   add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches, now);
+  std::ranges::move(plan_tasks(reading, account, fold.facts().idle_deposits), std::back_inserter(condition.tasks));
+  condition.resizes = open_resizes(reading);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);
   add_drift_problems(reading, account, now, condition);

@@ -6,6 +6,7 @@
 #include "node/core/health.hpp"
 #include "node/core/market_view.hpp"
 #include "node/operations/idle_subscriptions.hpp"
+#include "node/operations/plan_tasks.hpp"
 #include "node/operations/position_gaps.hpp"
 #include "node/operations/status_fold.hpp"
 #include "node/operations/stop_distance_watch.hpp"
@@ -36,6 +37,7 @@ struct AccountCondition {
   std::set<ProductId> loss_limited{};                     // held by a subscription with a loss limit
   std::map<ProductId, std::string> exits_needing_node{};  // if the market is closed, with the reason
   std::vector<CrossedPosition> crossed{};
+  std::vector<OpenResize> resizes{};
 };
 
 // Replays the journal from its last snapshot, and advances `fold`.

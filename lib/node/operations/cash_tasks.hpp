@@ -4,11 +4,15 @@
 // remedy credits or charges an amount that a pending transfer may explain.
 #pragma once
 
+#include "actors/treasury/state.hpp"
 #include "node/operations/task_list.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
 
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks);
+
+// Fees overdraw an investor's free cash too, but only a little.
+bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, Money overdraft);
 
 }  // namespace tally

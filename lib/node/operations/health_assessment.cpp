@@ -140,12 +140,19 @@ void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
 
 void add_position_problems(const HealthObservations& seen, HostedHealth& health) {
   for (const std::string& name : seen.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
-  const auto open_ns = [&](const PositionGap& gap) {
-    const bool needs_bar = seen.broker.fills_on_bars || seen.hidden_sessions.contains(gap.row.product);
-    const std::int64_t wait_for_bar = needs_bar ? expected_bars(seen, gap.row.product).length_ns : 0;
-    return open_time_between(gap.since, seen.now, expected_closures(seen, gap.row.product)) - wait_for_bar;
+  const auto open_ns = [&](ProductId product, Time since) {
+    const bool needs_bar = seen.broker.fills_on_bars || seen.hidden_sessions.contains(product);
+    const std::int64_t wait_for_bar = needs_bar ? expected_bars(seen, product).length_ns : 0;
+    return open_time_between(since, seen.now, expected_closures(seen, product)) - wait_for_bar;
   };
-  for (HealthProblem& problem : gap_problems(seen.account.gaps, open_ns)) health.problems.push_back(std::move(problem));
+  const auto gap_open_ns = [&](const PositionGap& gap) { return open_ns(gap.row.product, gap.since); };
+  for (HealthProblem& problem : gap_problems(seen.account.gaps, gap_open_ns)) {
+    std::erase_if(health.tasks, [&](const HealthProblem& task) {  // the problem replaces it
+      return task.code == Code::RESIZE_REFUSED && task.more == 0 && std::ranges::count(problem.subscriptions, task.subject) > 0;
+    });
+    health.problems.push_back(std::move(problem));
+  }
+  if (health.catch_up.step.empty()) add_delayed_resizes(seen.account.resizes, open_ns, health.tasks);
 }
 
 void add_key_problem(const HealthObservations& seen, HostedHealth& health) {

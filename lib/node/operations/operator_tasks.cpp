@@ -7,6 +7,7 @@
 #include "actors/small_balance.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/leavers.hpp"
+#include "actors/treasury/plans.hpp"
 #include "actors/treasury/reserves.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -121,6 +122,15 @@ void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
                 : "To enter late, run `tally subscription enter " + name + "`.");
 }
 
+// A refused purchase has its own task.
+bool is_explained_by_plan(const TreasuryState& treasury, const PositionMismatch& mismatch, ShardReading& reading) {
+  if (has_refused_purchase(reading.state<Subscription>(mismatch.subscription.symbol()))) return true;
+  const InvestmentPlan* plan = plan_of(treasury, mismatch.investor);
+  if (!plan || !plan->waits_for_signal || mismatch.rule != Code::JOINED_LATE) return false;
+  const auto& holdings = reading.state<Investor>(mismatch.investor.symbol()).holdings;
+  return holdings.contains(mismatch.subscription) && holdings.at(mismatch.subscription).plan;
+}
+
 // "2026-03", "2026-Q1" or "2026", in the form of `like`.
 std::string period_label_at(Time at, const std::string& like, const Zone& zone) {
   const std::string date = zone.date(at.ns);
@@ -143,7 +153,9 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
     const bool has_left = mismatch.position == Quantity{} &&
                           (rule == Code::INACTIVE || rule == Code::INVESTOR_CLOSED || rule == Code::LOSS_LIMIT_REACHED ||
                            rule == Code::CLOSED_OUT || rule == Code::PROTECTIVE_STOP);
-    if (mismatch.status == MismatchStatus::missed && !has_left && rule != Code::ACCEPTED) add_mismatch_task(mismatch, tasks);
+    if (mismatch.status == MismatchStatus::missed && !has_left && rule != Code::ACCEPTED &&
+        !is_explained_by_plan(treasury, mismatch, reading))
+      add_mismatch_task(mismatch, tasks);
   }
   std::vector<HealthProblem> rows;
   tasks.append_to(rows);

@@ -16,7 +16,7 @@ constexpr std::size_t gap_names_max = 3;
 Quantity unfinished_exit(const Subscription::State& state) {
   if (unwanted(state)) return -state.position;
   const bool reduces = outstanding(state) != Quantity{} && state.intent->open == Quantity{};
-  return reduces ? outstanding(state) : Quantity{};
+  return reduces && state.intent->reason != IntentReason::rebalance ? outstanding(state) : Quantity{};
 }
 
 bool enters_at_market(const Subscription::State& state) { return !state.entry || state.entry->type == OrderType::market; }
@@ -24,6 +24,7 @@ bool enters_at_market(const Subscription::State& state) { return !state.entry ||
 bool is_intended_gap(const Subscription::State& state, const PositionMismatch& row, const TradeAttempt& attempt) {
   const std::string_view rule = row.rule.text();
   if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
+  if (awaits_purchase(state) || is_purchase_too_small(state)) return true;  // see plan_tasks.hpp
   if (rule == Code::OPENINGS_STOPPED) return !attempt.halted_by_limit;
   if (rule == Code::BELOW_MIN_LOT) return !is_partial_entry(state);  // otherwise the broker has refused the rest
   // After an unfinished exit, the trade was that exit, and the source has entered again since.
@@ -84,7 +85,8 @@ std::optional<PositionGap> position_gap(const Subscription::State& state, const 
     return PositionGap{GapKind::exit, row,
                        has_intent ? attempt.exit_since : std::max(attempt.last_intent_at, attempt.cancelled_at), exit};
   }
-  const bool has_entered = sign(held(state)) == row.source_direction.value && !is_partial_entry(state);
+  const bool has_entered =
+      sign(held(state)) == row.source_direction.value && !is_partial_entry(state) && !has_refused_purchase(state);
   if (has_entered || is_intended_gap(state, row, attempt)) return std::nullopt;
   if (row.status == MismatchStatus::missed) {
     PositionGap missed{GapKind::missed_entry, row, attempt.entry_since};

@@ -22,7 +22,7 @@ void StatusFold::advance(const Journal& journal, Symbol account) {
     facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/5", restore, take, [this] {
+  fold_on<CachedStatusFold>(journal, account, "status/6", restore, take, [this] {
     CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;
@@ -33,6 +33,7 @@ void StatusFold::fold(const Entry& entry) {
   for (const Event& event : entry.events) {
     fold_open_alerts(alerts_, event.body, entry.offset);
     facts_.attempts.fold(event.body, entry.at);
+    facts_.idle_deposits.fold(event.body);
     if (const auto* connected = std::get_if<VenueConnected>(&event.body)) facts_.simulated = connected->simulated;
     if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) {
       facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);

@@ -2,6 +2,7 @@
 // attempts to trade.
 #pragma once
 
+#include "node/operations/idle_deposits.hpp"
 #include "node/operations/trade_attempts.hpp"
 #include "node/views/open_alerts.hpp"
 #include "persistence/journal.hpp"
@@ -22,10 +23,11 @@ struct StatusFacts {
   bool fees_deferred = false;
   TradeAttempts attempts{};
   StopCrossings stop_crossings{};
+  IdleDeposits idle_deposits{};
 };
 BOOST_DESCRIBE_STRUCT(StatusFacts, (),
                       (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
-                       venue_unreachable, fees_deferred, attempts, stop_crossings))
+                       venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits))
 
 class StatusFold {
  public:

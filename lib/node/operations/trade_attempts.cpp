@@ -13,7 +13,7 @@ Direction attempt_side(Quantity quantity) { return {static_cast<std::int8_t>(sig
 void begin_attempt(TradeAttempt& attempt, const IntentCreated& intent, Time at) {
   if (intent.reason == IntentReason::conversion) return;
   const Direction exit = attempt_side(intent.close), entry = attempt_side(intent.open);
-  const bool reduces_only = exit.value != 0 && sign(intent.target) == -exit.value;
+  const bool reduces_only = intent.reason == IntentReason::rebalance || (exit.value != 0 && sign(intent.target) == -exit.value);
   if (!attempt.exit_continues || exit != attempt.exit_side || reduces_only != attempt.reduces_only) attempt.exit_since = at;
   if (!attempt.entry_continues || entry.value * attempt.entry_side.value < 0) attempt.entry_since = at;
   const bool halted_by_limit = attempt.halted_by_limit;  // a reversal's exit is retried after its entry has ended
@@ -54,6 +54,8 @@ void TradeAttempts::fold(const Message& event, Time at) {
     subscriptions[flat->subscription].entry_continues = false;
   } else if (const auto* paid = std::get_if<CapitalReleased>(&event); paid && paid->last && of(paid->subscription).reduces_only) {
     subscriptions[paid->subscription].exit_continues = false;
+  } else if (const auto* resized = std::get_if<ResizeEnded>(&event); resized && of(resized->subscription).reduces_only) {
+    subscriptions[resized->subscription].exit_continues = false;
   } else if (const auto* halt = std::get_if<TradingHalted>(&event); halt && !halt->until) {
     halted_by_limit = halt->by.empty();
     limit_halt_stands = limit_halt_stands || halted_by_limit;

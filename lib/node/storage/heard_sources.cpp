@@ -27,6 +27,11 @@ void HeardSources::take(const Entry& committed) {
     }
 }
 
+std::set<SignalSourceId> HeardSources::all() const {
+  std::lock_guard lock(mutex_);
+  return sources_;
+}
+
 std::string HeardSources::doubt(SignalSourceId source) const {
   std::lock_guard lock(mutex_);
   if (sources_.contains(source)) return "";

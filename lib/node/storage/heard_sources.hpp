@@ -16,6 +16,7 @@ class HeardSources {
 
   // Empty where it was heard of; else one line that says so, with those that were.
   std::string doubt(SignalSourceId source) const;
+  std::set<SignalSourceId> all() const;
 
  private:
   mutable std::mutex mutex_;

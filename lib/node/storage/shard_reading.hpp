@@ -41,6 +41,8 @@ class ShardReading {
     return host_.cell({E::kind, key}).template state_of<E>();
   }
 
+  const AnyCell& cell(const EntityRef& entity) { return host_.cell(entity); }
+
   // As JSON, for people and tools; null where the journal knows no such entity.
   boost::json::value state_json_of(const EntityRef& entity);
   const ShardState& core() const { return host_.core().state(); }

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "actors/entry_obstacles.hpp"
+#include "actors/given_back.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -50,6 +51,10 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
     return set(pending, Code::SLOT_AWAITED, "it waits for a slot in its group");
   if (state.stage != Subscription::Stage::none) return set(pending, Code::EXIT_OPEN, temporary_obstacle(Code::EXIT_OPEN)->text);
   if (state.ended) return set(missed, Code::PRODUCT_ENDED, "the product has expired or was delisted");
+  if (awaits_purchase(state))
+    return set(pending, resize_obstacle(state), "its new money waits, because " + cause_of_rule(resize_obstacle(state)));
+  if (has_refused_purchase(state))
+    return set(missed, resize_refusal(state), "its new money was not invested, because " + cause_of_rule(resize_refusal(state)));
   if (state.missed && !has_entered_since(state, *state.missed))
     return set(missed, state.missed->rule, reason_for_missed_entry(state, row.subscription));
   if (is_partial_entry(state) && state.heard->funded_size != Quantity{})
@@ -66,7 +71,9 @@ std::optional<PositionMismatch> mismatch_of(SubscriptionId subscription, const S
   const bool reduces = outstanding(state) != Quantity{} && state.intent->open == Quantity{};
   if (!state.heard && direction.value == 0 && !reduces) return std::nullopt;  // such as delivered shares, which follow no source
   const bool remainder = abs(state.position) < state.lot;
-  const bool unfinished = state.pending || is_partial_entry(state) || (!remainder && (reduces || unwanted(state)));
+  const bool lacks_purchase = direction.value != 0 && (awaits_purchase(state) || has_refused_purchase(state));
+  const bool unfinished =
+      lacks_purchase || state.pending || is_partial_entry(state) || (!remainder && (reduces || unwanted(state)));
   if (!unfinished && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return std::nullopt;
   PositionMismatch row{subscription, state.investor, state.source, product, direction, state.position};
   explain_mismatch(state, row);
@@ -83,6 +90,7 @@ std::string cause_of_forced_exit(const Subscription::State& state) {
   if (wishes::is_stopped_out(state)) return "its protective stop at " + state.stop->stopped->level.text() + " was triggered";
   if (is_loss_limit_withdrawal(key)) return "its loss limit was reached";
   if (key.text().starts_with(close_out_key_prefix)) return "equity fell below the close-out level";
+  if (state.missed && state.missed->rule == Code::INVESTOR_CLOSED) return state.missed->reason;
   return "a manual exit was requested";
 }
 
@@ -109,6 +117,28 @@ PositionReason position_reason(SubscriptionId subscription, const Subscription::
       mismatch->status == MismatchStatus::missed && mismatch->rule != Code::JOINED_LATE && !state.entry_accepted;
   return {signal + ". This subscription differs" + (mismatch->reason.empty() ? "" : ", because " + mismatch->reason),
           is_missed || exit_is_retried};
+}
+
+bool awaits_purchase(const Subscription::State& state) {
+  if (!is_resizing(state) || !(is_purchase(state.resize->kind) || state.resize->buys_afterwards) || unwanted(state)) return false;
+  const bool is_entering = state.pending || outstanding(state) != Quantity{} || state.stage != Subscription::Stage::none;
+  return !is_entering || state.resize->phase != Subscription::ResizePhase::waiting;
+}
+
+RuleId resize_obstacle(const Subscription::State& state) {
+  if (state.pending) return state.pending->obstacle;
+  if (outstanding(state) != Quantity{}) return Code::ORDER_OPEN;
+  if (state.slot && state.slot->status == SlotStatus::requested) return Code::SLOT_AWAITED;
+  return state.resize->obstacle.empty() ? Code::QUOTE_MISSING : state.resize->obstacle;
+}
+
+bool has_refused_purchase(const Subscription::State& state) {
+  return !resize_refusal(state).empty() && is_purchase(state.resize->kind) && state.terms.active && !state.ended;
+}
+
+bool is_purchase_too_small(const Subscription::State& state) {
+  const RuleId rule = resize_refusal(state);
+  return has_refused_purchase(state) && (rule == Code::BELOW_MIN_LOT || given_back::is_dust(rule));
 }
 
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker) {

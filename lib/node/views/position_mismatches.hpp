@@ -44,6 +44,14 @@ PositionReason position_reason(SubscriptionId subscription, const Subscription::
 // The row of an unfinished reversal describes its exit. This one describes its entry, if that was missed.
 std::optional<PositionMismatch> missed_reversal(const Subscription::State& state, PositionMismatch row);
 
+// Whether the entry that it still has to make is a purchase with new money, and not that of a signal.
+bool awaits_purchase(const Subscription::State& state);
+// The reason why its purchase or sale has not ended. Requires is_resizing().
+RuleId resize_obstacle(const Subscription::State& state);
+// Whether such a purchase was refused, and is still wanted.
+bool has_refused_purchase(const Subscription::State& state);
+bool is_purchase_too_small(const Subscription::State& state);
+
 // {"mismatches": [...]}
 boost::json::object mismatches_json(const std::vector<PositionMismatch>& mismatches);
 

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "actors/given_back.hpp"
-#include "actors/tables/exit_reason.hpp"
 #include "messages/json_codec.hpp"
 #include "node/views/orders.hpp"
 
@@ -19,20 +18,6 @@ constexpr std::pair<const char*, const char*> stage_names[] = {
 enum Stage : std::size_t { intent_stage, desired, risk, command, provider, reconciliation, operator_view };
 
 const char* side_words(Side side) { return side == Side::buy ? "buy " : "sell "; }
-
-const char* intent_cause_words(const IntentCreated& intent) {
-  if (exit_reason_of(intent) == "close_out") return "caused by a close-out";
-  switch (intent.reason) {
-    case IntentReason::signal: return "caused by a signal";
-    case IntentReason::forced_flat: return "caused by a request to go flat";
-    case IntentReason::late_fill: return "caused by a late fill";
-    case IntentReason::withdrawal: return "caused by a withdrawal";
-    case IntentReason::operator_command: return "caused by an operator's command";
-    case IntentReason::conversion: return "a currency conversion";
-    case IntentReason::protective_stop: return "caused by a protective stop";
-  }
-  return "";
-}
 
 // Rules, kinds and counts: they say the same of everybody.
 template <class T>
@@ -62,6 +47,7 @@ class TraceFold {
   void fold(const Entry& entry) {
     offset_ = entry.offset;
     at_ = entry.at;
+    add_traced_deposits(entry, deposits_);
     for (const Event& event : entry.events) visit_message([&](const auto& body) { take(body); }, event.body);
   }
 
@@ -86,6 +72,8 @@ class TraceFold {
                  batches_.upper_bound({product, kind, TraceBlock::unnumbered});
     });
   }
+
+  void add_deposits(const TracedDeposits& earlier) { deposits_.insert(earlier.begin(), earlier.end()); }
 
   // Stands in for the entries up to `last` that were skipped.
   void skip_to(const Entry& last, VenueId venue) {
@@ -140,8 +128,10 @@ class TraceFold {
     trace.provider_callback = "none";
     trace.operator_flag = "working";
     RedactableText wish = said("trade ", with_sign(trace.wanted), " ", created.product, " (exit ", with_sign(created.close),
-                               ", entry ", with_sign(created.open), "), ", intent_cause_words(created), ", sized at ",
-                               created.price, ", virtual capital ", created.virtual_capital);
+                               ", entry ", with_sign(created.open), "), ");
+    const RedactableText cause = intent_cause(created, deposits_);
+    for (const RedactableText::Piece& piece : cause.pieces()) wish << piece;
+    wish << ", sized at " << created.price << ", virtual capital " << created.virtual_capital;
     if (created.stop_loss_ratio) wish << ", stop ratio " << *created.stop_loss_ratio;
     if (!created.by.empty()) wish << ", on the instruction of " << operator_name(created.by);
     record(trace, intent_stage, "IntentCreated", wish, created.price_source);
@@ -419,6 +409,7 @@ class TraceFold {
   }
 
   std::optional<IntentId> only_;
+  TracedDeposits deposits_;
   std::set<IntentId> denied_;
   std::map<ProductId, IntentId> latest_of_product_;               // also of those that are not traced
   std::map<SubscriptionId, IntentId> latest_of_subscription_;
@@ -444,7 +435,13 @@ std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const st
 }
 
 std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only, Offset from, Offset to) {
+  return traces(journal, account, only, from, to, {});
+}
+
+std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only, Offset from,
+                                Offset to, const TracedDeposits& earlier) {
   TraceFold fold(only);
+  fold.add_deposits(earlier);
   for_each_entry(journal, account, from, to, [&](const Entry& entry) { fold.fold(entry); });
   return std::move(fold).result(account);
 }
@@ -456,6 +453,7 @@ std::vector<IntentTrace> indexed_trace(const Journal& journal, Symbol account, c
   index.for_each_block(journal, account, [&](const TraceBlock& block) {
     if (fold.needs(block))
       for_each_entry(journal, account, block.first, block.last, [&](const Entry& entry) { fold.fold(entry); });
+    fold.add_deposits(block.deposits);
     last = std::max(last, block.last);
     venue = block.venue;
   });

@@ -62,6 +62,9 @@ BOOST_DESCRIBE_STRUCT(IntentTrace, (),
 std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only);
 // The same of a part of the log, for whoever knows where the intent stands. The venue is named where that part names it.
 std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only, Offset from, Offset to);
+// Likewise, with the deposits before that part.
+std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only, Offset from,
+                                Offset to, const TracedDeposits& earlier);
 // The same result for one intent, from only the blocks of the journal that concern it.
 std::vector<IntentTrace> indexed_trace(const Journal& journal, Symbol account, const IntentId& intent, const TraceIndex& index);
 

@@ -24,6 +24,7 @@ class BlockFold {
 
   void fold(const Entry& entry, std::vector<TraceBlock>& complete) {
     for (const Event& event : entry.events) visit_message([&](const auto& body) { take(body); }, event.body);
+    add_traced_deposits(entry, state_.block.deposits);
     state_.block.last = entry.offset;
     if (entry.offset % entries_per_block_ != 0) return;
     complete.push_back(std::exchange(state_.block, {}));
@@ -103,7 +104,7 @@ void TraceIndex::for_each_block(const Journal& journal, Symbol account,
                                 const std::function<void(const TraceBlock&)>& visit) const {
   BlockFold fold(entries_per_block);
   tell_history<BlockFoldState, TraceBlock>(journal, journal_directory, account,
-                                           "trace_index/1/" + std::to_string(entries_per_block), fold, visit, {},
+                                           "trace_index/2/" + std::to_string(entries_per_block), fold, visit, {},
                                            blocks_per_chunk);
   visit(fold.known().block);
 }

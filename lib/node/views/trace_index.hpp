@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 
+#include "node/views/intent_cause.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -27,11 +28,12 @@ struct TraceBlock {
   bool completes_reconciliation = false;
   bool resolves_drift = false;
   VenueId venue;  // the account's, at the end of the block
+  TracedDeposits deposits;
 };
 BOOST_DESCRIBE_STRUCT(TraceBlock::Intents, (), (oldest_named, newest_created))
 BOOST_DESCRIBE_STRUCT(TraceBlock, (),
                       (first, last, subscriptions, oldest_batches, alert_subjects, completes_reconciliation, resolves_drift,
-                       venue))
+                       venue, deposits))
 
 struct TraceIndex {
   std::filesystem::path journal_directory;  // the blocks are cached there

@@ -12,6 +12,7 @@ namespace {
 class DatedAccount : public FactAccount {
  public:
   const OperatorId ada{"ada"};
+  std::optional<Ratio> hurdle;  // of the performance fees that are set from now on
 
   explicit DatedAccount(bool has_rates = true, std::uint16_t rules = newest_rules) {
     days(24);
@@ -32,10 +33,11 @@ class DatedAccount : public FactAccount {
     }
   }
 
-  static std::vector<FeeTerms> fee_terms(const char* management, const char* performance) {
+  std::vector<FeeTerms> fee_terms(const char* management, const char* performance) const {
     std::vector<FeeTerms> all;
     if (management) all.push_back({FactKind::management_fee, Ratio::parse(management), InvestorId("manager")});
-    if (performance) all.push_back({FactKind::performance_fee, Ratio::parse(performance), InvestorId("manager")});
+    if (performance)
+      all.push_back({FactKind::performance_fee, Ratio::parse(performance), InvestorId("manager"), {}, {}, 1, hurdle});
     return all;
   }
   void set_fees(const char* management = "0.0365", const char* performance = "0.2") {
@@ -68,12 +70,19 @@ class DatedAccount : public FactAccount {
     std::map<std::string, Money> figures;
     for (const auto& [investor, index] : treasury().account_index) {
       figures[std::string(investor.text())] = equity_of(treasury(), index);
-      if (const FeeBalance* fee = fee_balance_of(treasury().fees, {investor, FactKind::performance_fee, {}}))
+      if (const FeeBalance* fee = fee_balance_of(treasury().fees, {investor, FactKind::performance_fee, {}})) {
         figures["mark of " + std::string(investor.text())] = fee->high_water_mark;
+        figures["hurdle of " + std::string(investor.text())] = fee->accrued_hurdle();
+      }
     }
     return figures;
   }
 };
+
+// Runs the rest of the test without a hurdle, and with one of 0.02 % a day.
+void vary_hurdle(DatedAccount& corrected, DatedAccount& control) {
+  if (GENERATE(false, true)) corrected.hurdle = control.hurdle = Ratio::parse("0.073");
+}
 
 // With rates, the tolerance covers the interest on fees that were paid on another day.
 void check_same_outcome(DatedAccount& corrected, DatedAccount& control, const char* tolerance = "0.02") {
@@ -91,6 +100,7 @@ TEST_CASE("A deposit with a value date earns its interest and pays its fees from
   const bool undoes = GENERATE(false, true);
   CAPTURE(name, undoes);
   DatedAccount late, control;
+  vary_hurdle(late, control);
   std::string date;
   for (DatedAccount* a : {&late, &control}) {
     a->set_fees("0.01");
@@ -133,6 +143,7 @@ TEST_CASE("A withdrawal that is dated back or moved to the right investor charge
   const int way = GENERATE(0, 1, 2, 3);  // dated, moved from Bob, moved from a later day, dated and undone
   CAPTURE(way);
   DatedAccount late(false), control(false);
+  vary_hurdle(late, control);
   std::string date;
   for (DatedAccount* a : {&late, &control}) {
     a->set_fees(nullptr);
@@ -155,6 +166,7 @@ TEST_CASE("Fee terms with a value date give the fees of terms that were set on t
   const bool was_set_late = GENERATE(false, true);
   CAPTURE(earlier.first != nullptr, earlier.second != nullptr, was_set_late);
   DatedAccount late(false), control(false);
+  vary_hurdle(late, control);
   std::string date;
   for (DatedAccount* a : {&late, &control}) {
     a->set_fees(earlier.first, earlier.second);
@@ -167,7 +179,26 @@ TEST_CASE("Fee terms with a value date give the fees of terms that were set on t
     if (a == &late && was_set_late) a->set_fees("0.2", "0.3");
     a->pass(1, "140");
   }
-  REQUIRE(late.date_fees(DatedAccount::fee_terms("0.0365", "0.2"), date).empty());
+  REQUIRE(late.date_fees(late.fee_terms("0.0365", "0.2"), date).empty());
+  check_same_outcome(late, control);
+}
+
+TEST_CASE("A hurdle that is added, changed or removed with a value date gives the fees of a punctual change") {
+  const auto [before, after] = GENERATE(table<const char*, const char*>({{"0", "0.073"}, {"0.2", "0.073"}, {"0.073", "0"}}));
+  const std::int64_t days = GENERATE(1, 6);
+  CAPTURE(before, after, days);
+  DatedAccount late(false), control(false);
+  std::string date;
+  for (DatedAccount* a : {&late, &control}) {
+    a->hurdle = Ratio::parse(before);
+    a->set_fees();
+    a->pass(2, "105");
+    date = a->today();
+    a->hurdle = Ratio::parse(after);
+    if (a == &control) a->set_fees();
+    a->pass(days, "130");
+  }
+  REQUIRE(late.date_fees(late.fee_terms("0.0365", "0.2"), date).empty());
   check_same_outcome(late, control);
 }
 
@@ -276,6 +307,7 @@ TEST_CASE("A month that earlier rules have begun keeps its accruals, and an undo
 TEST_CASE("Interest and fees of a wrong date are reversed, unless their days are no longer kept") {
   const std::uint16_t rules = GENERATE(std::uint16_t{7}, newest_rules);
   DatedAccount wrong(true, rules), control;
+  vary_hurdle(wrong, control);
   for (DatedAccount* a : {&wrong, &control}) {
     a->set_fees();
     a->pass(2, "130");
@@ -295,6 +327,7 @@ TEST_CASE("A corrected opening mark gives the fees of the right one, whenever th
   const int terms_step = GENERATE(0, 1, 2);
   CAPTURE(typed, terms_step);
   DatedAccount mistyped(false), control(false);
+  vary_hurdle(mistyped, control);
   for (DatedAccount* a : {&mistyped, &control}) {
     if (terms_step == 0) a->set_fees();
     OpeningRow row{InvestorId("bob"), money("10000"),   "", a->product, Quantity::whole(1'000), Price::whole(50),

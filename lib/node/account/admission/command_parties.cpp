@@ -13,6 +13,18 @@ CommandParties parties_in(const SendSignal& c) { return {.provider = c.source}; 
 CommandParties parties_in(const DepositFunds& c) { return {.named_investors = {c.investor}}; }
 CommandParties parties_in(const AddSubscription& c) { return {.named_sources = {c.source}, .named_investors = {c.investor}}; }
 CommandParties parties_in(const AddGroup& c) { return {.named_sources = {c.source}, .named_investors = {c.investor}}; }
+CommandParties parties_in(const FollowPlan& c) { return {.named_investors = {c.investor}}; }
+CommandParties parties_in(const KeepCash& c) { return {.named_investors = {c.investor}}; }
+
+CommandParties parties_in(const RebalanceInvestors& c) {
+  return c.investor.empty() ? CommandParties{} : CommandParties{.named_investors = {c.investor}};
+}
+
+CommandParties parties_in(const SetPlan& c) {
+  CommandParties parties;
+  for (const PlanPart& part : c.plan.parts) parties.named_sources.push_back(part.source);
+  return parties;
+}
 
 // As with subscriptions, only operators allot capital.
 CommandParties parties_in(const ChangeGroup& c) {

@@ -31,6 +31,7 @@ void enter_fee(EffectiveSettings& settings, const FeeTerms& terms) {
     settings.erase(key);
   else
     settings[key] = fmt::format("{} to {} ({})", terms.rate.text(), terms.recipient.text(), fee_period_name(terms.period_months));
+  if (terms.hurdle_rate() > Ratio{}) settings[key] += ", hurdle " + terms.hurdle_rate().text();
 }
 
 void enter_transfer_policy(EffectiveSettings& settings, const TransferPolicy& policy) {

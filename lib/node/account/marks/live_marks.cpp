@@ -20,6 +20,8 @@
 namespace tally {
 namespace {
 
+constexpr std::size_t resize_quotes_max = 20;  // most members of a wide group will not trade, and the others request their own
+
 constexpr std::chrono::milliseconds entry_price_timeout{2'000}, valuation_price_timeout{3'000};
 constexpr std::int64_t valuation_poll_ns = 30 * ns_per_s;
 
@@ -119,12 +121,16 @@ void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
 void LiveMarks::take_committed(const Entry& entry) {
   if (balance_reported_ && std::ranges::any_of(entry.events, is_manual_booking) && !cash_check_queued_.exchange(true))
     ports_.record(RequestReconciliation{fresh_key(), reconciling::booking_cause}, nullptr);
-  std::set<ProductId> denied;
+  std::set<ProductId> denied, resized;
   for (const Event& event : entry.events) {
     take_event(event.body);
     if (const auto* deferred = std::get_if<EntryDeferred>(&event.body); deferred && is_price_obstacle(deferred->obstacle))
       denied.insert(deferred->product);
+    if (const auto* request = std::get_if<ResizeRequested>(&event.body))
+      for (const ResizeRow& row : request->rows) resized.insert(row.product);
   }
+  if (!resized.empty() && resized.size() <= resize_quotes_max)
+    for (const PriceNeed need : {PriceNeed::entry, PriceNeed::cap}) quotes_.refresh({resized.begin(), resized.end()}, need);
   if (denied.empty()) return;
   std::unique_lock lock(mutex_);
   std::vector<ProductId> products(held_.begin(), held_.end());

@@ -14,6 +14,12 @@ class AccountTrial {
   // Each command sees the result of the earlier ones. The answer's notes question an implausible fact.
   CommandAnswer run(Message command);
 
+  ShardReading& reading() { return reading_; }
+  const Journal& journal() const { return *opened_.journal; }
+  Symbol account() const { return opened_.account; }
+  std::vector<MarkCaptured> marks() const { return market_.marks(); }
+  Time now() const { return now_; }
+
  private:
   OpenedJournal opened_;
   ShardReading reading_;

@@ -156,9 +156,13 @@ std::string fee_terms_text(const FeeTerms& terms) {
   const std::string payer = terms.investor.empty() ? "all investors" : id_text(terms.investor);
   const std::string kind = fact_kind_text(terms.kind) + (terms.source.empty() ? "" : " on " + id_text(terms.source));
   if (terms.rate == Ratio{}) return "no " + kind + " for " + payer;
+  const std::string hurdle =
+      terms.hurdle_rate() == Ratio{}
+          ? ""
+          : " plus a hurdle of " + Ratio::from_units(terms.hurdle_rate().units() * 100).text() + " % a year";
   return kind + " of " + Ratio::from_units(terms.rate.units() * 100).text() +
-         (terms.kind == FactKind::management_fee ? " % of equity a year" : " % of gains above the high-water mark") + " for " +
-         payer + ", paid to " + id_text(terms.recipient) + ", period: " + fee_period_name(terms.period_months);
+         (terms.kind == FactKind::management_fee ? " % of equity a year" : " % of gains above the high-water mark") + hurdle +
+         " for " + payer + ", paid to " + id_text(terms.recipient) + ", period: " + fee_period_name(terms.period_months);
 }
 
 std::string transfer_next_step(const Transfer& transfer) {

@@ -364,11 +364,11 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   }
   for (const auto& [investor, held] : waiting_payouts)
     remarks.push_back(whose(held) + "not paid yet (" + std::string(held.rule.text()) + "): " + held.reason +
-                      ". Repeat the withdrawal with the same key to see the result");
+                      ". It continues by itself, and the statement shows the result");
   if (collecting)
     remarks.push_back(whose(*collecting) + "payment is pending while cash is released from the investor's subscriptions. " +
                       "If the investor's equity is less than the " + money_for_people(collecting->amount) +
-                      " requested, only the equity is paid. Repeat the command with the same key to see the result");
+                      " requested, only the equity is paid. The statement shows the result");
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   add_cancelled_entries(answer, remarks);

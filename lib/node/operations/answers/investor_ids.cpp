@@ -6,6 +6,7 @@
 
 #include "actors/key_fingerprints.hpp"
 #include "actors/treasury/display_text.hpp"
+#include "actors/treasury/state.hpp"
 #include "node/views/statements/period_ledger.hpp"
 
 namespace tally {
@@ -101,6 +102,19 @@ std::string derived_investor_id(const std::string& name) {
 
 OpeningAccount opening_account_of(const AccountBooks& books) {
   return {account_zone(books), books.account.currency, books.products, TableInvestors(books)};
+}
+
+std::optional<InvestorId> conflicting_investor(const TreasuryState& treasury, const AccountBooks& books, InvestorId id,
+                                               const std::string& name) {
+  const std::string new_id = normalized_person_name(id.text()), new_name = normalized_person_name(name);
+  for (const InvestorAccount& account : treasury.accounts)
+    if (normalized_person_name(account.investor.text()) == new_id) return account.investor;
+  if (name.empty()) return std::nullopt;
+  for (const auto& [investor, names] : books.names)
+    if (!names.empty() && normalized_person_name(names.rbegin()->second) == new_name) return investor;
+  for (const auto& [scope, terms] : treasury.fees.terms)
+    if (terms.recipient == id) return id;
+  return std::nullopt;
 }
 
 }  // namespace tally

@@ -6,6 +6,7 @@
 #include "messages/money_text.hpp"
 #include "messages/shape.hpp"
 #include "node/operations/answers/accounting_answers.hpp"
+#include "node/operations/plan_tasks.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/views/protection.hpp"
@@ -116,6 +117,23 @@ struct Sentence {
   std::string operator()(const auto&) const { return ""; }
 };
 
+// The sales that a plan's investor needs after a deposit was taken back.
+void add_overdraft_lines(const CommandAnswer& answer, NodeAccess& node, Lines& lines) {
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events) {
+      const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
+      if (!moved || moved->reason != LedgerReason::deposit || moved->amount >= Money{}) continue;
+      try {
+        const auto journal = node.journal();
+        ShardReading reading(*journal, node.account());
+        if (const auto task = plan_overdraft_task(reading, node.account(), moved->investor, entry->at))
+          lines.push_back(task->text + ' ' + task->remedy);
+      } catch (const Unreachable&) {  // the reversal stands, and the status lists the same task
+        return;
+      }
+    }
+}
+
 Lines money_of(InvestorId investor, const CommandAnswer& answer, NodeAccess& node) {
   Lines later{"Booked. To see the balance, run tally statement " + name(investor)};
   try {
@@ -162,6 +180,7 @@ std::string money_sentence(const InvestorStatement& investor, const std::string&
 
 std::optional<InvestorId> whose_money(const Message& message) {
   if (const auto* deposit = std::get_if<DepositFunds>(&message)) return deposit->investor;
+  if (const auto* joined = std::get_if<FollowPlan>(&message); joined && joined->deposit) return joined->investor;
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message)) return withdrawal->investor;
   if (const auto* cancel = std::get_if<CancelWithdrawal>(&message)) return cancel->investor;
   if (const auto* added = std::get_if<AddSubscription>(&message)) return added->investor;
@@ -197,6 +216,7 @@ std::vector<std::string> state_after(const Message& message, const CommandAnswer
         investor = moved->investor;
   if (investor)
     for (std::string& line : money_of(*investor, answer, node)) lines.push_back(std::move(line));
+  add_overdraft_lines(answer, node, lines);
   return lines;
 }
 

@@ -4,13 +4,16 @@
 #include <algorithm>
 
 #include "actors/capital.hpp"
+#include "actors/treasury/fee_formula.hpp"
 #include "messages/money_text.hpp"
 
 namespace tally {
 namespace {
 
 StatementFee fee_step(const FeeBalance& balance, FeeStep step, Money cost) {
-  return {balance.kind, balance.source, std::string(balance.recipient.text()), balance.rate, step, -cost};
+  StatementFee fee{balance.kind, balance.source, std::string(balance.recipient.text()), balance.rate, step, -cost};
+  if (balance.hurdle) fee.hurdle_rate = balance.hurdle->rate;
+  return fee;
 }
 
 // The amount of which `fee` is the share `rate`.
@@ -31,13 +34,24 @@ void add_management_day(std::vector<StatementFee>& steps, const FeeBalance& row,
 }
 
 // A charge at the end of a fee period moves the mark by the gain, less the fee. One for a withdrawal covers only a part.
-StatementFee charge_on_gain(const FeeBalance& before, const FeeBalance& row, Money unit) {
+StatementFee charge_on_gain(const FeeBalance& before, const FeeBalance& row, FeeOccasion occasion, Money unit) {
   StatementFee step = fee_step(row, FeeStep::charged, row.charged);
   step.high_water_mark = before.high_water_mark;
   step.base = fee_base(row.charged, row.rate);
-  const Money gain = row.high_water_mark + row.charged - before.high_water_mark;
-  if (gain >= step.base && gain < fee_base(row.charged + unit, row.rate)) step.base = gain;
+  Money hurdle = before.accrued_hurdle();
+  if (before.hurdle && occasion == FeeOccasion::day_end) hurdle += daily_hurdle(before.high_water_mark, before.hurdle->rate);
+  const Money gain = row.high_water_mark + row.charged - before.high_water_mark - hurdle;
+  const bool explains_fee = gain >= step.base && gain < fee_base(row.charged + unit, row.rate);
+  if (explains_fee) step.base = gain;
+  if (row.hurdle && (explains_fee || occasion == FeeOccasion::flow)) step.hurdle = hurdle;
   return step;
+}
+
+std::string statement_hurdle_text(const StatementFee& fee, Money unit) {
+  if (!fee.hurdle_rate) return "";
+  const std::string rate = Ratio::from_units(fee.hurdle_rate->units() * 100).text() + "% a year";
+  return " plus a hurdle of " +
+         (fee.hurdle.value_or(Money{}) > Money{} ? money_text(*fee.hurdle, unit) + " (" + rate + ')' : rate);
 }
 
 }  // namespace
@@ -60,7 +74,8 @@ void add_fee_step(PeriodBook& book, const FeeBalance& row, const FeesAssessed& a
     return add_management_day(book.fee_steps, row, exact, cost);
   if (cost == Money{}) return;
   const bool corrects = is_management || cost < Money{} || assessed.occasion == FeeOccasion::reversal;
-  book.fee_steps.push_back(corrects ? fee_step(row, FeeStep::corrected, cost) : charge_on_gain(before, row, unit));
+  book.fee_steps.push_back(corrects ? fee_step(row, FeeStep::corrected, cost)
+                                    : charge_on_gain(before, row, assessed.occasion, unit));
   book.fee_steps.back().at = assessed.effective_at + (assessed.occasion == FeeOccasion::day_end ? -1 : 0);
 }
 
@@ -73,12 +88,14 @@ std::vector<StatementFee> closed_fee_steps(const PeriodBook& book, Money unit) {
     const bool is_management = fee.kind == FactKind::management_fee;
     const Money accrued = is_management ? Money{} : whole_units(fee.accrued, unit).whole;
     const auto shows_terms = [&](const StatementFee& one) {
-      return one.kind == fee.kind && one.source == fee.source && one.rate == fee.rate;
+      return one.kind == fee.kind && one.source == fee.source && one.rate == fee.rate &&
+             one.hurdle_rate.value_or(Ratio{}) == fee.hurdle_rate();
     };
     if (accrued == Money{} && (fee.rate == Ratio{} || std::ranges::any_of(steps, shows_terms))) continue;
     StatementFee& step = steps.emplace_back(fee_step(fee, is_management ? FeeStep::daily : FeeStep::accrued, accrued));
     if (!is_management) step.base = fee_base(fee.accrued, fee.rate);
     step.high_water_mark = fee.high_water_mark;
+    if (fee.hurdle) step.hurdle = fee.hurdle->accrued;
   }
   std::ranges::stable_sort(steps, {}, [](const StatementFee& one) { return std::pair(one.kind, one.source); });
   return steps;
@@ -89,8 +106,9 @@ std::string fee_rate_text(const StatementFee& fee) {
 }
 
 std::string fee_calculation_text(const StatementFee& fee, Money unit, const Zone& zone) {
-  const std::string base = money_text(fee.base, unit),
-                    above = " above the high-water mark of " + money_text(fee.high_water_mark, unit);
+  const std::string base = money_text(fee.base, unit), above = " above the high-water mark of " +
+                                                               money_text(fee.high_water_mark, unit) +
+                                                               statement_hurdle_text(fee, unit);
   switch (fee.step) {
     case FeeStep::daily:
       return fee.days == 0 ? "No day has accrued"

@@ -310,6 +310,7 @@ void LateAmounts::estimate_added_fee(const FeeBasisRecorded& basis, const FeeBas
   PeriodBook* book = find_book_(row.investor);
   if (!book || basis.occasion != FeeOccasion::day_end) return;
   FeeBasis before{row.investor, row.kind, {}, {}, row.rate, {}, row.carried};
+  before.hurdle = row.hurdle;
   for (auto flow = book->flows.rbegin(); flow != book->flows.rend() && flow->at > since; ++flow) {
     if (flow->at >= basis.effective_at) continue;
     before.carried -= std::max(flow->invested(), Money{});

@@ -11,7 +11,7 @@ namespace {
 
 Money net_of_performance_fee(const FeeBalance& fee, Money equity) {
   if (fee.rate == Ratio{}) return equity;
-  const Money gain = std::max(equity + fee.accrued - fee.high_water_mark, Money{});
+  const Money gain = std::max(equity + fee.accrued - fee.high_water_mark - fee.accrued_hurdle(), Money{});
   return equity + fee.accrued - scaled(gain, fee.rate, Ratio::whole(1), Rounding::down);
 }
 

@@ -80,8 +80,11 @@ struct StatementFee {
   std::int64_t days = 0;
   Money high_water_mark{};
   Time at{};  // of a charge or a correction
+  std::optional<Ratio> hurdle_rate{};
+  std::optional<Money> hurdle{};  // `base` is above this too. A delayed charge does not state it
 };
-BOOST_DESCRIBE_STRUCT(StatementFee, (), (kind, source, recipient, rate, step, amount, base, days, high_water_mark, at))
+BOOST_DESCRIBE_STRUCT(StatementFee, (),
+                      (kind, source, recipient, rate, step, amount, base, days, high_water_mark, at, hurdle_rate, hurdle))
 
 struct StatementCorrection {
   Time at;

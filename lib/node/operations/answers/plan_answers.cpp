@@ -1,0 +1,192 @@
+#include "node/operations/answers/plan_answers.hpp"
+
+#include <algorithm>
+
+#include "actors/broker_session/broker_session.hpp"
+#include "actors/signal/signal.hpp"
+#include "actors/simulated_exchange/order_costs.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "actors/treasury/plans.hpp"
+#include "messages/never_refused.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/failure.hpp"
+#include "node/views/plan_notes.hpp"
+#include "actors/rule_changes.hpp"
+#include "node/views/plan_rows.hpp"
+
+namespace tally {
+namespace {
+
+// The commission at the broker's rate, or else at the rate of the product's earlier fills.
+std::optional<Money> cost_at_broker(ShardReading& reading, const HeldMarket& market, const PreviewedOrder& order) {
+  if (const auto& quote = reading.state<Signal>(order.product.symbol()).quote; quote && quote->fee_rate)
+    return scaled(abs(order.value), *quote->fee_rate, Ratio::whole(1), Rounding::up);
+  Money traded, fees;
+  for (const auto& [name, holder] : market.holders) {
+    traded += reading.state<Subscription>(name.symbol()).traded_notional;
+    fees += reading.state<Subscription>(name.symbol()).traded_fees;
+  }
+  const Int128 billionth = traded.units() / Ratio::whole(1).units();
+  if (billionth <= 0 || fees < Money{}) return std::nullopt;
+  return scaled(abs(order.value), Ratio::from_units(static_cast<std::int64_t>(fees.units() / billionth)), Ratio::whole(1),
+                Rounding::up);
+}
+
+// The commission, half the spread and the slippage.
+Money cost_at_exchange(const VenueConfigured& venue, const TreasuryState& treasury, const PreviewedOrder& order, Price price) {
+  const ProductDefined& terms = treasury.markets.at(order.product).terms;
+  const Price ticks = Price::from_units(terms.tick.units() * (venue.half_spread_ticks + venue.slippage_ticks));
+  const Money cost = matching::OrderCosts(venue, terms).charge(price, abs(order.quantity), false) +
+                     notional(ticks, abs(order.quantity), multiplier_of(terms));
+  return (terms.currency.empty() ? cost : in_account_currency(cost, rate_of(treasury, terms.currency))) +
+         scaled(abs(order.value), venue.slippage, Ratio::whole(1), Rounding::up);
+}
+
+std::string as_next_sentence(const std::string& text) { return text.empty() ? "" : ". " + text; }
+
+// Empty for an event that needs no sentence.
+struct PlanSentence {
+  ShardReading& reading;
+  Symbol account;
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+
+  std::string operator()(const PlanSet& set) const {
+    const std::string name(set.plan.name.text());
+    if (set.action == PlanAction::remove) return "Removed the plan " + name;
+    if (set.action == PlanAction::create)
+      return "Created the plan " + name + as_next_sentence(plan_cash_note(set.plan)) +
+             ". Investors join it with `tally investor add` or `tally investor plan`";
+    std::vector<std::string> differing;
+    for (const auto& [investor, follower] : treasury.plans.followers)
+      if (follower.plan == set.plan.name && differs_from_plan(reading, account, investor))
+        differing.emplace_back(investor.text());
+    return "Changed the plan " + name + as_next_sentence(plan_cash_note(set.plan)) + ". Nothing was traded" +
+           (differing.empty() ? ""
+                              : ". These investors differ from it until you run `tally investor rebalance --plan " + name +
+                                    "`: " + abridged_names(differing));
+  }
+
+  std::string operator()(const PlanFollowed& followed) const {
+    const std::string investor(followed.investor.text()), plan(followed.plan.name.text());
+    if (followed.deposit > Money{})
+      return "Added " + investor + (plan.empty() ? " without a plan. The deposit stays free cash" : "");
+    if (plan.empty()) return investor + " follows no plan. Their subscriptions continue, and new deposits stay free cash";
+    const std::string outside = outside_plan_note(reading, followed.plan, {followed.investor});
+    return investor + " follows the plan " + plan + " with new deposits" + as_next_sentence(outside) +
+           (outside.empty() ? ". To apply it to their present money," : ". Then") + " run `tally investor rebalance " + investor +
+           '`';
+  }
+
+  std::string operator()(const CashKept& kept) const {
+    return kept.deposit.empty() ? "The uninvested deposits of " + std::string(kept.investor.text()) + " stay free cash" : "";
+  }
+
+  std::string operator()(const InvestmentDue& due) const {
+    if (due.step != InvestmentStep::sale) return "";
+    std::vector<std::string> names;
+    for (const InvestmentRow& row : due.rows) names.emplace_back(row.investor.text());
+    return "Rebalancing " + abridged_names(names) +
+           ". The purchases follow when all sales have ended. `tally status` shows any delay";
+  }
+
+  std::string operator()(const InvestorLedgerUpdated& moved) const {
+    return moved.reason == LedgerReason::deposit && moved.amount > Money{} ? of_deposit(moved.investor, moved.key) : "";
+  }
+
+  std::string operator()(const TransferUpdated& updated) const {
+    const Transfer& transfer = updated.transfer;
+    return transfer.is_recorded_deposit() && transfer.status == TransferStatus::confirmed
+               ? of_deposit(transfer.investor, transfer.key)
+               : "";
+  }
+
+  std::string of_deposit(InvestorId investor, const IdempotencyKey& key) const {
+    const InvestmentPlan* plan = plan_of(treasury, investor);
+    if (!plan) return "";
+    if (is_kept_deposit(treasury.plans, investor, key)) return "The deposit stays free cash until the next rebalance";
+    const auto includes_investor = [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); };
+    const char* when = "now";
+    if (std::ranges::any_of(treasury.plans.rebalances, includes_investor)) when = "after the rebalance that is under way";
+    if (treasury.payouts.contains(investor)) when = "after the withdrawal that is under way";
+    if (treasury.plans.unposted.contains({investor, key})) when = "after the broker shows it";
+    return "The plan " + std::string(plan->name.text()) + " invests the deposit " + when +
+           (plan->waits_for_signal ? ". Each part then waits for its next signal"
+                                   : ". A closed market or a halt delays the trades");
+  }
+};
+
+std::string unusual_terms_sentence(ShardReading& reading, const AddSubscription& added) {
+  const auto suggested = suggested_terms(reading, added.subscription);
+  if (!suggested.contains(added.source)) return "";
+  const SubscriptionTerms& usual = suggested.at(added.source).terms;
+  if (usual.risk_fraction == added.terms.risk_fraction && usual.leverage_max == added.terms.leverage_max &&
+      usual.stop_required == added.terms.stop_required)
+    return "";
+  return "Other followers of " + std::string(added.source.text()) + " size their positions differently, with risk fraction " +
+         usual.risk_fraction.text() + ", maximum leverage " + usual.leverage_max.text() +
+         (usual.stop_required ? " and a required stop" : " and no required stop");
+}
+
+std::string idle_allotment_sentence(ShardReading& reading, Symbol account, SubscriptionId name) {
+  const Subscription::State& state = reading.state<Subscription>(name.symbol());
+  if (state.position == Quantity{} || !state.terms.active || !offers_plans(reading.state<Treasury>(account).rules)) return "";
+  return "The capital stays cash until the next entry. To add it to the open position, run `tally subscription enter " +
+         std::string(name.text()) + '`';
+}
+
+}  // namespace
+
+PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const Message& command) {
+  ShardReading& reading = trial.reading();
+  PlanPreview preview = preview_plan(reading, trial.account(), command, trial.marks(), trial.now());
+  const TreasuryState& treasury = reading.state<Treasury>(trial.account());
+  std::optional<VenueConfigured> exchange;
+  if (reading.state<BrokerSession>(trial.account()).sender.empty()) try {
+      exchange = read_profile(profile_file(where.profile, data_directory(where).path, where.account)).venue;
+    } catch (const std::runtime_error&) {
+      return preview;  // a running node does not need the file, which somebody may be editing
+    }
+  Money sum;
+  for (const PreviewedOrder& order : preview.orders) {
+    const Price price = std::ranges::find(preview.trades, order.product, &PreviewedTrade::product)->price;
+    const auto cost = exchange ? cost_at_exchange(*exchange, treasury, order, price)
+                               : cost_at_broker(reading, treasury.markets.at(order.product), order);
+    if (!cost) return preview;
+    sum += *cost;
+  }
+  preview.estimated_cost = -whole_units(-sum, treasury.minimum_unit).whole;
+  return preview;
+}
+
+std::vector<PlanPart> parts_of_investor(AccountTrial& trial, InvestorId investor) {
+  const std::string name(investor.text());
+  if (!trial.reading().state<Treasury>(trial.account()).account_index.contains(investor))
+    throw NotFound("there is no investor '" + name + "'. `tally statement` lists them");
+  std::vector<PlanPart> parts = parts_like(trial.reading(), trial.account(), investor, trial.marks());
+  if (parts.empty())
+    throw NotFound(name + " has no active subscription with capital to copy. Name another investor, or use a plan file");
+  return parts;
+}
+
+bool may_concern_plans(const Message& command) {
+  return holds_one_of<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, DepositFunds, AmendBooks, AdvanceTransfer,
+                      AddSubscription, AllotCapital>(command);
+}
+
+std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, const Message& command,
+                                        const CommandAnswer& answer) {
+  using Described = events<PlanSet, PlanFollowed, CashKept, InvestmentDue, InvestorLedgerUpdated, TransferUpdated>;
+  std::vector<std::string> lines;
+  const PlanSentence sentence{reading, account};
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      visit_one_of(Described{}, event.body, [&](const auto& body) { lines.push_back(sentence(body)); });
+  if (const auto* added = std::get_if<AddSubscription>(&command)) lines.push_back(unusual_terms_sentence(reading, *added));
+  if (const auto* allotted = std::get_if<AllotCapital>(&command))
+    lines.push_back(idle_allotment_sentence(reading, account, allotted->subscription));
+  std::erase(lines, "");
+  lines.erase(std::ranges::unique(lines).begin(), lines.end());
+  return lines;
+}
+
+}  // namespace tally

@@ -1,0 +1,21 @@
+// The steps before and after a plan's commands that the command line and the API share.
+#pragma once
+
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/plan_preview.hpp"
+
+namespace tally {
+
+// preview_plan() at the present prices, with the estimated cost.
+PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const Message& command);
+
+// parts_like() at the present prices. Throws NotFound if there are none.
+std::vector<PlanPart> parts_of_investor(AccountTrial& trial, InvestorId investor);
+
+// Sentences for an operator: when a deposit is invested, who differs from an edited plan, and whether a new subscription has
+// unusual terms. `reading` includes the answer. It is only needed if may_concern_plans().
+bool may_concern_plans(const Message& command);
+std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, const Message& command,
+                                        const CommandAnswer& answer);
+
+}  // namespace tally

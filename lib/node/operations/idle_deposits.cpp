@@ -1,0 +1,47 @@
+#include "node/operations/idle_deposits.hpp"
+
+#include <algorithm>
+
+#include "actors/plan_keys.hpp"
+#include "actors/treasury/plan_register.hpp"
+
+namespace tally {
+namespace {
+
+// A plan deals with a whole deposit, although it may leave its cash weight. Anything else takes from the newest deposits.
+void use_idle_deposits(std::vector<IdleDeposit>& deposits, const IdempotencyKey& cause, Money amount) {
+  if (is_plan_step(cause)) return void(std::erase_if(deposits, [&](const IdleDeposit& one) { return one.step == cause; }));
+  for (; !deposits.empty() && amount >= deposits.back().amount; deposits.pop_back()) amount -= deposits.back().amount;
+  if (!deposits.empty() && amount > Money{}) deposits.back().amount -= amount;
+}
+
+void fold_idle_payment(IdleDeposits::Owner& owner, const InvestorLedgerUpdated& moved) {
+  if (moved.amount < Money{}) return use_idle_deposits(owner.deposits, moved.key, -moved.amount);
+  if (moved.reason != LedgerReason::deposit) return;
+  if (owner.deposits.size() == kept_deposits_max) owner.deposits.erase(owner.deposits.begin());
+  owner.deposits.push_back({moved.key, moved.amount, owner.has_subscribed});
+}
+
+}  // namespace
+
+void IdleDeposits::fold(const Message& event) {
+  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event)) {
+    if (moved->reason == LedgerReason::deposit || moved->reason == LedgerReason::withdrawal)
+      fold_idle_payment(investors[moved->investor], *moved);
+  } else if (const auto* subscribed = std::get_if<SubscriptionUpdated>(&event)) {
+    investors[subscribed->investor].has_subscribed = true;
+  } else if (const auto* allotted = std::get_if<CapitalAllotted>(&event)) {
+    const bool is_from_pool = allotted->key.text().starts_with("slot-");
+    if (!is_from_pool) use_idle_deposits(investors[allotted->investor].deposits, allotted->key, allotted->amount);
+  } else if (const auto* group = std::get_if<GroupUpdated>(&event)) {
+    use_idle_deposits(investors[group->investor].deposits, group->key, group->capital);
+  } else if (const auto* kept = std::get_if<CashKept>(&event); kept && kept->deposit.empty()) {
+    investors[kept->investor].deposits.clear();
+  } else if (const auto* due = std::get_if<InvestmentDue>(&event)) {
+    for (const InvestmentRow& row : due->rows)
+      for (IdleDeposit& deposit : investors[row.investor].deposits)
+        if (due->step == InvestmentStep::purchase || deposit.key == due->key) deposit.step = plan_step_key(due->number);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,31 @@
+// The deposits that have not been allotted, withdrawn or dismissed. They are folded from the journal, because free cash alone
+// does not show whether somebody has chosen to keep it.
+#pragma once
+
+#include <map>
+
+#include "messages/message.hpp"
+
+namespace tally {
+
+struct IdleDeposit {
+  IdempotencyKey key;
+  Money amount;
+  bool is_top_up = false;  // the investor had a subscription already
+  IdempotencyKey step{};   // of the plan that was to invest it
+};
+BOOST_DESCRIBE_STRUCT(IdleDeposit, (), (key, amount, is_top_up, step))
+
+struct IdleDeposits {
+  struct Owner {
+    bool has_subscribed = false;
+    std::vector<IdleDeposit> deposits{};  // the newest kept_deposits_max, oldest first
+  };
+  std::map<InvestorId, Owner> investors{};
+
+  void fold(const Message& event);
+};
+BOOST_DESCRIBE_STRUCT(IdleDeposits::Owner, (), (has_subscribed, deposits))
+BOOST_DESCRIBE_STRUCT(IdleDeposits, (), (investors))
+
+}  // namespace tally

@@ -1,0 +1,50 @@
+// The trades that a first deposit or a rebalance would cause. Nothing is recorded, and the reading is not changed.
+//
+// The account's own entities decide on copies of their states. Every intent is filled at once at the mark, as if the deposit
+// were posted, the markets were open and nothing were halted. Risk limits are checked only when the real orders are made.
+#pragma once
+
+#include <span>
+
+#include "messages/message.hpp"
+
+namespace tally {
+
+class ShardReading;
+
+// Quantities and values are negative for a sale. All money is in the account's currency.
+struct PreviewedTrade {
+  InvestorId investor;
+  SubscriptionId subscription;
+  ProductId product;
+  Quantity quantity;
+  Price price;
+  Money value;
+  Quantity position;  // afterwards
+};
+BOOST_DESCRIBE_STRUCT(PreviewedTrade, (), (investor, subscription, product, quantity, price, value, position))
+
+// The net of one product's reductions, or of its entries, which come later.
+struct PreviewedOrder {
+  ProductId product;
+  Quantity quantity{};
+  Money value{};
+};
+BOOST_DESCRIBE_STRUCT(PreviewedOrder, (), (product, quantity, value))
+
+struct PlanPreview {
+  PlanId plan{};
+  std::vector<PreviewedTrade> trades{};
+  std::vector<PreviewedOrder> orders{};
+  std::optional<Money> estimated_cost{};  // none: unknown. Set by preview_plan_command() of answers/plan_answers.hpp
+  Money fees_paid{};                      // the manager's fees that were due
+  std::vector<InvestorId> left_out{};     // their withdrawal is under way
+  std::vector<std::string> notes{};       // sentences on delays, and on parts that do not trade
+};
+BOOST_DESCRIBE_STRUCT(PlanPreview, (), (plan, trades, orders, estimated_cost, fees_paid, left_out, notes))
+
+// `command` is a FollowPlan or a RebalanceInvestors, whose key and operator are ignored. `marks` may be newer than the journal's.
+// Throws Denied if the account would deny the command.
+PlanPreview preview_plan(ShardReading& reading, Symbol account, Message command, std::span<const MarkCaptured> marks, Time now);
+
+}  // namespace tally

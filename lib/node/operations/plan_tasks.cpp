@@ -1,0 +1,314 @@
+#include "node/operations/plan_tasks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "actors/investor/checks.hpp"
+#include "actors/investor/portfolio.hpp"
+#include "actors/rule_changes.hpp"
+#include "actors/small_balance.hpp"
+#include "actors/subscription/resize.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/plans.hpp"
+#include "messages/money_text.hpp"
+#include "node/core/failure.hpp"
+#include "node/operations/cash_tasks.hpp"
+#include "node/operations/plan_preview.hpp"
+#include "node/operations/task_list.hpp"
+#include "node/views/position_mismatches.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t resize_tolerated_ns = 1'200 * ns_per_s;  // longer than the pause between two attempts
+constexpr std::size_t plan_task_names_max = 5;
+
+std::string first_names(const std::vector<std::string>& names) {
+  const std::size_t shown = std::min(names.size(), plan_task_names_max);
+  return fmt::format("{}{}", fmt::join(std::span(names).first(shown), ", "),
+                     shown < names.size() ? fmt::format(" and {} more", names.size() - shown) : "");
+}
+
+std::string task_amount(const TreasuryState& treasury, Money amount) {
+  return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency;
+}
+
+bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor) {
+  return std::ranges::any_of(treasury.plans.rebalances,
+                             [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); });
+}
+
+// Their cash is about to change, or another task comes first.
+bool is_cash_unsettled(const TreasuryState& treasury, InvestorId investor) {
+  const auto index = treasury.account_index.find(investor);
+  return index == treasury.account_index.end() || treasury.insolvent.contains(index->second) ||
+         treasury.payouts.contains(investor) || treasury.leavers.contains(investor) || has_open_rebalance(treasury, investor);
+}
+
+// The part of `cash` that the plan's active parts lack.
+Money cash_above_weight(const Investor::State& state, const InvestmentPlan& plan, Money cash) {
+  Money total = cash, invested;
+  Ratio weights;
+  for (const PlanPortfolio::Part& part : portfolio_of(state, plan).parts) {
+    total += part.equity;
+    if (!part.is_active) continue;
+    invested += part.equity;
+    weights += part.planned->weight;
+  }
+  return std::min(cash, scaled(std::max(total, Money{}), weights, Ratio::whole(1), Rounding::down) - invested);
+}
+
+// It suggests the largest active subscription. Empty if there is none.
+std::string allotment_remedy(const Investor::State& state, InvestorId investor, Money amount) {
+  const auto rank = [](const auto& entry) {
+    return std::pair(entry.second.terms.active && entry.second.source != delivery_source(), entry.second.allotted);
+  };
+  const auto largest = std::ranges::max_element(state.holdings, {}, rank);
+  if (largest == state.holdings.end() || !rank(*largest).first) return "";
+  const auto& [subscription, holding] = *largest;
+  if (holding.group)
+    return fmt::format("To invest it, run `tally group change {} --investor {} --capital {}`.", holding.group->text(),
+                       investor.text(), amount.text());
+  return fmt::format(
+      "To invest it, run `tally subscription allot {} {}`{}.", subscription.text(), amount.text(),
+      holding.stake.position == Quantity{} ? "" : fmt::format(" and then `tally subscription enter {}`", subscription.text()));
+}
+
+// Without a plan, the rest of a first deposit is free because the operator has chosen the subscriptions' capital.
+void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle, TaskList& tasks) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  auto awaited = treasury.plans.unposted;
+  for (const WaitingInvestment& waiting : treasury.plans.waiting) awaited[{waiting.investor, waiting.key}] = waiting.amount;
+  for (const auto& [number, transfer] : reading.state<Transfers>(account).open)
+    if (transfer.is_recorded_deposit()) awaited[{transfer.investor, transfer.key}] = transfer.amount;
+  for (const auto& [investor, owner] : idle.investors) {
+    if (owner.deposits.empty() || is_cash_unsettled(treasury, investor)) continue;
+    const InvestmentPlan* plan = plan_of(treasury, investor);
+    const Investor::State& state = reading.state<Investor>(investor.symbol());
+    Money amount, cash = investor_checks::allottable(state);
+    for (const IdleDeposit& deposit : owner.deposits) {
+      if (awaited.contains({investor, deposit.key}) || is_kept_deposit(treasury.plans, investor, deposit.key))
+        cash -= deposit.amount;
+      else if (plan || deposit.is_top_up)
+        amount += deposit.amount;
+    }
+    amount = whole_units(std::min(amount, plan ? cash_above_weight(state, *plan, cash) : cash), treasury.minimum_unit).whole;
+    if (amount < small_balance_limit(treasury.minimum_unit)) continue;
+    const std::string_view name = investor.text();
+    const std::string remedy =
+        plan ? fmt::format("To invest it, run `tally investor rebalance {}`.", name) : allotment_remedy(state, investor, amount);
+    if (!remedy.empty())
+      tasks.add(Code::DEPOSIT_IDLE, name,
+                fmt::format("{} that {} deposited is not invested.", task_amount(treasury, amount), name),
+                fmt::format("{} To leave it as cash, run `tally investor keep-cash {}`.", remedy, name));
+  }
+}
+
+// The fees that would still be due after the next collection.
+Money uncollectable_fees(const TreasuryState& treasury, InvestorId investor) {
+  FeeAssessment collection(treasury, {.effective_at = {}, .collects = true, .doubted = {investor}});
+  collection.add(investor);
+  Money due = unpaid_fees(treasury, investor);
+  for (const FeeBalance& after : collection.balances())
+    for (const FeeLine& line : treasury.fees.balances.at(investor).lines)
+      if (line.balance.kind == after.kind && line.balance.source == after.source) due += after.due - line.balance.due;
+  return due;
+}
+
+void add_unpaid_fee_tasks(const TreasuryState& treasury, TaskList& tasks) {
+  const Money least = small_balance_limit(treasury.minimum_unit);
+  for (const InvestorAccount& account : treasury.accounts) {
+    const InvestorId investor = account.investor;
+    if (account.positions.empty() || unpaid_fees(treasury, investor) < least || is_cash_unsettled(treasury, investor)) continue;
+    if (const Money due = uncollectable_fees(treasury, investor); due >= least)
+      tasks.add(Code::FEES_UNPAID, investor.text(),
+                fmt::format("{} owes {} in fees, and has no free cash for them.", investor.text(), task_amount(treasury, due)),
+                fmt::format("To sell enough, run `tally investor rebalance {}`. It also {}.", investor.text(),
+                            plan_of(treasury, investor) ? "applies the plan's edits, and buys and sells back to its weights"
+                                                        : "buys with each subscription's idle cash"));
+  }
+}
+
+void add_changed_plan_tasks(const PlanRegister& plans, TaskList& tasks) {
+  std::map<PlanId, std::vector<std::string>> differing;
+  for (const auto& [investor, follower] : plans.followers)
+    if (follower.differs) differing[follower.plan].emplace_back(investor.text());
+  for (const auto& [plan, names] : differing)
+    tasks.add(Code::PLAN_DIFFERS, plan.text(),
+              fmt::format("The plan {} has changed for {} since their last rebalance.", plan.text(), first_names(names)),
+              fmt::format("To apply it, run `tally investor rebalance {}`.",
+                          names.size() == 1 ? names.front() : "--plan " + std::string(plan.text())));
+}
+
+// A plan chooses among an investor's subscriptions when they join it.
+std::string taken_name_remedy(const TreasuryState& treasury, InvestorId investor, const Investor::Holding& holding) {
+  std::uint64_t number = treasury.subscriptions.size();
+  while (treasury.subscription_index.contains(SubscriptionId(fmt::format("part-{}", number)))) ++number;
+  const std::string replacement =
+      holding.group
+          ? fmt::format("deactivate the group {}, release its capital, and add it under another name", holding.group->text())
+          : fmt::format(
+                "run `tally subscription add part-{} --investor {} --source {} --product {} --capital {} --risk {} --leverage "
+                "{}`",
+                number, investor.text(), holding.source.text(), holding.product.text(), treasury.minimum_unit.text(),
+                holding.terms.risk_fraction.text(), holding.terms.leverage_max.text());
+  return fmt::format(
+      "Run `tally investor plan {0} --none`. Then {1}. Finally run `tally investor plan {0} {2}` and `tally investor rebalance "
+      "{0}`.",
+      investor.text(), replacement, plan_of(treasury, investor)->name.text());
+}
+
+// An investor derives the names of their parts without knowing the other investors' subscriptions.
+void add_taken_name_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
+  for (const auto& [investor, follower] : treasury.plans.followers)
+    for (const auto& [name, holding] : reading.state<Investor>(investor.symbol()).holdings)
+      if (holding.plan && holding.terms.active && treasury.subscription_index.contains(name) &&
+          treasury.accounts[treasury.book_of(name).investor].investor != investor)
+        tasks.add(Code::RESIZE_REFUSED, investor.text(),
+                  fmt::format("Nothing is invested in {} for {}, because another investor has a subscription named {}.",
+                              holding.product.text(), investor.text(), name.text()),
+                  taken_name_remedy(treasury, investor, holding));
+}
+
+// The withdrawal has its own task if it needs an operator.
+void add_payout_wait_tasks(const TreasuryState& treasury, TaskList& tasks) {
+  for (const auto& [investor, payout] : treasury.payouts) {
+    const auto is_posted = [&, own = investor](const WaitingInvestment& waiting) {
+      return waiting.investor == own && !treasury.plans.unposted.contains({own, waiting.key});
+    };
+    if (has_open_rebalance(treasury, investor) || std::ranges::any_of(treasury.plans.waiting, is_posted))
+      tasks.add(problem_of(Code::INVESTMENT_DELAYED, Severity::info,
+                           fmt::format("Nothing is invested for {} while their withdrawal is open.", investor.text()),
+                           std::string(investor.text()), "It continues when the withdrawal is booked or cancelled."));
+  }
+}
+
+// One cancelled order is routine.
+bool retries_refused_sale(const Subscription::State& state) { return is_resizing(state) && state.resize->refusals > 1; }
+
+std::optional<Severity> resize_refusal_severity(const Subscription::State& state) {
+  if (retries_refused_sale(state)) return Severity::warning;
+  if (resize_refusal(state).empty()) return std::nullopt;
+  if (!is_purchase(state.resize->kind)) return Severity::warning;
+  if (!has_refused_purchase(state)) return std::nullopt;
+  const RefusalKind kind = row_of_code(resize_refusal(state).text()).refusal.kind;
+  const bool is_expected = is_purchase_too_small(state) || kind == RefusalKind::chosen || kind == RefusalKind::by_design;
+  return is_expected ? Severity::info : Severity::warning;
+}
+
+HealthProblem refused_resize_task(std::string_view name, const Subscription::State& state, Severity severity) {
+  if (retries_refused_sale(state))
+    return problem_of(Code::RESIZE_REFUSED, severity,
+                      fmt::format("The orders of {} to reduce its position in {} were not filled.", name, state.product.text()),
+                      std::string(name), "The node keeps trying. `tally order list` shows the broker's responses.");
+  const RuleId rule = resize_refusal(state);
+  const bool buys = is_purchase(state.resize->kind), is_small = is_purchase_too_small(state);
+  const std::string retry =
+      is_small ? "The money stays in the subscription, and a further deposit adds to it."
+      : buys   ? fmt::format("When the cause is gone, run `tally subscription enter {}`.", name)
+               : fmt::format("When the cause is gone, run `tally investor rebalance {}`.", state.investor.text());
+  return problem_of(
+      Code::RESIZE_REFUSED, severity,
+      fmt::format("{} could not {} {}, because {} ({}).", name, buys ? "invest its new money in" : "reduce its position in",
+                  state.product.text(), cause_of_rule(rule), rule.text()),
+      std::string(name), fmt::format("{} To accept this, run `tally subscription accept {}`.", retry, name));
+}
+
+bool is_recalling(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
+  const auto is_recall = [&](const WaitingInvestment& waiting) {
+    return waiting.investor == account.investor && waiting.step == InvestmentStep::recall;
+  };
+  return std::ranges::any_of(treasury.plans.waiting, is_recall) ||
+         std::ranges::any_of(account.subscriptions, [&](SubscriptionId id) {
+           const Subscription::State& state = reading.state<Subscription>(id.symbol());
+           return is_resizing(state) && state.resize->kind == ResizeKind::release;
+         });
+}
+
+std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  if (has_open_rebalance(treasury, investor)) return "Wait for the sales of the open rebalance.";
+  if (is_recalling(reading, treasury, treasury.accounts[treasury.account_index.at(investor)]))
+    return "Wait until their idle cash is released. If a rebalance must sell for the rest, `tally status` then shows it.";
+  const std::string command = fmt::format("Run `tally investor rebalance {}`", investor.text());
+  std::vector<std::string> sales;
+  try {
+    for (const PreviewedTrade& trade : preview_plan(reading, account, RebalanceInvestors{{}, {}, investor}, {}, now).trades)
+      if (abs(trade.position) < abs(trade.position - trade.quantity))
+        sales.push_back(fmt::format("{} {} {}", trade.quantity < Quantity{} ? "sells" : "buys back", abs(trade.quantity).text(),
+                                    trade.product.text()));
+  } catch (const Denied&) {  // the command brings newer prices, or reports the obstacle itself
+    return command + ", which first shows what it must sell.";
+  }
+  return command + (sales.empty() ? "." : ", which at the last prices " + first_names(sales) + '.');
+}
+
+}  // namespace
+
+std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  if (!offers_plans(treasury.rules)) return {};  // the remedies would be denied
+  TaskList tasks;
+  add_taken_name_tasks(reading, treasury, tasks);
+  for (const Severity severity : {Severity::warning, Severity::info})  // so that the limit on rows hides no warning
+    reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+      if (resize_refusal_severity(state) == severity) tasks.add(refused_resize_task(name.text(), state, severity));
+    });
+  add_idle_deposit_tasks(reading, account, idle, tasks);
+  add_unpaid_fee_tasks(treasury, tasks);
+  add_changed_plan_tasks(treasury.plans, tasks);
+  add_payout_wait_tasks(treasury, tasks);
+  std::vector<HealthProblem> rows;
+  tasks.append_to(rows);
+  return rows;
+}
+
+std::vector<OpenResize> open_resizes(ShardReading& reading) {
+  std::vector<OpenResize> resizes;
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    if (!is_resizing(state)) return;
+    const bool buys = is_purchase(state.resize->kind), rests = buys && state.entry && state.entry->type != OrderType::market;
+    const Time attempted = wishes::is_growing(state) && state.heard ? state.heard->at : state.resize->at;
+    resizes.push_back({SubscriptionId(name), state.product, buys,
+                       rests ? attempted + state.entry->patience_ms * ns_per_ms : state.resize->at, resize_obstacle(state)});
+  });
+  return resizes;
+}
+
+// A halt has its own row in the status, and somebody may have chosen it.
+void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::function<std::int64_t(ProductId, Time)>& open_ns,
+                         std::vector<HealthProblem>& rows) {
+  TaskList tasks;
+  for (const bool is_halted : {false, true})  // so that the limit on rows hides no warning
+    for (const auto& [subscription, product, buys, since, obstacle] : resizes) {
+      if (is_halted != (wishes::is_halt(obstacle) || obstacle == Code::DAILY_LOSS_PAUSE)) continue;
+      if (!is_halted && open_ns(product, since) < resize_tolerated_ns) continue;
+      tasks.add(problem_of(Code::INVESTMENT_DELAYED, is_halted ? Severity::info : Severity::warning,
+                           fmt::format("{} still waits to {} {}, because {} ({}).", subscription.text(),
+                                       buys ? "invest its new money in" : "reduce its position in", product.text(),
+                                       cause_of_rule(obstacle), obstacle.text()),
+                           std::string(subscription.text()),
+                           is_halted ? "It continues when trading resumes."
+                                     : "The node keeps trying. `tally order list` shows the broker's responses."));
+    }
+  tasks.append_to(rows);
+}
+
+std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const bool has_used_plans = treasury.plans.steps > 0 || !treasury.plans.followers.empty();
+  if (!has_used_plans || !treasury.account_index.contains(investor)) return std::nullopt;
+  const InvestorIndex index = treasury.account_index.at(investor);
+  const InvestorAccount& books = treasury.accounts[index];
+  const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
+  const bool has_nothing_left = books.subscriptions.empty() || (books.positions.empty() && treasury.insolvent.contains(index));
+  if (overdraft < small_balance_limit(treasury.minimum_unit) || has_nothing_left) return std::nullopt;
+  return problem_of(
+      Code::CASH_OVERDRAWN, is_large_overdraft(treasury, index, overdraft) ? Severity::warning : Severity::info,
+      fmt::format("The subscriptions of {} use {} of other investors' cash.", investor.text(), task_amount(treasury, overdraft)),
+      std::string(investor.text()), plan_overdraft_remedy(reading, account, investor, now));
+}
+
+}  // namespace tally

@@ -1,0 +1,25 @@
+// The cause of an intent, for its trace. A purchase with new money has only its deposit's key, so the deposit is looked up.
+#pragma once
+
+#include "node/account/redactable_text.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+struct TracedDeposit {
+  Offset offset = 0;
+  Money amount;  // negative for a reversal
+};
+BOOST_DESCRIBE_STRUCT(TracedDeposit, (), (offset, amount))
+
+using TracedDeposits = std::map<std::pair<InvestorId, IdempotencyKey>, TracedDeposit>;
+
+void add_traced_deposits(const Entry& entry, TracedDeposits& deposits);
+
+// If not, the intent's cause does not depend on the deposits.
+bool may_invest_deposit(const IntentCreated& intent);
+
+// For example "caused by a rebalance". It names no operator and no other investor.
+RedactableText intent_cause(const IntentCreated& intent, const TracedDeposits& deposits);
+
+}  // namespace tally

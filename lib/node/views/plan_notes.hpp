@@ -1,0 +1,33 @@
+// Sentences on the money that a plan does not invest. They have no final period, and are empty if there is no such money.
+#pragma once
+
+#include "actors/investor/portfolio.hpp"
+#include "node/views/plan_rows.hpp"
+
+namespace tally {
+
+// Less than 0.1 % is the rounding of copied weights.
+inline std::string plan_cash_note(const InvestmentPlan& plan) {
+  Ratio cash = Ratio::whole(1);
+  for (const PlanPart& part : plan.parts) cash -= part.weight;
+  const std::int64_t per_mille = Ratio::whole(1).units() / 1'000;
+  const Ratio percent = Ratio::from_units(cash.units() / per_mille * per_mille * 100);
+  return percent > Ratio{} ? "It keeps " + percent.text() + " % as cash" : "";
+}
+
+inline std::string outside_plan_note(ShardReading& reading, const InvestmentPlan& plan, const std::set<InvestorId>& investors) {
+  std::vector<std::string> names;
+  for (const InvestorId investor : investors) {
+    const Investor::State& state = reading.state<Investor>(investor.symbol());
+    for (const PlanPortfolio::Member& other : portfolio_of(state, plan).others) {
+      const auto& group = other.holding->group;
+      if (!other.is_dropped() && (other.equity > Money{} || (group && state.groups.at(*group).pool > Money{})))
+        names.emplace_back(other.subscription.text());
+    }
+  }
+  if (names.empty()) return "";
+  return "These subscriptions are outside the plan, so its weights leave out their money: " + abridged_names(names) +
+         ". To include one, add its source and product with `tally plan change`, or close its position and release its capital";
+}
+
+}  // namespace tally

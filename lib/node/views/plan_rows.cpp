@@ -1,0 +1,138 @@
+#include "node/views/plan_rows.hpp"
+
+#include <algorithm>
+
+#include "actors/investor/portfolio.hpp"
+#include "actors/stake_changes.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "actors/small_balance.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/plans.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t abridged_names_max = 8;
+constexpr std::int64_t copied_weight_step = 1'000;  // in units of a Ratio, so six decimals
+
+Money present_equity(const TreasuryState& treasury, const Investor::Holding& holding, std::span<const MarkCaptured> marks) {
+  const HeldMarket& market = treasury.markets.at(holding.product);
+  const auto mark = std::ranges::find(marks, holding.product, &MarkCaptured::product);
+  Stake stake = holding.stake;
+  if (!holding.currency.empty()) see_rate(stake, rate_of(treasury, holding.currency));
+  return equity(stake, mark != marks.end() && mark->at > market.priced_at ? mark->price : market.price.value_or(Price{}));
+}
+
+// The deposits that are not posted or wait for a plan. One that an operator has already divided does not count.
+Money undivided_deposits(ShardReading& reading, Symbol account, InvestorId investor, Money cash) {
+  const PlanRegister& plans = reading.state<Treasury>(account).plans;
+  auto pending = plans.unposted;
+  for (const WaitingInvestment& waiting : plans.waiting) pending[{waiting.investor, waiting.key}] = waiting.amount;
+  for (const auto& [number, transfer] : reading.state<Transfers>(account).open)
+    if (transfer.is_recorded_deposit()) pending[{transfer.investor, transfer.key}] = transfer.amount;
+  std::multiset<Money, std::greater<>> amounts;
+  for (const auto& [deposit, amount] : pending)
+    if (deposit.first == investor) amounts.insert(amount);
+  Money sum;
+  for (const Money amount : amounts)
+    if (sum + amount <= cash) sum += amount;
+  return sum;
+}
+
+}  // namespace
+
+bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investor) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const InvestmentPlan* plan = plan_of(treasury, investor);
+  if (!plan) return false;
+  const Investor::State& state = reading.state<Investor>(investor.symbol());
+  Money cash = state.unallotted - pooled_cash(state);
+  const auto& unposted = treasury.plans.unposted;
+  for (auto deposit = unposted.lower_bound({investor, {}}); deposit != unposted.end() && deposit->first.first == investor;
+       ++deposit)
+    cash -= deposit->second;
+  const Money least = small_balance_limit(treasury.minimum_unit);
+  if (state.holdings.empty()) return cash >= least;
+  if (treasury.plans.followers.at(investor).differs) return true;
+  const PlanPortfolio portfolio = portfolio_of(state, *plan);
+  if (cash < least &&
+      std::ranges::none_of(portfolio.parts, [&](const PlanPortfolio::Part& part) { return part.equity >= least; }))
+    return false;  // all their money is outside the plan
+  for (const PlanPortfolio::Part& part : portfolio.parts)
+    for (const PlanPortfolio::Member& member : part.members)
+      if (part.is_active && member.is_listed && member.is_active() &&
+          (!member.holding || member.holding->terms != planned_terms(state, *part.planned, member.holding)))
+        return true;
+  return false;
+}
+
+std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only) {
+  const PlanRegister& plans = reading.state<Treasury>(account).plans;
+  std::vector<PlanRow> rows;
+  for (const auto& [name, plan] : plans.offered) {
+    PlanRow row{plan};
+    for (const PlanPart& part : plan.parts) row.cash_weight -= part.weight;
+    for (const auto& [investor, follower] : plans.followers) {
+      if (follower.plan != name || (only && *only != investor.text())) continue;
+      row.investors.push_back(investor);
+      if (differs_from_plan(reading, account, investor)) row.differing.push_back(investor);
+    }
+    if (!only || !row.investors.empty()) rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
+std::vector<PlanPart> parts_like(ShardReading& reading, Symbol account, InvestorId investor,
+                                 std::span<const MarkCaptured> marks) {
+  const Investor::State& state = reading.state<Investor>(investor.symbol());
+  std::map<std::pair<SignalSourceId, ProductId>, std::pair<PlanPart, Money>> found;  // a group has no product here
+  std::set<GroupId> pools;
+  Money total =
+      std::max(state.unallotted, Money{}) - undivided_deposits(reading, account, investor, state.unallotted - pooled_cash(state));
+  for (const auto& [name, holding] : state.holdings) {
+    if (!holding.terms.active || holding.source == delivery_source()) continue;
+    const PlanPart first{holding.source, {}, {}, holding.terms, 0, holding.entry, holding.auto_convert};
+    auto& [part, sum] =
+        found.try_emplace({holding.source, holding.group ? ProductId{} : holding.product}, first, Money{}).first->second;
+    if (std::ranges::count(part.products, holding.product) == 0) part.products.push_back(holding.product);
+    const Money own = std::max(present_equity(reading.state<Treasury>(account), holding, marks), Money{});
+    sum += own;
+    total += own;
+    if (!holding.group || !pools.insert(*holding.group).second) continue;
+    const Investor::Group& group = state.groups.at(*holding.group);
+    sum += group.pool;
+    part.slots += group.slots;
+    part.timing = group.timing;
+    part.same_open = group.same_open;
+  }
+  std::vector<PlanPart> parts;
+  for (auto& [key, entry] : found) {
+    auto& [part, sum] = entry;
+    const Int128 steps = sum.units() / std::max<Int128>(total.units() / (Ratio::whole(1).units() / copied_weight_step), 1);
+    part.weight = Ratio::from_units(static_cast<std::int64_t>(steps) * copied_weight_step);
+    if (steps > 0) parts.push_back(std::move(part));
+  }
+  return parts;
+}
+
+std::map<SignalSourceId, SuggestedTerms> suggested_terms(ShardReading& reading, SubscriptionId except) {
+  std::map<std::tuple<SignalSourceId, Ratio, Ratio, bool>, std::uint32_t> counts;
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    if (!state.investor.empty() && state.terms.active && state.source != delivery_source() && name != except.symbol())
+      ++counts[{state.source, state.terms.risk_fraction, state.terms.leverage_max, state.terms.stop_required}];
+  });
+  std::map<SignalSourceId, SuggestedTerms> suggested;
+  for (const auto& [key, count] : counts) {  // of equally common terms, the lowest risk wins
+    const auto& [source, risk, leverage, stop_required] = key;
+    if (count > suggested[source].followers) suggested[source] = {source, {risk, leverage, {}, {}, stop_required}, count};
+  }
+  return suggested;
+}
+
+std::string abridged_names(const std::vector<std::string>& names) {
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), abridged_names_max); ++i) text.append(i == 0 ? "" : ", ").append(names[i]);
+  return names.size() > abridged_names_max ? text + " and " + std::to_string(names.size() - abridged_names_max) + " more" : text;
+}
+
+}  // namespace tally

@@ -1,0 +1,119 @@
+// The status of purchases and sales that wait or are refused.
+#include "node/operations/plan_tasks.hpp"
+
+#include "node/operations/position_gaps.hpp"
+#include "tests/actors/plans/plan_account.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+struct WatchedPlan : tally::account::PlanAccount {
+  WatchedPlan() { add("bob", 10'000); }
+
+  // The rows after the market has been open for this long.
+  std::string status(std::int64_t minutes) {
+    ShardReading reading(rig.journal(), rig.shard());
+    const auto open_ns = [&](const auto&...) { return minutes * 60 * ns_per_s; };
+    std::vector<HealthProblem> rows = plan_tasks(reading, rig.shard(), {});
+    add_delayed_resizes(open_resizes(reading), open_ns, rows);
+    for (const auto& problem : gap_problems(position_gaps(reading, rig.shard(), position_mismatches(reading), {}), open_ns))
+      rows.push_back(problem);
+    std::set<std::string> codes;
+    for (const HealthProblem& row : rows) codes.insert(row.severity + ' ' + row.code);
+    std::string text;
+    for (const std::string& code : codes) text += (text.empty() ? "" : ", ") + code;
+    return text;
+  }
+
+  void start_sale() {
+    change({part("A", "0.3"), part("B", "0.4")});
+    run(RebalanceInvestors{key(), ada, bob});
+  }
+};
+
+}  // namespace
+
+TEST_CASE("A purchase that waits is a delayed investment, and no missed or delayed entry") {
+  WatchedPlan account;
+  account.set_market("A", false);
+  account.deposit(90'000);
+  account.add("cy", 5'000);
+  CHECK(account.status(19).empty());
+  CHECK(account.status(20) == "warning INVESTMENT_DELAYED");
+  account.set_market("A", true);
+  account.pass(900);
+  CHECK(account.status(20).empty());
+}
+
+TEST_CASE("A purchase that waits for a halt is only noted") {
+  WatchedPlan account;
+  account.submit(HaltTrading{account.key(), account.ada, "test", {}});
+  account.deposit(90'000);
+  CHECK(account.status(600) == "info INVESTMENT_DELAYED");
+  account.resume();
+  CHECK(account.status(600).empty());
+}
+
+TEST_CASE("An amount below the broker's minimum is no missed entry") {
+  WatchedPlan account;
+  account.set_market("A", true, 1'000);
+  account.deposit(500);
+  CHECK(account.status(600).empty());
+  account.add("cy", 500);
+  CHECK(account.status(600) == "info RESIZE_REFUSED");
+}
+
+TEST_CASE("A rejected purchase is a missed entry, however small it is") {
+  WatchedPlan account;
+  account.rejected = {"A"};
+  account.deposit(500);
+  CHECK(account.status(0) == "warning ENTRY_MISSED, warning RESIZE_REFUSED");
+}
+
+TEST_CASE("An open sale of a rebalance is no overdue exit, until its source exits") {
+  WatchedPlan account;
+  account.unfilled = {"A"};
+  account.start_sale();
+  CHECK(account.status(19).empty());
+  CHECK(account.status(20) == "warning INVESTMENT_DELAYED");
+  account.signal("A", 0);
+  CHECK(account.status(5) == "critical EXIT_OVERDUE");
+}
+
+TEST_CASE("A refused sale is a task until it is repeated or accepted") {
+  WatchedPlan account;
+  account.rejected = {"A"};
+  account.start_sale();
+  account.pass(10);
+  CHECK(account.status(0) == "warning RESIZE_REFUSED");
+  account.pass(600);
+  CHECK(account.status(600) == "warning RESIZE_REFUSED");
+  account.rejected.clear();
+  if (GENERATE(false, true))
+    account.rebalance();
+  else
+    account.run(EnterLate{account.key(), account.ada, SubscriptionId("bob-source-A"), 0, true});
+  CHECK(account.status(600).empty());
+}
+
+TEST_CASE("The time of an exit does not count from an earlier sale that was refused") {
+  IntentCreated sale;
+  sale.reason = IntentReason::rebalance;
+  sale.close = Quantity::whole(-5);
+  sale.target = Quantity::whole(GENERATE(0, 5));
+  TradeAttempts attempts;
+  for (const Message& event : std::vector<Message>{sale, IntentReleased{}, ResizeEnded{}}) attempts.fold(event, Time{1});
+  sale.reason = IntentReason::withdrawal;
+  attempts.fold(sale, Time{2});
+  CHECK(attempts.of({}).exit_since.ns == 2);
+}
+
+TEST_CASE("A deposit that waits for an open withdrawal is noted") {
+  WatchedPlan account;
+  account.set_market("A", false);
+  account.run(WithdrawFunds{account.key(), account.bob, Money::whole(5'000), true});
+  account.deposit(700);
+  CHECK(account.status(0) == "info INVESTMENT_DELAYED");
+}
