@@ -14,6 +14,7 @@
 #include "app/commands/certs_commands.hpp"
 #include "app/commands/cluster_commands.hpp"
 #include "app/commands/console_command.hpp"
+#include "app/commands/plan_commands.hpp"
 #include "app/commands/proxy_command.hpp"
 #include "app/commands/command_line.hpp"
 #include "app/commands/data_command.hpp"
@@ -103,6 +104,7 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   add_subscription_commands(app, line);
   add_investor_commands(app, line);
   add_group_commands(app, line);
+  add_plan_commands(app, line);
   add_transfer_commands(app, line);
   add_protection_commands(app, line);
   add_fact_commands(app, line);
@@ -148,8 +150,8 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   add_console_command(app, line);
   add_proxy_command(app, line);
   add_drill_commands(app, line);
-  app.list_under("Everyday commands", {"demo", "backtest", "init", "status", "investor", "subscription", "transfer", "statement",
-                                       "period", "user", "alert", "risk", "halt", "flatten", "backup"});
+  app.list_under("Everyday commands", {"demo", "backtest", "init", "status", "investor", "plan", "subscription", "transfer",
+                                       "statement", "period", "user", "alert", "risk", "halt", "flatten", "backup"});
   app.list_under("Web console", {"console", "proxy"});
   app.list_under("Signals and allocation", {"group", "signal", "allocate", "scoreboard"});
   app.list_under("Accounting", {"fact", "fee", "undo", "returns", "gains"});

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <boost/json.hpp>
 #include <iostream>
 
@@ -16,7 +17,7 @@ namespace tally {
 namespace {
 
 struct FeeOptions {
-  std::string management, performance, provider_share, recipient, investor, source, period, date, key;
+  std::string management, performance, hurdle, provider_share, recipient, investor, source, period, date, key;
 };
 
 struct NamedFee {
@@ -33,7 +34,7 @@ FeeRegister present_fee_register(const CommandLine& line) {
 
 // Without a rate, --to and --period change the fees that exist: the provider's share of --source, or else the manager's.
 void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
-  const bool names_rate = !(options.management + options.performance + options.provider_share).empty();
+  const bool names_rate = !(options.management + options.performance + options.hurdle + options.provider_share).empty();
   if (names_rate && options.provider_share.empty() != options.source.empty())
     throw CommandFailed(exit_usage, "--provider-share and --source must be used together.");
   const FeeRegister fees = present_fee_register(line);
@@ -46,13 +47,18 @@ void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
     const FeeScope scope{investor, fee.kind, fee.kind == FactKind::provider_share ? source : SignalSourceId{}};
     const FeeTerms* present = fee_terms_of(fees, scope);
     const bool changes_others = present && scope.source == source && !(options.recipient + options.period).empty();
-    if (names_rate ? fee.rate.empty() : !changes_others) continue;
+    const bool sets_hurdle = fee.kind == FactKind::performance_fee && !options.hurdle.empty();
+    if (!sets_hurdle && (names_rate ? fee.rate.empty() : !changes_others)) continue;
+    if (sets_hurdle && fee.rate.empty() && (!present || present->rate == Ratio{}))
+      throw CommandFailed(exit_usage, "--hurdle needs a performance fee. Pass --performance too.");
     if (!present && options.recipient.empty()) throw CommandFailed(exit_usage, "--to is required for a new fee.");
     FeeTerms terms = present ? *present : FeeTerms{fee.kind, {}, {}, {}, scope.source};
     terms.investor = investor;
     terms.rate = parsed_if<Ratio>(fee.rate, fee.option).value_or(terms.rate);
     terms.recipient = parsed_if<InvestorId>(options.recipient, "--to").value_or(terms.recipient);
     terms.period_months = fee_period_named(options.period).value_or(terms.period_months);
+    if (sets_hurdle) terms.hurdle = parsed<Ratio>(options.hurdle, "--hurdle");
+    if (terms.hurdle_rate() == Ratio{}) terms.hurdle.reset();
     command.terms.push_back(terms);
   }
   if (command.terms.empty()) throw CommandFailed(exit_usage, "pass --management, --performance or --provider-share.");
@@ -73,17 +79,20 @@ void list_fees(const CommandLine& line, const std::string& only) {
   if (fees.balances.empty()) return;
   const Money unit = reading.state<Treasury>(opened.account).minimum_unit;
   std::cout << "\nBalances as of the last day end, deposit, withdrawal or charge:\n";
-  print_rows(
-      line, fees.balances,
-      {{{"INVESTOR"}, &FeeBalance::investor},
-       {{"FEE"}, [](const auto& fee) { return fact_kind_text(fee.kind); }},
-       {{"SOURCE"}, &FeeBalance::source},
-       {{"TO"}, &FeeBalance::recipient},
-       {{"RATE", true}, &FeeBalance::rate},
-       {{"HIGH-WATER MARK", true},
-        [&](const auto& fee) { return fee.kind == FactKind::management_fee ? "" : money_text(fee.high_water_mark, unit); }},
-       {{"ACCRUED", true}, [&](const auto& fee) { return money_text(fee.accrued_booked, unit); }},
-       {{"DUE", true}, [&](const auto& fee) { return money_text(fee.due, unit); }}});
+  ListColumns<FeeBalanceLine> columns{
+      {{"INVESTOR"}, &FeeBalance::investor},
+      {{"FEE"}, [](const auto& fee) { return fact_kind_text(fee.kind); }},
+      {{"SOURCE"}, &FeeBalance::source},
+      {{"TO"}, &FeeBalance::recipient},
+      {{"RATE", true}, &FeeBalance::rate},
+      {{"HIGH-WATER MARK", true},
+       [&](const auto& fee) { return fee.kind == FactKind::management_fee ? "" : money_text(fee.high_water_mark, unit); }},
+      {{"ACCRUED", true}, [&](const auto& fee) { return money_text(fee.accrued_booked, unit); }},
+      {{"DUE", true}, [&](const auto& fee) { return money_text(fee.due, unit); }}};
+  if (std::ranges::any_of(fees.balances, [](const FeeBalance& fee) { return fee.hurdle.has_value(); }))
+    columns.insert(columns.end() - 2,
+                   {{"HURDLE", true}, [&](const auto& fee) { return fee.hurdle ? money_text(fee.hurdle->accrued, unit) : ""; }});
+  print_rows(line, fees.balances, columns);
 }
 
 void add_fee_set(Command group, CommandLine& line) {
@@ -94,11 +103,15 @@ void add_fee_set(Command group, CommandLine& line) {
       line);
   command.example("tally fee set --management 0.02 --performance 0.2 --to manager --period quarter")
       .example("tally fee set --performance 0.1 --investor ann --to manager")
+      .example("tally fee set --hurdle 0.05")
       .example("tally fee set --provider-share 0.1 --source crossing --to pat");
   const auto options = std::make_shared<FeeOptions>();
   command.add_option("--management", options->management, "Fraction of equity per year, e.g. 0.02 for 2 %. It accrues daily.");
   command.add_option("--performance", options->performance,
                      "Fraction of each investor's gain above their high-water mark, e.g. 0.2");
+  command.add_option("--hurdle", options->hurdle,
+                     "Yearly return on the high-water mark that bears no performance fee, e.g. 0.05. It accrues daily, and "
+                     "restarts with each fee period. 0 removes it.");
   command.add_option("--provider-share", options->provider_share,
                      "Fraction of the gain from one signal source, above its high-water mark");
   command.add_option("--source", options->source, "Signal source of --provider-share");

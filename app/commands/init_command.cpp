@@ -53,6 +53,7 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
             << (real ? "REAL MONEY" : "paper trading") << (plan.broker ? " at " + plan.broker->venue() : " on synthetic prices")
             << ".\n";
   print_first_subscriptions(created);
+  std::cout << created.plan_summary;
   const std::string where = line.where.data ? " --data " + data.path.string() : "";
   std::cout << "  A daily loss of 3 % pauses entries for the day, and a drawdown of 20 % halts them until you resume.\n"
             << "  The exposure may reach twice the equity. You can change these limits in " << data.profile().string() << ".\n"

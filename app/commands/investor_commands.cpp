@@ -2,7 +2,7 @@
 #include "app/commands/amendment_commands.hpp"
 #include "app/commands/investor_close.hpp"
 #include "app/commands/opening_import.hpp"
-#include "app/commands/submit.hpp"
+#include "app/commands/plan_commands.hpp"
 #include "app/commands/transfer_amount.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
 
@@ -11,7 +11,7 @@ namespace {
 
 struct FundsAsked {
   std::string investor, amount, payee, date, key;
-  bool immediate = false, another = false;
+  bool immediate = false, another = false, keep_cash = false;
 };
 
 IdempotencyKey payment_key(const FundsAsked& asked) {
@@ -26,6 +26,7 @@ void book_with_value_date(const CommandLine& line, const FundsAsked& asked, Book
   command.amount = transfer_amount(asked.amount, "AMOUNT");
   const auto node = kind == BookingKind::deposit ? open_node(line.where) : open_account(line.where);
   if (kind == BookingKind::withdrawal) reconcile_for_seal(*node, "", line.producer());
+  if (asked.keep_cash) keep_deposit_as_cash(line, *node, command.investor, command.key);
   submit_and_print(line, *node, command);
 }
 
@@ -35,7 +36,9 @@ void deposit(const CommandLine& line, const FundsAsked& asked) {
   command.key = payment_key(asked);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = transfer_amount(asked.amount, "AMOUNT");
-  submit_and_print(line, command);
+  const auto node = open_node(line.where);
+  if (asked.keep_cash) keep_deposit_as_cash(line, *node, command.investor, command.key);
+  submit_and_print(line, *node, command);
 }
 
 void withdraw(const CommandLine& line, const FundsAsked& asked) {
@@ -88,11 +91,12 @@ void add_ceiling(Command group, CommandLine& line) {
 }  // namespace
 
 void add_investor_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "investor", "Record deposits and withdrawals, set ceilings, and print statements");
+  Command group = add_group(app, "investor", "Add investors, record deposits and withdrawals, and rebalance");
   group.example("tally investor deposit ann 10000")
       .example("tally investor statement ann");
+  add_investing_commands(group, line);
   Command in = add_account_command(group, "deposit", "Record a deposit. If the investor does not exist yet, the first deposit "
-      "adds them to the account.", line);
+      "adds them to the account. If they follow a plan, it is invested after the broker shows it.", line);
   in.example("tally investor deposit ann 10000");
   const auto paid = std::make_shared<FundsAsked>();
   in.add_option("INVESTOR", paid->investor, "Investor name").required();
@@ -102,6 +106,7 @@ void add_investor_commands(Command app, CommandLine& line) {
   in.add_option("--date", paid->date,
                 "Value date on which the money arrived, e.g. 2026-03-01. Interest, charges and fees count from that day.");
   in.add_flag("--another", paid->another, "Credit it although it resembles an announced deposit that was just confirmed");
+  in.add_flag("--keep-cash", paid->keep_cash, keep_cash_help);
   add_key(in, line, paid->key);
   in.callback([paid, &line] { deposit(line, *paid); });
 

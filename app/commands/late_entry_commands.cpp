@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "actors/subscription/resize.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
@@ -64,7 +65,7 @@ using LateEntryKeys = std::map<SubscriptionId, IdempotencyKey>;
 std::vector<PositionMismatch> incomplete_entries(NodeAccess& node, const LateEntryKeys& keys) {
   const auto is_undecided = [](const PositionMismatch& row) {
     return row.status != MismatchStatus::missed && row.rule.text() != order_obstacle::market_closed &&
-           row.rule != Code::DAILY_LOSS_PAUSE;
+           row.rule != Code::DAILY_LOSS_PAUSE && !wishes::is_halt(row.rule);
   };
   const auto deadline = std::chrono::steady_clock::now() + late_entry_timeout;
   for (;; std::this_thread::sleep_for(late_entry_poll_interval)) {
@@ -141,8 +142,9 @@ void add_late_entry_commands(Command group, CommandLine& line) {
 
   Command enter = add_account_command(
       group, "enter",
-      "Enter late, in the source's current direction. Use it after a missed or partial entry, or for an investor "
-      "who joins during a trend. The entry is sized at the current price, and all risk limits apply. Exits with code 3 if it is "
+      "Enter late, in the source's current direction. Use it after a missed or partial entry, for an investor "
+      "who joins during a trend, or to add newly allotted capital to an open position. "
+      "The entry is sized at the current price, and all risk limits apply. Exits with code 3 if it is "
       "denied or rejected.",
       line);
   enter.example("tally subscription enter ann-btc");
@@ -153,7 +155,8 @@ void add_late_entry_commands(Command group, CommandLine& line) {
 
   Command accept = add_account_command(
       group, "accept",
-      "Accept a missed or partial entry, so that it is no longer a problem in the status. A missed exit cannot be accepted.",
+      "Accept a missed or partial entry, or a refused trade of a deposit or a rebalance, so that the status no longer lists it. "
+      "A missed exit cannot be accepted.",
       line);
   accept.example("tally subscription accept ann-btc").example("tally subscription accept --source trend --product SPY");
   add_missed_entry_options(accept, line, true);

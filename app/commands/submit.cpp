@@ -3,6 +3,8 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "node/core/failure.hpp"
+#include "node/operations/answers/plan_answers.hpp"
 #include "node/operations/answers/state_after.hpp"
 #include "messages/json.hpp"
 #include "node/operations/answers/command_result.hpp"
@@ -14,15 +16,33 @@ namespace {
 
 namespace json = boost::json;
 
-void print_json_answer(const CommandAnswer& answer, Symbol account, const Message& message, bool repeated) {
+void print_json_answer(const CommandAnswer& answer, Symbol account, const Message& message, bool repeated,
+                       const json::object& more) {
   json::array entries;
   for (const EntryPtr& entry : answer.cascade) entries.push_back(to_json(*entry, account));
   const std::vector<std::string> remarks = remarks_on(answer);
-  print_json(json::object{{"key", key_of(message).text()},
-                          {"offset", answer.cascade.front()->offset},
-                          {"repeated", repeated},
-                          {"entries", std::move(entries)},
-                          {"remarks", json::array(remarks.begin(), remarks.end())}});
+  json::object result{{"key", key_of(message).text()},
+                      {"offset", answer.cascade.front()->offset},
+                      {"repeated", repeated},
+                      {"entries", std::move(entries)},
+                      {"remarks", json::array(remarks.begin(), remarks.end())}};
+  result.insert(more.begin(), more.end());
+  print_json(result);
+}
+
+void add_plan_notes(CommandAnswer& answer, NodeAccess& node, const Message& message) try {
+  if (!may_concern_plans(message) || denial_in(answer.cascade, key_of(message))) return;
+  const auto journal = node.journal();
+  if (journal->committed(node.account()) < answer.cascade.back()->offset) return;
+  ShardReading reading(*journal, node.account());
+  for (std::string& sentence : plan_sentences(reading, node.account(), message, answer)) {
+    if (std::holds_alternative<AllotCapital>(message))  // scripts parse its output
+      std::cerr << sentence << ".\n";
+    else
+      answer.notes.push_back(std::move(sentence));
+  }
+} catch (const Unreachable&) {
+  return;  // the command's result still holds
 }
 
 // What is so now, and what a person may overlook; of a command that was not booked only the latter, since an error says the rest.
@@ -54,9 +74,10 @@ void submit_and_print(const CommandLine& line, const Message& message) {
   submit_and_print(line, *node, message);
 }
 
-void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& message) {
-  const auto [answer, repeated] = submit_once(node, message, line.producer());
-  if (line.json) print_json_answer(answer, node.account(), message, repeated);
+void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& message, const json::object& more) {
+  auto [answer, repeated] = submit_once(node, message, line.producer());
+  if (!repeated) add_plan_notes(answer, node, message);
+  if (line.json) print_json_answer(answer, node.account(), message, repeated, more);
   else print_answer(answer, node, message, repeated);
   require_booked(answer, message);
   require_told(key_of(message));

@@ -13,7 +13,8 @@ IdempotencyKey key_or_fresh(const std::string& given);
 // its key prints that answer.
 // Throws as require_booked, and Refused, OutcomeUnknown.
 void submit_and_print(const CommandLine& line, const Message& message);
-void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& message);
+// `more` is added to the JSON.
+void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& message, const boost::json::object& more = {});
 
 // Throws CommandFailed where standard output did not take all of the answer: then the key must be told elsewhere.
 void require_told(const IdempotencyKey& key);

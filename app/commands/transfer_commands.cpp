@@ -1,8 +1,10 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "actors/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/commands/plan_commands.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/transfer_amount.hpp"
 #include "files/time_text.hpp"
@@ -22,7 +24,7 @@ struct TransferOptions {
   std::uint64_t transfer = 0;
   std::string investor, amount, payee, reference, note, key;
   std::filesystem::path out = "statements";
-  bool all = false, another = false;
+  bool all = false, another = false, keep_cash = false;
 };
 
 TransfersState transfers_of(const Journal& journal, Symbol account) {
@@ -82,6 +84,16 @@ void write_supplement(const CommandLine& line, NodeAccess& node, const TransferO
   if (!line.json) std::cout << "Supplement to the final statement: " << files << ".html, .txt and .csv\n";
 }
 
+// The account itself responds to the confirmation of an unknown or finished transfer.
+void keep_transfer_as_cash(const CommandLine& line, NodeAccess& node, std::uint64_t number) {
+  const TransfersState state = transfers_of(*node.journal(), node.account());
+  const Transfer* transfer = state.find(number);
+  if (!transfer || !transfer->is_open()) return;
+  if (transfer->kind != TransferKind::deposit) throw CommandFailed(exit_usage, "--keep-cash applies only to a deposit. Omit it.");
+  keep_deposit_as_cash(line, node, transfer->investor,
+                       transfer->is_recorded_deposit() ? transfer->key : deposit_key_of(number, false));
+}
+
 // An approval that omits the amount and the payee takes them from the request.
 void advance_transfer(const CommandLine& line, TransferAction action, const TransferOptions& options) {
   const auto node = open_account(line.where);
@@ -93,6 +105,7 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
                           options.payee,
                           options.note};
   if (options.another) command.key = another_payment_key(command.key);
+  if (options.keep_cash) keep_transfer_as_cash(line, *node, options.transfer);
   if (action == TransferAction::approve) {
     const TransfersState state = transfers_of(*node->journal(), node->account());
     if (const Transfer* transfer = state.find(options.transfer); transfer && transfer->kind == TransferKind::withdrawal) {
@@ -138,6 +151,7 @@ void add_transfer_steps(Command group, CommandLine& line) {
       "Record that the broker shows the transfer. This books an announced deposit, or posts a recorded deposit or a withdrawal.",
       "tally transfer confirm 2");
   confirm.add_flag("--another", options->another, "Credit an announced deposit although it resembles a recorded one");
+  confirm.add_flag("--keep-cash", options->keep_cash, keep_cash_help);
   confirm.add_option("--amount", options->amount, "Amount of the deposit that arrived (default: the announced amount)");
   step("reverse", TransferAction::reverse,
        "Take back a deposit that the bank has reversed, or that will not arrive. The investor may then owe money. A sent "

@@ -14,6 +14,7 @@
 #include "app/commands/parsed.hpp"
 #include "app/setup/account_draft.hpp"
 #include "app/setup/broker_access.hpp"
+#include "app/setup/first_plan.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/broker/local_checks.hpp"
@@ -99,8 +100,9 @@ class AccountSetup {
     else
       import_balances();
     FirstSubscriptions subscriptions = subscribe();
+    std::string plan_summary = record_first_plan(line_, plan_.investor, interactive_);
     draft_.publish();
-    return {plan_, std::move(subscriptions)};
+    return {plan_, std::move(subscriptions), std::move(plan_summary)};
   }
 
  private:
@@ -309,7 +311,7 @@ class AccountSetup {
 
   void deposit() {
     const Money available = whole_units(plan_.survey.cash, one_cent).whole;
-    ask({"--deposit", "Their deposit in " + plan_.currency(), plan_.broker ? available.text() : "100000"}, answers_.deposit,
+    ask({"--deposit", "Opening deposit in " + plan_.currency(), plan_.broker ? available.text() : "100000"}, answers_.deposit,
         [&](const std::string& amount) {
           plan_.cash = typed_amount(amount);
           if (plan_.cash == Money{}) throw BadRequest("the deposit must be greater than zero");

@@ -23,6 +23,7 @@ struct SetupAnswers {
 struct CreatedAccount {
   AccountPlan plan{};
   FirstSubscriptions subscriptions{};
+  std::string plan_summary{};
 };
 
 // Questions and progress go to standard error.

@@ -585,7 +585,13 @@ export interface FeeBalance {
   accrued: Decimal;
   due: Decimal;
   charged: Decimal;
+  hurdle?: FeeHurdle;
   accrued_booked: Decimal;
+}
+
+export interface FeeHurdle {
+  rate: Decimal;
+  accrued: Decimal;
 }
 
 export interface FeeTerms {
@@ -595,6 +601,7 @@ export interface FeeTerms {
   investor: string;
   source: string;
   period_months: Whole;
+  hurdle?: Decimal;
 }
 
 export type FillKind = "market" | "internal" | "drift" | "correction";
@@ -651,6 +658,11 @@ export interface GroupRow {
   held: string[];
   same_open: boolean;
   positions: Decimal[];
+}
+
+export interface GroupTiming {
+  window_ms: Whole;
+  exit_wait_ms: Whole;
 }
 
 export interface GuarantorChange {
@@ -714,7 +726,7 @@ export interface HoldingRow {
   needs_attention: boolean;
 }
 
-export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command" | "conversion" | "protective_stop";
+export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command" | "conversion" | "protective_stop" | "rebalance";
 
 export interface IntentRow {
   offset: Whole;
@@ -776,6 +788,13 @@ export interface InvestorClosingResult {
   unsent: UnsentPayout[];
 }
 
+export interface InvestorPreview {
+  lines: string[];
+  questions: string[];
+  investor: string;
+  investment?: PlanPreview;
+}
+
 export interface InvestorReturn {
   investor: string;
   time_weighted?: Decimal;
@@ -806,6 +825,11 @@ export interface InvestorRow {
   payable: Decimal;
   other_pnl: Decimal;
   fee_income: Decimal;
+  plan: string;
+  differs_from_plan: boolean;
+  invested: Decimal;
+  invested_share?: Decimal;
+  awaiting_investment: Decimal;
 }
 
 export interface InvestorToClose {
@@ -914,6 +938,7 @@ export interface NewInvestor {
   name: string;
   amount: string;
   investor?: string;
+  plan?: string;
 }
 
 export interface NewPassword {
@@ -1187,6 +1212,44 @@ export interface PlaceRow {
   at: Instant;
 }
 
+export interface PlanLike {
+  name: string;
+  like: string;
+  waits_for_signal?: boolean;
+  change?: boolean;
+}
+
+export interface PlanPart {
+  source: string;
+  products: string[];
+  weight: Decimal;
+  terms: SubscriptionTerms;
+  slots: Whole;
+  entry?: EntryTerms;
+  auto_convert: boolean;
+  timing: GroupTiming;
+  same_open: boolean;
+}
+
+export interface PlanPreview {
+  plan: string;
+  trades: PreviewedTrade[];
+  orders: PreviewedOrder[];
+  estimated_cost?: Decimal;
+  fees_paid: Decimal;
+  left_out: string[];
+  notes: string[];
+}
+
+export interface PlanRow {
+  name: string;
+  parts: PlanPart[];
+  waits_for_signal: boolean;
+  cash_weight: Decimal;
+  investors: string[];
+  differing: string[];
+}
+
 export interface PlaybackRequest {
   until?: string;
 }
@@ -1239,6 +1302,22 @@ export interface PositionStop {
   triggered: boolean;
   unrested_since?: Instant;
   note: string;
+}
+
+export interface PreviewedOrder {
+  product: string;
+  quantity: Decimal;
+  value: Decimal;
+}
+
+export interface PreviewedTrade {
+  investor: string;
+  subscription: string;
+  product: string;
+  quantity: Decimal;
+  price: Decimal;
+  value: Decimal;
+  position: Decimal;
 }
 
 export interface PriceFileSummary {
@@ -1309,6 +1388,11 @@ export interface RearmAsked {
 export interface RearmTold {
   scope: string;
   remarks: string[];
+}
+
+export interface RebalanceScope {
+  investor?: string;
+  plan?: string;
 }
 
 export interface RecentBooking {
@@ -1692,6 +1776,12 @@ export interface SubscriptionTerms {
   active: boolean;
 }
 
+export interface SuggestedTerms {
+  source: string;
+  terms: SubscriptionTerms;
+  followers: number;
+}
+
 export interface SupervisionRow {
   id: string;
   parent: string;
@@ -1784,7 +1874,7 @@ export interface TradeStop {
   note: string;
 }
 
-export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy" | "reversal" | "charge" | "opening" | "instruction" | "amendment";
+export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy" | "reversal" | "charge" | "opening" | "instruction" | "amendment" | "plan";
 
 export interface TransferPolicy {
   enabled: boolean;
@@ -1877,6 +1967,8 @@ export interface Reads {
   "strategies/{strategy}": StrategySource;
   "facts": FactListRow[];
   "reversible": RecentBooking[];
+  "plans": PlanRow[];
+  "suggested-terms": SuggestedTerms[];
   "fees/terms": FeeTerms[];
   "fees/balances": FeeBalance[];
   "sources/{source}/share": ProviderShare;

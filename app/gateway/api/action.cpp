@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "app/gateway/api/config_actions.hpp"
+#include "app/gateway/api/plan_actions.hpp"
 #include "app/gateway/reads/account_access.hpp"
 #include "app/gateway/reads/paging.hpp"
 #include "app/gateway/reads/target.hpp"
@@ -14,7 +15,7 @@ const std::vector<Action>& actions() {
   static const std::vector<Action> all = [] {
     std::vector<Action> rows;
     for (auto part : {user_actions, audit_actions, command_actions, webhook_actions, stop_actions, node_actions, run_actions,
-                      report_actions, lifecycle_actions, config_actions, chart_actions, notifier_actions})
+                      report_actions, lifecycle_actions, config_actions, chart_actions, notifier_actions, plan_actions})
       for (Action& action : part()) rows.push_back(std::move(action));
     return rows;
   }();

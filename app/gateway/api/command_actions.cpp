@@ -232,11 +232,8 @@ HttpAnswer submit_booking(RequestContext& context) {
   return submit(context, account_in(context), booking);
 }
 
-// A preview rebuilds the account. Only one runs at a time, so that a halt always finds a free worker.
 HttpAnswer preview_answer(const RequestContext& context, const Message& booking) {
-  static std::mutex running;
-  const std::unique_lock turn(running, std::try_to_lock);
-  if (!turn) throw TryAgain("another preview is being prepared. Try again in a moment");
+  const auto turn = preview_turn();
   BookingPreview preview = preview_booking({context.data.path, {}, std::string(account_in(context).text())}, booking);
   std::erase_if(preview.lines, [](const std::string& line) { return line.starts_with("Next step: "); });
   return json_response(preview);

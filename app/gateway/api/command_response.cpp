@@ -8,6 +8,7 @@
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/plan_answers.hpp"
 #include "node/operations/answers/state_after.hpp"
 #include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/core/command_intake.hpp"
@@ -82,6 +83,10 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
   if (sees_everything(who)) {
     response.said = said_by(command, answer);
     response.remarks = remarks_on(answer);
+    if (!result.repeated && may_concern_plans(command) && context.mirrors.synchronize(account) == Freshness::current)
+      context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+        std::ranges::move(plan_sentences(mirror.states(), account, command, answer), std::back_inserter(response.said));
+      });
     std::size_t events = 0;
     for (const EntryPtr& entry : answer.cascade) {
       events += entry->events.size();
@@ -102,6 +107,13 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
   }
   add_balance(response.said, context.mirrors, account, command);
   return response;
+}
+
+std::unique_lock<std::mutex> preview_turn() {
+  static std::mutex running;
+  std::unique_lock turn(running, std::try_to_lock);
+  if (!turn) throw TryAgain("another preview is being prepared. Try again in a moment");
+  return turn;
 }
 
 }  // namespace tally

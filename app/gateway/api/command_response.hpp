@@ -1,6 +1,8 @@
 // Submission of a command on behalf of a user, and the response as that user may read it (see app/gateway/reads/reader_text.hpp).
 #pragma once
 
+#include <mutex>
+
 #include "app/gateway/api/action.hpp"
 
 namespace tally {
@@ -18,5 +20,8 @@ BOOST_DESCRIBE_STRUCT(CommandTold, (), (key, offset, repeated, said, remarks, en
 // The caller has checked that `context.who` may send the command. Throws Denied if the account denies it, and otherwise the
 // errors of submit_once.
 CommandTold submit_command(const RequestContext& context, Symbol account, const Message& command);
+
+// A preview rebuilds the account. Only one runs at a time, so that a halt always finds a free worker.
+std::unique_lock<std::mutex> preview_turn();
 
 }  // namespace tally

@@ -79,10 +79,10 @@ HttpAnswer investor_closing_response(RequestContext& context) {
 std::vector<Action> lifecycle_actions() {
   using api::type_of;
   return {
-      {"POST", "/v1/accounts/{account}/investors", "Add an investor with a first deposit. An existing name is refused",
+      {"POST", "/v1/accounts/{account}/investors", "Add an investor with a first deposit and a plan. An existing name is refused",
        Access::operators, type_of<NewInvestor>(), type_of<CommandTold>(), add_new_investor},
-      {"POST", "/v1/accounts/{account}/investors/preview", "Check a new investor's name, and show the id", Access::operators,
-       type_of<NewInvestor>(), type_of<BookingPreview>(), preview_new_investor},
+      {"POST", "/v1/accounts/{account}/investors/preview", "Show a new investor's id and expected trades", Access::operators,
+       type_of<NewInvestor>(), type_of<InvestorPreview>(), preview_new_investor},
       {"POST", "/v1/accounts/{account}/opening-balances",
        "Compare opening balances with the broker, and book all or none of them", Access::operators, type_of<OpeningTable>(),
        type_of<OpeningPreview>(), opening_balances_response},

@@ -8,29 +8,15 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
-#include "node/operations/answers/account_trial.hpp"
 #include "node/operations/answers/investor_ids.hpp"
 
 namespace tally {
 namespace {
 
-// The investor whom the request could be mistaken for. An explicit id allows a namesake, or a fee recipient's first deposit.
-std::optional<InvestorId> conflicting_investor(AccountMirror& mirror, const NewInvestor& request, InvestorId id) {
-  const TreasuryState& treasury = mirror.states().state<Treasury>(mirror.account());
-  const std::string new_id = normalized_person_name(id.text()), new_name = normalized_person_name(request.name);
-  for (const InvestorAccount& account : treasury.accounts)
-    if (normalized_person_name(account.investor.text()) == new_id) return account.investor;
-  if (request.investor) return std::nullopt;
-  for (const auto& [investor, names] : mirror.books().names)
-    if (!names.empty() && normalized_person_name(names.rbegin()->second) == new_name) return investor;
-  for (const auto& [scope, terms] : treasury.fees.terms)
-    if (terms.recipient == id) return id;
-  return std::nullopt;
-}
-
 struct FirstDeposit {
   DepositFunds command;
   std::string name;
+  FollowPlan following;  // replaces the command if it has a plan
 };
 
 FirstDeposit checked_first_deposit(const RequestContext& context) {
@@ -48,29 +34,37 @@ FirstDeposit checked_first_deposit(const RequestContext& context) {
   const Symbol account = account_in(context);
   if (context.mirrors.require_loaded(account) != Freshness::current)
     throw TryAgain("the account's leader is unreachable, so the name cannot be checked. Try again in a moment");
+  boost::json::object joining{{"message", "FollowPlan"}, {"investor", deposit.investor.text()}, {"deposit", request.amount}};
+  if (!request.plan.value_or("").empty()) joining["plan"] = *request.plan;
+  if (request.name != deposit.investor.text()) joining["name"] = request.name;
+  auto following = std::get<FollowPlan>(command_in(joining, context.who.name, std::string(deposit.key.text())));
   const auto existing = context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
-    const auto conflict = conflicting_investor(mirror, request, deposit.investor);
+    const auto conflict = conflicting_investor(mirror.states().state<Treasury>(account), mirror.books(), deposit.investor,
+                                               request.investor ? "" : request.name);
     const bool is_retry =
         conflict &&
         mirror.states().state<Investor>(deposit.investor.symbol()).answered.look({{}, deposit.key}, {}) != KeyMatch::no;
     return is_retry ? std::nullopt : conflict;
   });
   if (existing) throw Denied("denied INVESTOR_EXISTS: " + investor_exists_text(*existing));
-  return {deposit, request.name};
+  return {deposit, request.name, following};
 }
 
 }  // namespace
 
 HttpAnswer preview_new_investor(RequestContext& context) {
-  const auto [deposit, name] = checked_first_deposit(context);
-  return json_response(BookingPreview{{name + " gets the id " + std::string(deposit.investor.text())}});
+  const auto [deposit, name, following] = checked_first_deposit(context);
+  InvestorPreview preview{{name + " gets the id " + std::string(deposit.investor.text())}, {}, deposit.investor};
+  if (!following.plan.empty()) preview.investment = requested_plan_preview(context, following);
+  return json_response(preview);
 }
 
 HttpAnswer add_new_investor(RequestContext& context) {
   static std::mutex adding;  // the investor entity guards its own id, but cannot see a similar id or name
   const std::scoped_lock turn(adding);
-  const auto [deposit, name] = checked_first_deposit(context);
+  const auto [deposit, name, following] = checked_first_deposit(context);
   const Symbol account = account_in(context);
+  if (!following.plan.empty()) return json_response(submit_command(context, account, following));
   const CommandTold response = submit_command(context, account, deposit);
   if (name == deposit.investor.text()) return json_response(response);
   // A deposit's key counts within its investor, but this one within the account.

@@ -10,6 +10,7 @@
 #include "app/gateway/reads/reader_text.hpp"
 #include "node/operations/answers/accounting_answers.hpp"
 #include "node/views/accounting_rows.hpp"
+#include "node/views/plan_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "node/views/protection.hpp"
 #include "node/views/recent_bookings.hpp"
@@ -202,6 +203,19 @@ Keyed<PositionMismatch> listed_mismatches(QueryContext& query) {
   return rows;
 }
 
+Keyed<PlanRow> listed_plans(QueryContext& query) {
+  Keyed<PlanRow> rows;
+  for (const PlanRow& row : plan_rows(query.account.states(), query.account.account(), query.investor()))
+    rows.emplace_back(row.name.text(), row);
+  return rows;
+}
+
+Keyed<SuggestedTerms> listed_suggested_terms(QueryContext& query) {
+  Keyed<SuggestedTerms> rows;
+  for (const auto& [source, row] : suggested_terms(query.account.states())) rows.emplace_back(source.text(), row);
+  return rows;
+}
+
 }  // namespace
 
 std::vector<Read> accounting_reads() {
@@ -216,6 +230,9 @@ std::vector<Read> accounting_reads() {
                              Visibility::by_nobody_else, true, listed_reversible,
                              {{"kind", "deposit, withdrawal, fact, drift, fee or opening"}, investor})
           .limited(),
+      read_of<PlanRow>("plans", "Plans with their parts and investors", own, true, listed_plans, {investor}),
+      read_of<SuggestedTerms>("suggested-terms", "The most common sizing terms of each source's followers",
+                              Visibility::by_nobody_else, true, listed_suggested_terms),
       read_of<FeeTerms>("fees/terms", "Fee terms; for one investor, those that apply", own, true, listed_fee_terms, {investor}),
       read_of<published::FeeBalance>("fees/balances", "Accrued and unpaid fees, and high-water marks", own, true,
                                      listed_fee_balances, {investor}),

@@ -2,8 +2,10 @@
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "app/gateway/reads/read.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "node/views/plan_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {
@@ -30,10 +32,16 @@ struct InvestorRow {
   Money payable{};
   Money other_pnl{};  // `income` and the FX effect, so that result == realized + unrealized - fees + other_pnl
   Money fee_income{};
+  PlanId plan{};
+  bool differs_from_plan = false;
+  Money invested{};                       // the gross market value of the positions
+  std::optional<Ratio> invested_share{};  // of the equity, if there is any
+  Money awaiting_investment{};            // deposits that the plan has still to invest
 };
 BOOST_DESCRIBE_STRUCT(InvestorRow, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
-                       withdrawable, result, subscriptions, name, income, receivable, payable, other_pnl, fee_income))
+                       withdrawable, result, subscriptions, name, income, receivable, payable, other_pnl, fee_income, plan,
+                       differs_from_plan, invested, invested_share, awaiting_investment))
 
 struct StatementRow : InvestorStatement {
   std::string currency;
@@ -98,8 +106,23 @@ struct PriceRow {
 };
 BOOST_DESCRIBE_STRUCT(PriceRow, (), (product, price, source, at))
 
+void add_investment(InvestorRow& row, const InvestorStatement& statement, AccountMirror& mirror) {
+  for (const SubscriptionStatement& one : statement.subscriptions) row.invested += abs(one.market_value);
+  if (row.virtual_capital >= one_cent) {
+    const Int128 share = row.invested.units() / (row.virtual_capital.units() / Ratio::whole(1).units());
+    row.invested_share = Ratio::from_units(static_cast<std::int64_t>(std::min<Int128>(share, INT64_MAX)));
+  }
+  const PlanRegister& plans = mirror.states().state<Treasury>(mirror.account()).plans;
+  if (!plans.followers.contains(row.investor)) return;
+  row.plan = plans.followers.at(row.investor).plan;
+  row.differs_from_plan = differs_from_plan(mirror.states(), mirror.account(), row.investor);
+}
+
 Keyed<InvestorRow> investors(QueryContext& query) {
   Keyed<InvestorRow> rows;
+  std::map<InvestorId, Money> awaiting;
+  for (const WaitingInvestment& waiting : query.account.states().state<Treasury>(query.account.account()).plans.waiting)
+    awaiting[waiting.investor] += waiting.amount;
   const auto only = query.investor();
   for (const InvestorStatement& one : query.account.statement().investors) {
     if (only && *only != one.investor.text()) continue;
@@ -110,6 +133,8 @@ Keyed<InvestorRow> investors(QueryContext& query) {
          {one.investor, one.deposits, one.withdrawals, one.unallotted, one.buffer, one.realized, one.unrealized, one.fees,
           one.virtual_capital, one.withdrawable, one.result, static_cast<std::uint32_t>(one.subscriptions.size()), one.name,
           income, one.receivable, one.payable, income + one.fx_effect, one.fee_income}});
+    rows.back().second.awaiting_investment = awaiting[one.investor];
+    add_investment(rows.back().second, one, query.account);
   }
   return rows;
 }

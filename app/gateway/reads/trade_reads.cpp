@@ -93,8 +93,28 @@ Keyed<SignalRow> signals(QueryContext& query) {
   return rows;
 }
 
+IntentCreated creation_of(const HistoryRequest& request, const IntentRow& intent) {
+  const EntryPtr entry = request.context.node.read(request.account, intent.offset, 1).at(0);
+  for (const Event& event : entry->events)
+    if (const auto* created = std::get_if<IntentCreated>(&event.body); created && created->intent == intent.intent)
+      return *created;
+  return {};
+}
+
+// The investor's deposits before the entry `offset`, back to the one that the intent invests.
+TracedDeposits deposits_before(const HistoryRequest& request, const IntentCreated& intent, Offset offset) {
+  TracedDeposits deposits;
+  if (!may_invest_deposit(intent)) return deposits;
+  const HistoryQuery payments{
+      .upto = offset, .limit = 50, .investor = std::string(intent.investor.text()), .name = PaymentRow::external};
+  for (const PaymentRow& payment : request.index->page<PaymentRow>(payments).rows)
+    if (!deposits.contains({intent.investor, intent.signal}))
+      add_traced_deposits(*request.context.node.read(request.account, payment.offset, 1).at(0), deposits);
+  return deposits;
+}
+
 // An investor's trace has the intent and its own fills. The batch and the order concern other investors too.
-IntentTrace own_trace(const IntentRow& intent, const std::vector<FillRow>& newest_fills, Money unit) {
+IntentTrace own_trace(const IntentRow& intent, const std::string& cause, const std::vector<FillRow>& newest_fills, Money unit) {
   IntentTrace trace;
   trace.intent = intent.intent;
   trace.investor = intent.investor;
@@ -108,9 +128,10 @@ IntentTrace own_trace(const IntentRow& intent, const std::vector<FillRow>& newes
   trace.operator_flag = std::string(shape::enumerator_name(intent.state));
   const std::string wanted =
       (intent.wanted < Quantity{} ? "sell " : "buy ") + abs(intent.wanted).text() + ' ' + std::string(intent.product.text());
-  trace.stages.push_back({"S01",
-                          "execution intent",
-                          {{intent.offset, intent.at, "IntentCreated", wanted + ", sized at " + intent.price.text(), "", {}}}});
+  trace.stages.push_back(
+      {"S01",
+       "execution intent",
+       {{intent.offset, intent.at, "IntentCreated", wanted + ", sized at " + intent.price.text() + ", " + cause, "", {}}}});
   TraceStage got{"S05", "provider event", {}};
   for (const FillRow& fill : std::views::reverse(newest_fills)) {
     std::string text = fill.quantity < Quantity{} ? "sold " : "bought ";
@@ -146,7 +167,8 @@ bool is_settled(const IntentTrace& trace) {
 }
 
 // Reads the journal at least up to the subscription's next intent and this one's last fill, and further until it is settled.
-std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentRow& intent, Offset last_fill) {
+std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentRow& intent, Offset last_fill,
+                                    const TracedDeposits& deposits) {
   HistoryQuery successor = request.filter;
   successor.name = std::to_string(intent.intent.number + 1);
   successor.limit = 1;
@@ -155,7 +177,7 @@ std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentR
   for (Offset length = std::max(last_fill, next.empty() ? last : next.front().offset) - intent.offset + traced_min;;
        length *= 8) {
     const Offset to = std::min(last, intent.offset + length);
-    auto found = traces(request.context.node, request.account, intent.intent, intent.offset, to);
+    auto found = traces(request.context.node, request.account, intent.intent, intent.offset, to, deposits);
     if (to == last || found.empty()) return found;
     if (!is_settled(found.front())) continue;
     TraceRecord& summary = found.front().stages.back().records.back();  // it still holds at the last entry
@@ -181,8 +203,11 @@ Keyed<IntentTrace> trace(QueryContext& query) {
   const IntentRow intent = for_reader(query.who, intents.front());
   filter.limit = traced_max;
   const std::vector<FillRow> own_fills = request.index->page<FillRow>(filter).rows;
-  if (!query.sees_all()) return {{"", own_trace(intent, own_fills, account.minimum_unit)}};
-  auto found = full_trace(request, intent, own_fills.empty() ? intent.offset : own_fills.front().offset);
+  const IntentCreated created = creation_of(request, intent);
+  const TracedDeposits deposits = deposits_before(request, created, intent.offset);
+  if (!query.sees_all())
+    return {{"", own_trace(intent, intent_cause(created, deposits).text(), own_fills, account.minimum_unit)}};
+  auto found = full_trace(request, intent, own_fills.empty() ? intent.offset : own_fills.front().offset, deposits);
   if (found.empty()) throw missing();
   found.front().venue = account.venue;
   return {{"", std::move(found.front())}};

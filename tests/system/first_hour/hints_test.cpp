@@ -45,7 +45,7 @@ TEST_CASE("The help describes the everyday commands in one line each, and only n
   const std::string help = shell.tally("--help").out;
   const std::size_t heading = help.find("Everyday commands:");
   const std::string section = help.substr(heading, help.find("\n\n", heading) - heading);
-  CHECK(std::count(section.begin(), section.end(), '\n') == 15);
+  CHECK(std::count(section.begin(), section.end(), '\n') == 16);
   CHECK(std::count(help.begin(), help.end(), '\n') <= 50);
   CHECK(help.find(" scoreboard,") != std::string::npos);
   CHECK(help.find("Exit status:") == std::string::npos);

@@ -1,0 +1,19 @@
+// `tally plan`, and the commands of `tally investor` that invest by a plan.
+#pragma once
+
+#include "app/commands/submit.hpp"
+#include "node/operations/answers/account_trial.hpp"
+
+namespace tally {
+
+void add_plan_commands(Command app, CommandLine& line);
+void add_investing_commands(Command investor_group, CommandLine& line);
+
+// In a cluster, it first waits until this node has caught up with the leader.
+AccountTrial current_trial(const CommandLine& line);
+
+// --keep-cash. Call it before the deposit is booked or posted. `deposit` is its key in the ledger.
+inline constexpr const char* keep_cash_help = "Leave the deposit as free cash, instead of investing it by the investor's plan";
+void keep_deposit_as_cash(const CommandLine& line, NodeAccess& node, InvestorId investor, const IdempotencyKey& deposit);
+
+}  // namespace tally

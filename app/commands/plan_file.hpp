@@ -1,0 +1,16 @@
+// A plan as a YAML or JSON file. Its name is not part of the file.
+#pragma once
+
+#include <filesystem>
+
+#include "messages/plans.hpp"
+
+namespace tally {
+
+// Checks only the form, because the account validates the plan. Throws CommandFailed with the file, the line and the key.
+InvestmentPlan read_plan_file(const std::filesystem::path& file);
+
+// Reading it gives the same plan.
+std::string plan_file_text(const InvestmentPlan& plan);
+
+}  // namespace tally

@@ -1,0 +1,71 @@
+#include "app/gateway/api/plan_actions.hpp"
+
+#include "app/gateway/api/command_response.hpp"
+#include "app/gateway/api/command_text.hpp"
+#include "node/operations/answers/copied_plan.hpp"
+
+namespace tally {
+namespace {
+
+struct PlanLike {
+  std::string name{};
+  std::string like{};  // the investor
+  std::optional<bool> waits_for_signal{};
+  std::optional<bool> change{};  // replaces an existing plan
+};
+BOOST_DESCRIBE_STRUCT(PlanLike, (), (name, like, waits_for_signal, change))
+
+struct RebalanceScope {
+  std::optional<std::string> investor{};
+  std::optional<std::string> plan{};
+};
+BOOST_DESCRIBE_STRUCT(RebalanceScope, (), (investor, plan))
+
+Where requested_account(const RequestContext& context) {
+  return {context.data.path, {}, std::string(account_in(context).text())};
+}
+
+HttpAnswer set_plan_like(RequestContext& context) {
+  const auto request = parse_body<PlanLike>(context);
+  const boost::json::object fields{{"message", "SetPlan"}, {"plan", {{"name", request.name}, {"parts", boost::json::array()}}}};
+  auto command = std::get<SetPlan>(command_in(fields, context.who.name, context.request.idempotency_key));
+  command.action = request.change.value_or(false) ? PlanAction::change : PlanAction::create;
+  try {
+    const auto turn = preview_turn();
+    AccountTrial trial(requested_account(context));
+    command.plan = copied_plan(trial, command, InvestorId(request.like), request.waits_for_signal);
+  } catch (const NameError& error) {
+    throw BadRequest(std::string("$.like: ") + error.what());
+  }
+  return json_response(submit_command(context, account_in(context), command));
+}
+
+HttpAnswer preview_rebalance(RequestContext& context) {
+  const auto scope = parse_body<RebalanceScope>(context);
+  boost::json::object fields{{"message", "RebalanceInvestors"}};
+  if (scope.investor) fields["investor"] = *scope.investor;
+  if (scope.plan) fields["plan"] = *scope.plan;
+  return json_response(requested_plan_preview(context, command_in(fields, context.who.name, "")));
+}
+
+}  // namespace
+
+PlanPreview requested_plan_preview(const RequestContext& context, const Message& command) {
+  const auto turn = preview_turn();
+  const Where where = requested_account(context);
+  AccountTrial trial(where);
+  return preview_plan_command(trial, where, command);
+}
+
+std::vector<Action> plan_actions() {
+  using api::type_of;
+  return {
+      {"POST", "/v1/accounts/{account}/plans", "Create or replace a plan with an investor's present subscriptions and weights",
+       Access::operators, type_of<PlanLike>(), type_of<CommandTold>(), set_plan_like},
+      {"POST", "/v1/accounts/{account}/rebalances/preview",
+       "Show the trades and the cost of RebalanceInvestors, and record nothing", Access::operators, type_of<RebalanceScope>(),
+       type_of<PlanPreview>(), preview_rebalance},
+  };
+}
+
+}  // namespace tally

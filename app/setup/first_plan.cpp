@@ -1,0 +1,44 @@
+#include "app/setup/first_plan.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+#include "actors/treasury/plans.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/views/plan_rows.hpp"
+
+namespace tally {
+namespace {
+
+// `tally init` accepts any text for --by.
+OperatorId first_plan_author(std::string name) {
+  std::ranges::replace_if(
+      name,
+      [](unsigned char c) {
+        return !std::isalnum(c) && std::string_view("._:/@").find(static_cast<char>(c)) == std::string_view::npos;
+      },
+      '-');
+  return OperatorId(name.empty() ? "operator" : name.substr(0, Symbol::length_max));
+}
+
+}  // namespace
+
+std::string record_first_plan(const CommandLine& line, InvestorId investor, bool follows) {
+  const auto node = open_node(line.where);
+  const auto journal = node->journal();
+  ShardReading reading(*journal, node->account());
+  const InvestmentPlan plan{PlanId("main"), parts_like(reading, node->account(), investor, {})};
+  if (check_plan(reading.state<Treasury>(node->account()), plan)) return "";
+  const auto book = [&](const Message& command) { require_booked(node->submit(command, line.producer()), command); };
+  const OperatorId by = first_plan_author(line.by);
+  const std::string name(investor.text());
+  const std::string text = "  The plan main has these proportions, and `tally investor add` invests by it.\n";
+  book(SetPlan{fresh_key(), by, plan});
+  if (!follows) return text + "  To invest new deposits of " + name + " too, run `tally investor plan " + name + " main`.\n";
+  book(FollowPlan{fresh_key(), by, investor, plan.name});
+  book(KeepCash{fresh_key(), by, investor});  // the first deposit may not be posted yet, but is already divided
+  return text + "  New deposits of " + name + " follow it too.\n";
+}
+
+}  // namespace tally
