@@ -8,6 +8,7 @@ async function photograph(page, name, path, settle_ms = 1500) {
   await page.setViewportSize({ width: 1440, height: 900 });
   await visit(page, path);
   await page.getByText('is being computed').waitFor({ state: 'detached', timeout: 300_000 });
+  await page.evaluate(() => scrollTo(0, 0));
   await page.waitForTimeout(settle_ms);
   await page.screenshot({ path: join(process.argv[2], `${name}.png`) });
 }

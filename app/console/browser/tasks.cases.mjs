@@ -29,7 +29,7 @@ export function task_tests(world) {
     await press(page, 'Confirm import');
     await page.locator('dialog [role=status] > button.main').click();
 
-    await press(page, 'New investor…');
+    await press(page, 'Add investor…');
     await fill(page.locator('dialog'), { Name: 'Ida', Amount: '7000' });
     await press(page, 'Review…');
     await page.getByText('ida already exists').waitFor();

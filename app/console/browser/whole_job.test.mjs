@@ -27,7 +27,7 @@ async function first_operator(fixture) {
 
 async function add_investor(manager) {
   await visit(manager, 'investors');
-  await press(manager, 'New investor…');
+  await press(manager, 'Add investor…');
   await confirm(manager, { Name: 'Ann Smith', Amount: '10000' });
   await visit(manager, 'investors/ann-smith');
   await press(manager, 'Add subscription…');

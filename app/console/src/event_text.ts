@@ -14,6 +14,7 @@ type Body = Fields & {
   entry?: Fields;
   loss_limit?: Fields;
   limit: Fields;
+  plan: Fields;
   balance: Fields;
   shares: Fields[];
   delivery: Fields;
@@ -143,6 +144,13 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
     ),
   SlotUpdated: ({ status = '' }) => slot_texts[status],
   SlotAssigned: ({ subscription, granted }) => `Gave ${granted ? 'a' : 'no'} slot to ${subscription}`,
+
+  // Plans
+  PlanFollowed: ({ plan }) => (plan.name ? `Follows the plan ${plan.name}` : 'Follows no plan'),
+  CashKept: ({ by }) => `${by} kept a deposit as cash`,
+  ResizeRequested: () => 'Requested its subscriptions to adjust their positions to their capital',
+  ResizeDeferred: ({ product, obstacle }) => `Postponed the adjustment of its position in ${product}${cause(obstacle)}`,
+  ResizeEnded: ({ refusal }) => (refusal ? `Could not adjust its position${cause(refusal)}` : 'Finished adjusting its position'),
 
   // Opening, closing and notices
   InvestorOpened: ({ balance }) => `Started with an opening balance of ${figure(balance.equity)}`,

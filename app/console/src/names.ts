@@ -12,6 +12,13 @@ export function names_of(investors: [id: string, name: string][]): NameOf {
   };
 }
 
-/** Names the investor in the server's title of a payment, such as "deposit of 500.00 by ann". */
+/** The id for a typed name. An id, or any other text, stays as it is. */
+export const id_of = (typed: string, ids: string[], name_of: NameOf): string =>
+  ids.includes(typed) ? typed : (ids.find((id) => name_of(id).toLowerCase() === typed.toLowerCase()) ?? typed);
+
+/** Names the investor in the server's title of a payment, such as "deposit of 500.00 by ann", and in the tasks of plans. */
 export const with_names = (text: string, name_of: NameOf): string =>
-  text.replace(/((?:^|deposit of |withdrawal of )[\d,.]+ by )([^\s,:)]*[^\s,:).])/gi, (_, start, id) => start + name_of(id));
+  text
+    .replace(/((?:^|deposit of |withdrawal of )[\d,.]+ by )([^\s,:)]*[^\s,:).])/gi, (_, start, id) => start + name_of(id))
+    .replace(/\S+(?= deposited is not invested| owes \S+ \S+ in fees)/, (id) => name_of(id))
+    .replace(/( has changed for )((?:\S+, )*\S+)/, (_, start, ids) => start + ids.split(', ').map(name_of).join(', '));

@@ -11,7 +11,19 @@ export const screen_for = ({ code, is_alert }: StatusProblem): string =>
 export const is_cash_task = ({ code, is_alert }: StatusProblem): boolean =>
   !is_alert && ['CASH_MISSING', 'CASH_UNASSIGNED', 'MONEY_TO_SEND', 'TRANSFER_OPEN'].includes(code);
 
-// The commands in the remedies of lib/node/operations/cash_tasks.cpp.
+const plan_codes = ['DEPOSIT_IDLE', 'FEES_UNPAID', 'PLAN_DIFFERS', 'RESIZE_REFUSED', 'INVESTMENT_DELAYED', 'CASH_OVERDRAWN'];
+export const is_plan_task = ({ code, is_alert }: StatusProblem): boolean => !is_alert && plan_codes.includes(code);
+
+export type RebalanceScope = { investor: string } | { plan: string };
+
+/** The rebalance that a task's remedy recommends as its first step. */
+export function rebalance_in({ remedy = '' }: StatusProblem): RebalanceScope | undefined {
+  const [, of_plan, name] = /^[^`]*`tally investor rebalance (--plan )?([^ `]+)/.exec(remedy) ?? [];
+  if (!name) return undefined;
+  return of_plan ? { plan: name } : { investor: name };
+}
+
+// The commands in cash_tasks.cpp, plan_tasks.cpp and answers/plan_answers.cpp of lib/node/operations.
 const console_steps: [RegExp, string][] = [
   [/run `tally transfer sent [^`]*`/g, 'mark it as sent'],
   [/run `tally transfer confirm \d+ --amount ([\d.]+)[^`]*`/g, 'mark it as seen at the broker, with the amount $1'],
@@ -23,12 +35,26 @@ const console_steps: [RegExp, string][] = [
   [/run `tally investor withdraw (\S+) (\S+) --date ([\d-]+)[^`]*`/g, 'withdraw $2 on the page of $1, with the value date $3'],
   [/([Rr])un `tally reconcile[^`]*`/g, '$1econcile'],
   [/with --another/g, 'as another payment'],
+  [/([Rr])un `tally investor rebalance [^`]*`/g, '$1ebalance'],
+  [/ To [^.`]*, run `tally (investor keep-cash|subscription accept) [^`]*`\./g, ''], // the task's button states it
+  [/run `tally subscription allot (\S+) [^`]*`/g, 'allocate it to $1 on the investor’s page'],
+  [/run `tally group change (\S+) [^`]*--capital [^`]*`/g, 'add it to the capital of $1 on the investor’s page'],
+  [/ and then `tally subscription enter [^`]*`/g, ', and then rebalance there'],
+  [/gone, run `tally subscription enter [^`]*`/g, 'gone, enter again'],
+  [/position, (run `tally subscription enter )/g, 'position, rebalance the investor if they follow no plan, or $1'],
+  [/with `tally investor add` or `tally investor plan`/g, 'when you add them, or under Terms on their page'],
+  [/\. `tally status`/g, '. The overview'],
+  [/, `tally status`/g, ', the overview'],
+  [/\. `tally order list[^`]*`/g, '. The Orders screen'],
 ];
 
-/** A cash task keeps its own remedy, which names the transfer, if the console has each of its steps. */
+export const with_console_steps = (text: string): string =>
+  console_steps.reduce((changed, [command, step]) => changed.replace(command, step), text);
+
+/** A cash or plan task keeps its own, more specific remedy if the console has each of its steps. */
 function console_remedy(problem: StatusProblem): string {
-  const own = console_steps.reduce((text, [command, step]) => text.replace(command, step), problem.remedy ?? '');
-  return is_cash_task(problem) && !own.includes('`') ? own : row_of(problem.code).remedy;
+  const own = with_console_steps(problem.remedy ?? '');
+  return (is_cash_task(problem) || is_plan_task(problem)) && !own.includes('`') ? own : row_of(problem.code).remedy;
 }
 
 /** Only operators and auditors get a remedy. `screen` is where to apply it. */

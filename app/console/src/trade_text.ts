@@ -35,3 +35,9 @@ export function place_level(level: number, low: number, high: number): PlacedLev
   if (reach > 0 && level < low - reach) return { y: low, beyond: 'below' };
   return { y: level };
 }
+
+/** A purchase with new money has the reason `signal` too. Only the text of its trace names the cause. */
+export function investment_cause(created: string): string | undefined {
+  const cause = /(?:caused by|sized again after) (a rebalance|the (?:reversal of a )?deposit of \S+)/.exec(created)?.[1];
+  return cause && capitalized(cause);
+}

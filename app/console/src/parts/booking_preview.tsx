@@ -1,15 +1,18 @@
-// The result that a fact or a reversal would have, which the server computes on a copy of the account.
-import type { BookingPreview } from '../api';
+// The result that a command would have, which the server computes on a copy of the account.
+import type { BookingPreview, InvestorPreview, PlanPreview } from '../api';
 import { capitalized, sentence } from '../rules';
 import type { Problem } from '../wire';
 import { DatedText } from './calendar';
+import { PlannedTrades } from './plan_preview';
 import { Refused } from './shown';
 
+export type Previewed = BookingPreview | InvestorPreview | PlanPreview;
 export type PreviewRequest = { path: `/${string}/preview`; body: object };
 
-export function Preview({ answer, problem }: { answer?: BookingPreview; problem?: Problem }): JSX.Element {
+export function Preview({ answer, problem }: { answer?: Previewed; problem?: Problem }): JSX.Element {
   if (problem) return <Refused problem={problem} />;
   if (!answer) return <p className="muted">Preparing the preview…</p>;
+  if ('trades' in answer) return <PlannedTrades of={answer} />;
   return (
     <>
       {answer.questions.map((question) => (
@@ -25,6 +28,7 @@ export function Preview({ answer, problem }: { answer?: BookingPreview; problem?
           </li>
         ))}
       </ul>
+      {'investment' in answer && answer.investment && <PlannedTrades of={answer.investment} />}
     </>
   );
 }

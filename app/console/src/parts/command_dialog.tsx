@@ -1,11 +1,15 @@
 // A dialog that sends one command: fields, then a summary to confirm, then the server's description of the outcome.
 import { useId, type ReactNode } from 'react';
-import type { Doing } from '../request';
+import { with_names } from '../names';
+import { command, useRequest, type Command, type Doing } from '../request';
 import { capitalized, sentence } from '../rules';
-import type { PreviewRequest } from './booking_preview';
+import { with_console_steps } from '../tasks';
+import { with_plain_status } from '../transfer_steps';
+import type { Previewed, PreviewRequest } from './booking_preview';
 import { DatedText } from './calendar';
 import { ConfirmedForm } from './confirmed_form';
 import { Dialog } from './dialog';
+import { useNames } from './investor_name';
 
 export type Outcome = { said: string[]; remarks: string[] };
 
@@ -15,6 +19,7 @@ export function CommandDialog({
   preview,
   confirm,
   done,
+  afterwards,
   request,
   send,
   close,
@@ -25,12 +30,14 @@ export function CommandDialog({
   preview?: PreviewRequest;
   confirm: string;
   done?: string; // shown above the server's own description of the outcome
+  afterwards?: ReactNode; // shown below it
   request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget' | 'mark_as_another'>;
-  send: () => void;
+  send: (preview?: Previewed) => void;
   close: () => void;
-  children: ReactNode;
+  children?: ReactNode;
 }): JSX.Element {
   const { answer } = request;
+  const name_of = useNames();
   const lines = answer && [...(done ? [done] : []), ...answer.remarks.map(capitalized), ...answer.said];
   return (
     <Dialog title={title} close={close}>
@@ -40,9 +47,10 @@ export function CommandDialog({
             .filter((line) => !line.startsWith('Next step: ')) // a command for the command line
             .map((line) => (
               <p key={line}>
-                <DatedText of={sentence(line)} />
+                <DatedText of={sentence(with_names(with_plain_status(with_console_steps(line)), name_of))} />
               </p>
             ))}
+          {afterwards}
           <button className="main" onClick={close}>
             Close
           </button>
@@ -54,6 +62,15 @@ export function CommandDialog({
       )}
     </Dialog>
   );
+}
+
+type QuestionProps = { title: string; question: string; sends: Command; close: () => void };
+
+/** A command without fields. */
+export function ConfirmCommand({ title, question, sends, close }: QuestionProps): JSX.Element {
+  const request = useRequest((key) => command(sends, key));
+  const send = (): void => void request.run();
+  return <CommandDialog title={title} summary={question} confirm="Confirm" request={request} send={send} close={close} />;
 }
 
 type FieldProps = { value: string; set: (value: string) => void; children: ReactNode };

@@ -1,9 +1,8 @@
 // A form that moves money, in two steps: the user fills it in, then confirms a summary. Nothing is sent before the confirmation.
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
-import type { BookingPreview } from '../api';
 import { below, useRequest } from '../request';
 import type { Problem } from '../wire';
-import { Preview, type PreviewRequest } from './booking_preview';
+import { Preview, type Previewed, type PreviewRequest } from './booking_preview';
 import { Refused } from './shown';
 
 export function ConfirmedForm({
@@ -17,21 +16,23 @@ export function ConfirmedForm({
   summary: ReactNode; // exactly what will be sent; nothing while the fields are incomplete
   preview?: PreviewRequest; // it must succeed before the user can confirm
   confirm: string; // the label of the second step's button
-  send: () => void;
+  send: (preview?: Previewed) => void;
   request: { busy: boolean; problem: Problem | undefined; forget: () => void; mark_as_another?: () => void };
-  children: ReactNode;
+  children?: ReactNode; // without fields, the form starts at its summary
 }): JSX.Element {
-  const [reviewing, set_reviewing] = useState(false);
-  const trial = useRequest((key, { path, body }: PreviewRequest) => below<BookingPreview>(path, body, key));
+  const [reviewing, set_reviewing] = useState(!children);
+  const trial = useRequest((key, { path, body }: PreviewRequest) => below<Previewed>(path, body, key));
   const blocked = request.busy || (preview !== undefined && !trial.answer);
   const question = useRef<HTMLParagraphElement>(null);
   // The focus goes to the summary and not to the button, so that pressing Enter twice confirms nothing.
   useEffect(() => question.current?.focus(), [reviewing]);
+  const load_preview = (): void => preview && void trial.run(preview);
+  useEffect(() => (children ? undefined : load_preview()), []);
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (!summary || request.busy) return;
-    if (reviewing && !blocked) send();
-    if (!reviewing && preview) void trial.run(preview);
+    if (reviewing && !blocked) send(trial.answer);
+    if (!reviewing) load_preview();
     set_reviewing(true);
   };
   const back = (): void => {
@@ -40,7 +41,7 @@ export function ConfirmedForm({
   };
   const send_as_another = (): void => {
     request.mark_as_another?.();
-    send();
+    send(trial.answer);
   };
   if (request.mark_as_another)
     return (
@@ -73,9 +74,16 @@ export function ConfirmedForm({
       </p>
       {request.problem ? <Refused problem={request.problem} /> : preview && <Preview {...trial} />}
       <div className="row">
-        <button type="button" onClick={back} disabled={request.busy || trial.busy}>
-          Back
-        </button>
+        {children && (
+          <button type="button" onClick={back} disabled={request.busy || trial.busy}>
+            Back
+          </button>
+        )}
+        {trial.problem?.kind && (
+          <button type="button" onClick={load_preview}>
+            Try again
+          </button>
+        )}
         <button className="main" disabled={blocked} onClick={(event) => event.detail > 1 && event.preventDefault()}>
           {confirm}
         </button>

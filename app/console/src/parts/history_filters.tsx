@@ -1,11 +1,12 @@
 // Filters and a time range for a list of history. They are kept in the address, so a filtered list can be shared.
 import { useEffect, useId, useState, type FormEvent } from 'react';
+import { id_of, type NameOf } from '../names';
 import { go, here, useRoute } from '../route';
 import { from_input, ms_of, to_input } from '../time';
 import type { Named } from '../watch_path';
 
-/** `name` is the API's query parameter. `known` values are suggested. */
-export type FilterField = { name: string; label: string; known?: string[] };
+/** `name` is the API's query parameter. `known` values are suggested, under their `name_of`. */
+export type FilterField = { name: string; label: string; known?: string[]; name_of?: NameOf };
 export type Filters = { named: Named; active: boolean; form: JSX.Element };
 
 export const no_match = 'Nothing matches these filters. Names must match exactly.';
@@ -30,24 +31,29 @@ function apply(values: Named): void {
   go({ query });
 }
 
-const as_typed = ({ since, until, ...names }: Named): Named => ({
-  ...names,
+const as_typed = (fields: FilterField[], { since, until, ...ids }: Named): Named => ({
+  ...Object.fromEntries(fields.map(({ name, name_of = String }) => [name, name_of(ids[name] ?? '')])),
   since: since && to_input(since),
   until: until && to_input(until),
 });
 
 function FilterForm({ fields, applied, active }: { fields: FilterField[]; applied: Named; active: boolean }): JSX.Element {
   const id = useId();
-  const [typed, set_typed] = useState(() => as_typed(applied));
+  const shown = as_typed(fields, applied);
+  const [typed, set_typed] = useState(shown);
   const [unfolded, set_unfolded] = useState(false);
-  useEffect(() => set_typed(as_typed(applied)), [JSON.stringify(applied)]);
+  useEffect(() => set_typed(shown), [JSON.stringify(shown)]);
   const bound = (name: string) => ({
     value: typed[name] ?? '',
     onChange: (event: { target: HTMLInputElement }) => set_typed({ ...typed, [name]: event.target.value }),
   });
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    const names = Object.fromEntries(fields.map(({ name }) => [name, typed[name]?.trim()]));
+    const value_of = ({ name, known = [], name_of }: FilterField): string => {
+      const text = typed[name]?.trim() ?? '';
+      return name_of ? id_of(text, [...known, applied[name] ?? ''], name_of) : text;
+    };
+    const names = Object.fromEntries(fields.map((field) => [field.name, value_of(field)]));
     apply({ ...names, since: typed.since && from_input(typed.since), until: typed.until && from_input(typed.until) });
   };
   const clear = (): void => apply(Object.fromEntries(Object.keys(applied).map((name) => [name, undefined])));
@@ -56,13 +62,13 @@ function FilterForm({ fields, applied, active }: { fields: FilterField[]; applie
       <button type="button" className="unfold" onClick={() => set_unfolded(true)}>
         Filter…
       </button>
-      {fields.map(({ name, label, known = [] }) => (
+      {fields.map(({ name, label, known = [], name_of = String }) => (
         <label key={name}>
           {label}
           <input list={`${id}${name}`} autoComplete="off" autoCapitalize="off" {...bound(name)} />
           <datalist id={`${id}${name}`}>
             {[...new Set(known)].map((value) => (
-              <option key={value} value={value} />
+              <option key={value} value={name_of(value)} />
             ))}
           </datalist>
         </label>

@@ -6,6 +6,7 @@ import { compare, signed, sum } from '../decimal';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Currency, Price } from '../parts/figures';
+import { useNames } from '../parts/investor_name';
 import { NumberField, useNumber } from '../parts/number_field';
 import { read_number } from '../typed_number';
 import { useWatch } from '../watch';
@@ -27,6 +28,7 @@ const pro_rata: Record<string, object> = {
 export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => void }): JSX.Element {
   const candidates = useWatch('subscriptions').rows.filter(({ product }) => !drift.product || product === drift.product);
   const difference = drift_text(drift, useContext(Currency));
+  const name_of = useNames();
   const is_cash = drift.kind === 'cash';
   const [bearer, set_bearer] = useState('');
   const [reason, set_reason] = useState('');
@@ -59,7 +61,8 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   };
   const complete =
     bearer !== '' && reason.trim() !== '' && (is_cash || price.value !== undefined) && (!in_shares || shares_valid);
-  const bearers = in_shares ? shares.map(({ subscription, value }) => `${subscription} (${signed(value)})`).join(', ') : bearer;
+  const one = single.investor ? free_cash_of + name_of(single.investor) : bearer;
+  const bearers = in_shares ? shares.map(({ subscription, value }) => `${subscription} (${signed(value)})`).join(', ') : one;
   const summary = complete && (
     <>
       Book <strong>{difference}</strong>
@@ -83,13 +86,15 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
             {[...(drift.product ? Object.keys(pro_rata) : []), by_shares].map((choice) => (
               <option key={choice}>{choice}</option>
             ))}
-            {candidates.map(({ subscription, position }) => (
+            {candidates.map(({ subscription, investor, position }) => (
               <option key={subscription} value={subscription}>
-                {subscription}, position {signed(position)}
+                {name_of(investor)}: {subscription}, position {signed(position)}
               </option>
             ))}
             {investors.map(({ investor }) => (
-              <option key={`${free_cash_of}${investor}`}>{`${free_cash_of}${investor}`}</option>
+              <option key={investor} value={free_cash_of + investor}>
+                {free_cash_of + name_of(investor)}
+              </option>
             ))}
           </select>
         </label>

@@ -36,6 +36,7 @@ export function Bookings({ of, empty }: { of: { fact: string } | { investor: str
           columns={[
             { head: 'Date', cell: (row) => <AccountDay at={row.at} /> },
             subject,
+            ...('fact' in of ? [{ head: 'Subscription', cell: (row: BookingRow) => row.subscription, wide: true }] : []),
             { head: 'Position change', cell: (row) => <Change of={row} />, figure: true, wide: true },
             { head: 'Tax', cell: (row) => amount(row.tax, row.currency), figure: true, wide: true },
             {

@@ -11,7 +11,7 @@ import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Amount, Money } from '../parts/figures';
 import { SourceField } from '../parts/name_fields';
-import { NumberField, typed_percentage, useAmount, useNumber, usePercentage } from '../parts/number_field';
+import { NumberField, typed_percentage, useAmount, useNumber, usePercentage, type NumberInput } from '../parts/number_field';
 import { useWatch } from '../watch';
 import { Pay } from './pay';
 
@@ -84,6 +84,15 @@ export const SizingNote = (): JSX.Element => (
   </p>
 );
 
+/** Fills in `text` whenever it changes, unless the user has typed something else. */
+function useSuggestion(input: NumberInput, text: string): void {
+  const [suggested, suggest] = useState('');
+  useEffect(() => {
+    if (input.text === suggested) input.set(text);
+    suggest(text);
+  }, [text]);
+}
+
 export function Follow({ investor, free, close }: Props): JSX.Element {
   const investor_name = useNames()(investor);
   const known = useWatch('subscriptions').rows;
@@ -99,18 +108,18 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   const products = all.filter((name) => !traded || roles.some((role) => role.product === name));
   const product = products.includes(chosen) ? chosen : (products[0] ?? '');
   const capital = useAmount();
-  // Only the user knows whether a program sends stops, so no value is suggested for it.
+  const common = useWatch('suggested-terms').rows.find((row) => row.source === source)?.terms;
+  // Only the user knows whether a program sends stops, so no value is suggested for its first follower.
   const stops_unknown = followed !== undefined && !followed.default_sizing;
-  const usual_risk = followed ? followed.default_sizing?.risk_fraction : '0.01';
-  const risk = usePercentage(usual_risk);
-  const [suggested, suggest] = useState(usual_risk);
-  useEffect(() => {
-    if (risk.value === suggested) risk.set(typed_percentage(usual_risk)); // a value that the user typed is kept
-    suggest(usual_risk);
-  }, [usual_risk]);
+  const risk = usePercentage();
+  useSuggestion(risk, typed_percentage(common?.risk_fraction ?? (followed ? followed.default_sizing?.risk_fraction : '0.01')));
+  const leverage = useNumber();
+  useSuggestion(leverage, common?.leverage_max ?? '1');
   // A program needs no stop if it invests the whole capital.
-  const stop_required = !followed || (followed.default_sizing?.stop_required ?? risk.value !== '1');
-  const leverage = useNumber('1');
+  const stop_required =
+    common && (!stops_unknown || risk.value === common.risk_fraction)
+      ? common.stop_required
+      : !followed || (followed.default_sizing?.stop_required ?? risk.value !== '1');
   const follow = useRequest<CommandTold, [object]>((key, body) => command({ message: 'AddSubscription', ...body }, key));
   // The name is fixed at the first attempt, so that a retry cannot add a second subscription.
   const [attempt, set_attempt] = useState<{ product: string; name: string }>();
@@ -149,7 +158,7 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
           Capital (<Money of={free} /> available)
         </NumberField>
         <NumberField of={risk}>Risk fraction (% of capital)</NumberField>
-        {stops_unknown && (
+        {stops_unknown && !common && (
           <p>
             The console cannot tell whether {source} sends stop ratios. To match its default backtest, enter 1 if every entry has
             one. Otherwise enter 100, which invests the whole capital. With any value but 100, entries without a stop ratio are
@@ -157,6 +166,12 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
           </p>
         )}
         <NumberField of={leverage}>Maximum leverage</NumberField>
+        {common && (
+          <p>
+            The usual terms of this source’s followers are a risk fraction of {percent(common.risk_fraction, 7)} and a maximum
+            leverage of {common.leverage_max}×.
+          </p>
+        )}
         <SizingNote />
       </ConfirmedForm>
     </Dialog>

@@ -6,6 +6,7 @@ import { rounded, sign } from '../decimal';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Amount, MoneyPlaces } from '../parts/figures';
+import { InvestorName } from '../parts/investor_name';
 import { InvestorField } from '../parts/name_fields';
 import { Refused } from '../parts/shown';
 import { to } from '../route';
@@ -20,7 +21,7 @@ export function CloseInvestor({ of = '', close }: { of?: string; close: () => vo
   const start = useRequest(close_investor);
   const summary = chosen && (
     <>
-      Close all positions of <bdi>{chosen.name || investor}</bdi> at the market price, and pay out their equity, which is now{' '}
+      Close all positions of <InvestorName of={investor} /> at the market price, and pay out their equity, which is now{' '}
       <Amount of={chosen.virtual_capital} />?
     </>
   );
@@ -65,7 +66,7 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
   return (
     <>
       <p>
-        Investor {investor} is closed, with a payout of <Amount of={paid} />.{' '}
+        Investor <InvestorName of={investor} /> is closed, with a payout of <Amount of={paid} />.{' '}
         {sign(paid) > 0 && (transfer === '0' ? 'Order the payment at your broker.' : 'The payment is listed on the overview.')}
       </p>
       {sign(rounded(remaining, places)) !== 0 && (

@@ -2,6 +2,7 @@
 import { useState } from 'react';
 import { command, useRequest } from '../request';
 import { ChoiceField, CommandDialog, TextField } from '../parts/command_dialog';
+import { useNames } from '../parts/investor_name';
 import { NumberField, useNumber } from '../parts/number_field';
 
 const subjects: [string, string][] = [
@@ -10,6 +11,7 @@ const subjects: [string, string][] = [
 ];
 
 export function CorrectOpening({ investor, close }: { investor: string; close: () => void }): JSX.Element {
+  const name = useNames()(investor);
   const [subject, set_subject] = useState('mark');
   const [typed_product, set_product] = useState('');
   const [typed_reason, set_reason] = useState('');
@@ -23,7 +25,7 @@ export function CorrectOpening({ investor, close }: { investor: string; close: (
   const complete = figure.value !== undefined && reason !== '' && (!is_cost || product !== '');
   return (
     <CommandDialog
-      title={`Correct the opening balance of ${investor}`}
+      title={`Correct the opening balance of ${name}`}
       summary={complete && `Set the imported ${is_cost ? `cost of ${product}` : 'high-water mark'} to ${figure.value}?`}
       confirm="Confirm correction"
       request={correct}

@@ -1,19 +1,21 @@
 // Fee terms and each investor's accrued fees and high-water marks.
 import { useState } from 'react';
-import type { FactKind, FeeTerms } from '../api';
+import type { FactKind, FeeBalance, FeeTerms } from '../api';
 import { InvestorName, useNames } from '../parts/investor_name';
 import { command, useRequest } from '../request';
 import { percent, sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
 import { operates, useMe } from '../me';
+import type { NameOf } from '../names';
 import { ChoiceField, CommandDialog } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
 import { Money } from '../parts/figures';
 import { InvestorField, SourceField } from '../parts/name_fields';
-import { NumberField, usePercentage } from '../parts/number_field';
+import { NumberField, typed_percentage, usePercentage } from '../parts/number_field';
 import { Shown } from '../parts/shown';
-import { Table } from '../parts/table';
+import { Table, type Column } from '../parts/table';
 import { to, useRoute } from '../route';
+import { read_percentage } from '../typed_number';
 import { useWatch } from '../watch';
 
 const periods: [string, string][] = [
@@ -27,14 +29,24 @@ const periods: [string, string][] = [
 const fee_title = ({ kind, source }: { kind: FactKind; source: string }): string =>
   `${kind_title(kind)}${source && ` on ${source}`}`;
 
-function terms_text({ kind, rate, period_months, recipient }: FeeTerms): string {
+function terms_text({ kind, rate, period_months, recipient, hurdle }: FeeTerms, name_of: NameOf): string {
   if (sign(rate) === 0) return 'none';
   const base = kind === 'management_fee' ? 'of equity a year' : 'of gains above the high-water mark';
   const period = periods.find(([months]) => months === period_months)?.[1];
-  return `${percent(rate, 7)} ${base}, charged ${period}${recipient && ` for ${recipient}`}`;
+  const above = hurdle && sign(hurdle) > 0 ? ` plus a hurdle of ${percent(hurdle, 7)} a year` : '';
+  return `${percent(rate, 7)} ${base}${above}, charged ${period}${recipient && ` for ${name_of(recipient)}`}`;
 }
 
+const hurdle_column: Column<FeeBalance> = {
+  head: 'Hurdle',
+  title: 'The gain above the high-water mark that bears no fee so far in this period',
+  cell: (row) => <Money of={row.hurdle?.accrued} />,
+  figure: true,
+  wide: true,
+};
+
 export function Fees(): JSX.Element {
+  const name_of = useNames();
   const me = useMe();
   const { at } = useRoute();
   const terms = useWatch('fees/terms');
@@ -60,7 +72,7 @@ export function Fees(): JSX.Element {
                   <strong>
                     {fee_title(row)}, {row.investor ? <InvestorName of={row.investor} /> : 'all investors'}
                   </strong>
-                  <span>{terms_text(row)}</span>
+                  <span>{terms_text(row, name_of)}</span>
                 </li>
               ))}
             </ul>
@@ -86,6 +98,7 @@ export function Fees(): JSX.Element {
                   figure: true,
                   wide: true,
                 },
+                ...(rows.some(({ hurdle }) => hurdle) ? [hurdle_column] : []),
                 { head: 'Accrued', title: 'Not charged yet', cell: (row) => <Money of={row.accrued_booked} />, figure: true },
                 { head: 'Due', title: 'Charged, and waiting for free cash', cell: (row) => <Money of={row.due} />, figure: true },
               ]}
@@ -102,6 +115,7 @@ export function InvestorFees({ investor }: { investor: string }): JSX.Element {
   const terms = useWatch('fees/terms', { investor });
   const balances = useWatch('fees/balances', { investor }).rows;
   const followed = useWatch('subscriptions', { investor }).rows.map(({ source }) => source);
+  const name_of = useNames();
   const paid = terms.rows.filter(({ source }) => !source || followed.includes(source));
   return (
     <section>
@@ -113,13 +127,18 @@ export function InvestorFees({ investor }: { investor: string }): JSX.Element {
           return (
             <li key={`${row.kind} ${row.source}`}>
               <span>
-                <strong>{fee_title(row)}:</strong> {terms_text(row)}
+                <strong>{fee_title(row)}:</strong> {terms_text(row, name_of)}
               </span>
               {balance && (
                 <span className="muted">
                   {row.kind !== 'management_fee' && (
                     <>
                       high-water mark <Money of={balance.high_water_mark} />,{' '}
+                    </>
+                  )}
+                  {balance.hurdle && (
+                    <>
+                      hurdle <Money of={balance.hurdle.accrued} />,{' '}
                     </>
                   )}
                   accrued <Money of={balance.accrued_booked} />
@@ -144,6 +163,7 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
   const [investor, set_investor] = useState('');
   const [typed_source, set_source] = useState('');
   const [chosen_period, set_period] = useState<string>();
+  const [typed_hurdle, set_hurdle] = useState<string>();
   const rate = usePercentage('', 'not negative');
   const payers = useInvestorChoices('All investors without their own terms');
   const [date, set_date] = useState('');
@@ -155,13 +175,18 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
   const present = of_kind.find((row) => row.investor === investor) ?? of_kind.find((row) => !row.investor);
   const recipient = typed_recipient ?? present?.recipient ?? '';
   const period_months = chosen_period ?? present?.period_months ?? '1';
-  const complete = recipient.trim() !== '' && (kind !== 'provider_share' || source !== '');
+  const hurdle_text = kind === 'performance_fee' ? (typed_hurdle ?? typed_percentage(present?.hurdle)) : '';
+  const hurdle_input = { ...read_percentage(hurdle_text, 'not negative'), text: hurdle_text, set: set_hurdle };
+  const hurdle = sign(hurdle_input.value ?? '0') > 0 && sign(rate.value ?? '0') > 0 ? hurdle_input.value : undefined;
+  const name_of = useNames();
+  const payer = name_of(investor) || 'all investors';
+  const complete = !hurdle_input.problem && recipient.trim() !== '' && (kind !== 'provider_share' || source !== '');
   const terms = complete &&
-    rate.value && { kind, rate: rate.value, recipient: recipient.trim(), investor, source, period_months };
+    rate.value && { kind, rate: rate.value, recipient: recipient.trim(), investor, source, period_months, hurdle };
   return (
     <CommandDialog
       title="Set a fee"
-      summary={terms && `${fee_title(terms)} for ${investor || 'all investors'}: ${terms_text(terms)}${date && `, since ${date}`}?`}
+      summary={terms && `${fee_title(terms)} for ${payer}: ${terms_text(terms, name_of)}${date && `, since ${date}`}?`}
       confirm="Confirm fee"
       request={set}
       send={() => terms && void set.run({ ...terms, period_months: Number(period_months) })}
@@ -175,6 +200,7 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
         Kind
       </ChoiceField>
       <NumberField of={rate}>{kind === 'management_fee' ? 'Rate (% of equity a year)' : 'Rate (% of gains)'}</NumberField>
+      {kind === 'performance_fee' && <NumberField of={hurdle_input}>Hurdle (% a year that bears no fee, optional)</NumberField>}
       {kind === 'provider_share' && (
         <SourceField value={typed_source} set={set_source}>
           Signal source
@@ -200,11 +226,12 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
 function ChargeFees({ close }: { close: () => void }): JSX.Element {
   const [investor, set_investor] = useState('');
   const payers = useInvestorChoices('All investors');
+  const name_of = useNames();
   const charge = useRequest((key, payer: string) => command({ message: 'ChargeFees', investor: payer }, key));
   return (
     <CommandDialog
       title="Charge accrued fees"
-      summary={`End the fee period now, and charge the accrued fees of ${investor || 'all investors'}?`}
+      summary={`End the fee period now, and charge the accrued fees of ${name_of(investor) || 'all investors'}?`}
       confirm="Confirm charge"
       request={charge}
       send={() => void charge.run(investor)}

@@ -6,12 +6,12 @@ import { sign, size } from '../decimal';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
+import { useNames } from '../parts/investor_name';
 import { SourceField } from '../parts/name_fields';
 import { NumberField, useAmount, useNumber } from '../parts/number_field';
 import { useRoute } from '../route';
+import { products_in } from '../plan_parts';
 import { useWatch } from '../watch';
-
-const products_in = (text: string): string[] => text.split(/[\s,]+/).filter((name) => name !== '');
 
 /** Nothing is shown if the investor has no group. */
 export function Groups({ investor }: { investor: string }): JSX.Element | null {
@@ -43,6 +43,7 @@ export function Groups({ investor }: { investor: string }): JSX.Element | null {
 }
 
 export function AddGroup({ investor, free, close }: { investor: string; free: string; close: () => void }): JSX.Element {
+  const name = useNames()(investor);
   const [group, set_group] = useState(`${investor}-rotation`);
   const [source, set_source] = useState('');
   const [listed, set_listed] = useState('');
@@ -55,7 +56,7 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
   const named = products.length > 30 ? `${products.length} products` : products.join(', ');
   const summary = group && source && products.length > 0 && capital.value && slots.value && leverage.value && (
     <>
-      Reserve <Amount of={capital.value} /> of the cash of {investor} to follow {source} in {named}, with at most{' '}
+      Reserve <Amount of={capital.value} /> of the cash of {name} to follow {source} in {named}, with at most{' '}
       {slots.value} positions at a leverage of up to {leverage.value}×?
     </>
   );
@@ -63,7 +64,7 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
   const body = { group, source, products, capital: capital.value, slots: Number(slots.value), terms, auto_convert };
   return (
     <CommandDialog
-      title={`New rotation for ${investor}`}
+      title={`New rotation for ${name}`}
       summary={summary}
       confirm="Confirm rotation"
       request={add}

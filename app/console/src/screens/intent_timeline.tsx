@@ -11,6 +11,7 @@ import { When } from '../parts/when';
 import { to } from '../route';
 import { range_covering } from '../time_range';
 import { is_of_stop } from '../trade_marks';
+import { investment_cause } from '../trade_text';
 import { useWatch } from '../watch';
 import { signal_address } from './signal_parts';
 import { kinds, outcome, turn } from './intent_parts';
@@ -76,7 +77,7 @@ export function IntentTimeline({ intent, stopped_at }: { intent: string; stopped
         {({ row }) =>
           row && (
             <div className="story">
-              {wish && <Beginning wish={wish} />}
+              {wish && <Beginning wish={wish} trace={row} />}
               {row.stages
                 .filter(({ records }) => records.length)
                 .map((stage) => (
@@ -99,9 +100,11 @@ const triggers: Record<IntentRow['reason'], string> = {
   conversion: 'A currency conversion',
   operator_command: 'An operator command',
   protective_stop: 'A protective stop',
+  rebalance: 'A rebalance',
 };
 
-function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
+function Beginning({ wish, trace }: { wish: IntentRow; trace: IntentTrace }): JSX.Element {
+  const invests = investment_cause(trace.stages[0]?.records.map(({ text }) => text).join(' ') ?? '');
   const me = useMe();
   return (
     <section>
@@ -110,7 +113,7 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
         <When at={wish.at} date entry={wish.offset} />{' '}
         {wish.signal.startsWith('close-out:') ? (
           'A close-out'
-        ) : wish.signal && ['signal', 'forced_flat'].includes(wish.reason) ? (
+        ) : !invests && wish.signal && ['signal', 'forced_flat'].includes(wish.reason) ? (
           <>
             A signal from{' '}
             {me.role === 'investor' ? (
@@ -122,7 +125,7 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
             )}
           </>
         ) : (
-          triggers[wish.reason]
+          (invests ?? triggers[wish.reason])
         )}{' '}
         changed the {wish.product} target position of{' '}
         <a className="link" href={to('investors', wish.investor, wish.subscription)}>

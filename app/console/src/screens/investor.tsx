@@ -16,6 +16,7 @@ import { InvestorFees } from './fees';
 import { StandingInstructions } from './instructions';
 import { AddGroup, Groups } from './groups';
 import { HoldingRow } from './holding';
+import { InvestedLine, InvestorPlan, Rebalance } from './investing';
 import { NameInvestor } from './name_investor';
 import { PaymentInstructionsText } from './payment_instructions';
 import { LatestPayments, Payments } from './payments';
@@ -94,6 +95,7 @@ const Summary = ({ of: have, as_of }: { of: StatementRow; as_of?: string }): JSX
 
 const Terms = ({ of: have }: { of: StatementRow }): JSX.Element => (
   <>
+    <InvestorPlan investor={have.investor} />
     <InvestorFees investor={have.investor} />
     <StandingInstructions investor={have.investor} />
     <Ceiling of={have} />
@@ -116,7 +118,7 @@ function Holdings({ of: have }: { of: StatementRow }): JSX.Element {
   const me = useMe();
   const { rest, at } = useRoute();
   const holdings = useWatch('subscriptions', { investor }).rows;
-  const [dialog, set_dialog] = useState<'allocate' | 'follow' | 'group'>();
+  const [dialog, set_dialog] = useState<'rebalance' | 'allocate' | 'follow' | 'group'>();
   const props = { investor, free, close: (): void => set_dialog(undefined) };
   const open = rest[1];
   // A group may have hundreds of members. Those without a signal so far are only counted under the group.
@@ -129,6 +131,7 @@ function Holdings({ of: have }: { of: StatementRow }): JSX.Element {
         <h2>Holdings</h2>
         <small className="muted">Equity and P&amp;L</small>
       </div>
+      <InvestedLine investor={investor} />
       <div className="holdings">
         {subscriptions.filter(listed).map((line) => (
           <HoldingRow
@@ -153,12 +156,14 @@ function Holdings({ of: have }: { of: StatementRow }): JSX.Element {
       </div>
       {operates(me) && !at && (
         <div className="row">
+          <button onClick={() => set_dialog('rebalance')}>Rebalance…</button>
           {subscriptions.length > 0 && <button onClick={() => set_dialog('allocate')}>Allocate capital…</button>}
           <button onClick={() => set_dialog('follow')}>Add subscription…</button>
           <button onClick={() => set_dialog('group')}>Add rotation…</button>
         </div>
       )}
       {dialog === 'allocate' && <PutToWork {...props} subscriptions={subscriptions.map(({ subscription }) => subscription)} />}
+      {dialog === 'rebalance' && <Rebalance of={{ investor }} close={props.close} />}
       {dialog === 'follow' && <Follow {...props} />}
       {dialog === 'group' && <AddGroup {...props} />}
     </section>

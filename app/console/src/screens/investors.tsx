@@ -1,16 +1,18 @@
 // Everybody who has money in the account; one of them opens as investor.tsx. An investor sees that page alone.
 import { useState } from 'react';
+import type { InvestorRow } from '../api';
 import { operates, useMe } from '../me';
 import { Gain, Money, Share } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
 import { Shown } from '../parts/shown';
-import { Table } from '../parts/table';
+import { Table, type Column } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { CloseInvestor } from './close_investor';
 import { Investor } from './investor';
 import { NewInvestor } from './new_investor';
 import { OpeningBalances } from './opening_balances';
+import { NewPlan, Plans } from './plans';
 
 export function Investors(): JSX.Element {
   const me = useMe();
@@ -21,12 +23,14 @@ export function Investors(): JSX.Element {
   return name ? <Investor key={name} name={name} /> : <Everybody />;
 }
 
+const plan_column: Column<InvestorRow> = { head: 'Plan', cell: (row) => row.plan, wide: true };
+
 function Everybody(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const investors = useWatch('investors');
   const returns = new Map(useWatch('performance/investors').rows.map((row) => [row.investor, row.time_weighted]));
-  const [dialog, set_dialog] = useState<'new' | 'opening' | 'closing'>();
+  const [dialog, set_dialog] = useState<'new' | 'plan' | 'opening' | 'closing'>();
   const close = (): void => set_dialog(undefined);
   return (
     <>
@@ -34,7 +38,8 @@ function Everybody(): JSX.Element {
         <h1>Investors</h1>
         {operates(me) && !at && (
           <>
-            <button onClick={() => set_dialog('new')}>New investor…</button>
+            <button onClick={() => set_dialog('new')}>Add investor…</button>
+            {investors.rows.length > 0 && <button onClick={() => set_dialog('plan')}>New plan…</button>}
             <button onClick={() => set_dialog('opening')}>Opening balances…</button>
             {investors.rows.length > 0 && <button onClick={() => set_dialog('closing')}>Close an investor…</button>}
           </>
@@ -43,6 +48,8 @@ function Everybody(): JSX.Element {
       {dialog === 'new' && <NewInvestor close={close} />}
       {dialog === 'opening' && <OpeningBalances close={close} />}
       {dialog === 'closing' && <CloseInvestor close={close} />}
+      {dialog === 'plan' && <NewPlan close={close} />}
+      <Plans />
       <Shown watch={investors} empty="No investors yet. To add an investor, an operator records the investor’s first deposit.">
         {({ rows }) => (
           <Table
@@ -52,6 +59,7 @@ function Everybody(): JSX.Element {
             href={(row) => to('investors', row.investor)}
             columns={[
               { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
+              ...(rows.some(({ plan }) => plan) ? [plan_column] : []),
               { head: 'Equity', cell: (row) => <Money of={row.virtual_capital} />, figure: true },
               {
                 head: 'P&L',

@@ -1,40 +1,98 @@
-// The dialog that adds an investor. The server derives the id, and refuses a name that exists.
-import { useState } from 'react';
-import { below, useRequest } from '../request';
-import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+// The dialog that adds an investor, invests their first deposit and invites them. The server derives the id, and refuses a name
+// that exists.
+import { useState, type FormEvent } from 'react';
+import type { UserChange } from '../api';
+import { below, request, useRequest } from '../request';
+import type { Previewed } from '../parts/booking_preview';
+import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Amount } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
+import { Refused } from '../parts/shown';
+import { useWatch } from '../watch';
+import { PlanField } from './investing';
+import { ChangeDetails, scope_of, user_path } from './user_changes';
+
+/** The invitation is a request of its own, so repeating it cannot repeat the deposit. */
+function useInvitation(): { start: (investor: string) => void; view: JSX.Element } {
+  const [login, set_login] = useState({ user: '', investor: '' });
+  const invite = useRequest((_key, { user, investor }: typeof login) =>
+    request<UserChange>('POST', `${user_path(user)}/invitation`, scope_of('investor', investor)),
+  );
+  const start = (investor: string): void => {
+    set_login({ user: investor, investor });
+    void invite.run({ user: investor, investor });
+  };
+  const retry = (event: FormEvent): void => {
+    event.preventDefault();
+    void invite.run(login);
+  };
+  const view = (
+    <>
+      {invite.busy && <p className="muted">Creating the invitation…</p>}
+      {invite.answer && (
+        <>
+          <h3>Invitation for the user {login.user}</h3>
+          <ChangeDetails of={invite.answer} />
+        </>
+      )}
+      {invite.problem && (
+        <form className="fields" onSubmit={retry}>
+          <h3>Only the invitation failed</h3>
+          <Refused problem={invite.problem} />
+          <TextField value={login.user} set={(user) => set_login({ ...login, user: user.trim() })}>
+            Username
+          </TextField>
+          <button disabled={!login.user}>Create invitation</button>
+        </form>
+      )}
+    </>
+  );
+  return { start, view };
+}
 
 export function NewInvestor({ close }: { close: () => void }): JSX.Element {
   const [name, set_name] = useState('');
   const [id, set_id] = useState('');
   const amount = useAmount();
+  const plans = useWatch('plans');
+  const [chosen, choose] = useState<string>();
+  const plan = chosen ?? (plans.offset !== undefined && plans.rows.length <= 1 ? (plans.row?.name ?? '') : undefined);
+  const [invites, set_invites] = useState(true);
+  const invitation = useInvitation();
   const add = useRequest((key, sent: object) => below<Outcome>('/investors', sent, key));
-  const body = { name: name.trim(), amount: amount.value, investor: id.trim() || undefined };
-  const summary = body.name && amount.value && (
+  const body = { name: name.trim(), amount: amount.value, investor: id.trim() || undefined, plan: plan || undefined };
+  const send = async (preview?: Previewed): Promise<void> => {
+    if ((await add.run(body)) && invites && preview && 'investor' in preview) invitation.start(preview.investor);
+  };
+  const summary = body.name && amount.value && plan !== undefined && (
     <>
-      Add investor <bdi>{body.name}</bdi> with a first deposit of <Amount of={amount.value} />?
+      Add investor <bdi>{body.name}</bdi> with a first deposit of <Amount of={amount.value} />
+      {plan ? `, and invest it in the plan ${plan}?` : '? Without a plan, it stays free cash.'}
     </>
   );
   return (
     <CommandDialog
-      title="New investor"
+      title="Add investor"
       summary={summary}
       preview={{ path: '/investors/preview', body }}
       confirm="Confirm deposit"
-      done="Investor added."
+      afterwards={invitation.view}
       request={add}
-      send={() => void add.run(body)}
+      send={(preview) => void send(preview)}
       close={close}
     >
       <TextField value={name} set={set_name} hint="Ann Smith">
         Name
       </TextField>
       <NumberField of={amount}>Amount</NumberField>
+      {plans.rows.length > 0 && <PlanField plans={plans.rows} value={plan} set={choose} />}
       <TextField value={id} set={set_id} hint="derived from the name">
         Id (optional)
       </TextField>
-      <p className="muted">Record the first deposit only after the money has arrived at the broker.</p>
+      <CheckField on={invites} set={set_invites}>
+        Create an invitation to the console
+      </CheckField>
+      <p className="muted">If your broker reports no cash balance, record the deposit only after it has arrived.</p>
     </CommandDialog>
   );
 }

@@ -7,7 +7,7 @@ import { with_names } from '../names';
 import { ActorPanel } from '../parts/actor';
 import { Ended } from '../parts/alert_ended';
 import { Gain, Money, MoneyPlaces, Price, Quantity, Share } from '../parts/figures';
-import { useNames } from '../parts/investor_name';
+import { InvestorName, useNames } from '../parts/investor_name';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { OpenPositions } from '../parts/trades';
@@ -160,7 +160,13 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
 const Shortfall = ({ of: row }: { of: Overview }): JSX.Element => (
   <>
     Investors with negative equity owe the account <Money of={row.shortfall} /> {row.currency}. Until a deposit covers the debt,
-    the amount is held back from {row.guarantor ? `the guarantor ${row.guarantor} first, and then from ` : ''}the other investors.
+    the amount is held back from{' '}
+    {row.guarantor && (
+      <>
+        the guarantor <InvestorName of={row.guarantor} /> first, and then from{' '}
+      </>
+    )}
+    the other investors.
   </>
 );
 

@@ -11,6 +11,7 @@ import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
 import { to } from '../route';
 import { useWatch } from '../watch';
+import { useKeepCash } from './investing';
 import { PaymentInstructionsText } from './payment_instructions';
 
 /** Nothing if the investor has announced none. */
@@ -35,9 +36,10 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
   const [reference, set_reference] = useState('');
   const [date, set_date] = useState('');
   const deposit = date ? { message: 'AmendBooks', kind: 'deposit', date } : { message: 'DepositFunds' };
+  const keep = useKeepCash(investor);
   const pay = useRequest((key, amount: string): Promise<Outcome> =>
     operates(me)
-      ? command({ ...deposit, investor, amount }, key)
+      ? keep.send(key).then(() => command({ ...deposit, investor, amount }, key))
       : below<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
   );
   return operates(me) ? (
@@ -46,7 +48,7 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       summary={(amount) => (
         <>
           Record a deposit of {amount} for {name}
-          {date && ` with the value date ${date}`}?
+          {date && ` with the value date ${date}`}?{keep.outcome}
         </>
       )}
       confirm="Confirm deposit"
@@ -57,12 +59,15 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       <DateField value={date} set={set_date}>
         Value date (empty: today)
       </DateField>
+      {keep.field}
       <AnnouncedDeposits investor={investor}>
         If this is the same money, <a href={to('money')}>confirm that transfer</a> instead, so that it is credited only once.
       </AnnouncedDeposits>
       <p className="muted">
-        The deposit is credited at once. It is not traded until you allocate it to a strategy that the investor follows. Do that
-        only after the money has arrived at the broker.
+        The deposit is credited at once.{' '}
+        {keep.plan
+          ? 'Unless you keep it as cash, the plan invests it when the broker’s balance shows it, or at once if the broker reports no cash.'
+          : 'It is not traded until you allocate it to a subscription. Do that only after the money has arrived at the broker.'}
       </p>
     </Pay>
   ) : (

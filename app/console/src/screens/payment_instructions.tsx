@@ -1,7 +1,7 @@
 // The manager's note on how to pay in. It is always shown as plain text.
 import { useState } from 'react';
 import type { ConfigResult, PaymentInstructions } from '../api';
-import { base_version, of_account, reload_notice } from '../configuration';
+import { base_version, of_account } from '../configuration';
 import { CommandDialog } from '../parts/command_dialog';
 import { Asked } from '../parts/shown';
 import { below, useFetched, useRequest } from '../request';
@@ -30,7 +30,7 @@ export function EditPaymentInstructions({ close }: { close: () => void }): JSX.E
   return (
     <CommandDialog
       title="Payment instructions"
-      summary={text !== undefined && <span className="verbatim">{`${question}\n\n${reload_notice}`}</span>}
+      summary={text !== undefined && <span className="verbatim">{question}</span>}
       confirm="Confirm instructions"
       request={set}
       send={() => void set.run(text ?? '')}

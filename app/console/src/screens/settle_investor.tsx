@@ -3,6 +3,7 @@ import { useState } from 'react';
 import type { StatementRow } from '../api';
 import { sign } from '../decimal';
 import { CommandDialog, TextField } from '../parts/command_dialog';
+import { useNames } from '../parts/investor_name';
 import { command, useRequest, type Command } from '../request';
 
 const settlements = {
@@ -18,6 +19,7 @@ type Settlement = keyof typeof settlements;
 function SettleDialog({ investor, kind, close }: { investor: string; kind: Settlement; close: () => void }): JSX.Element {
   const [reason, set_reason] = useState('');
   const request = useRequest((key, fields: Command) => command(fields, key));
+  const name = useNames()(investor);
   const { title, effect } = settlements[kind];
   const body: Command =
     kind === 'release'
@@ -25,8 +27,8 @@ function SettleDialog({ investor, kind, close }: { investor: string; kind: Settl
       : { message: 'WriteOffShortfall', investor, reason: reason.trim(), undo: kind === 'undo' };
   return (
     <CommandDialog
-      title={`${title} of ${investor}`}
-      summary={(kind === 'release' || reason.trim() !== '') && `${title} of ${investor}? ${effect}`}
+      title={`${title} of ${name}`}
+      summary={(kind === 'release' || reason.trim() !== '') && `${title} of ${name}? ${effect}`}
       confirm={title}
       request={request}
       send={() => void request.run(body)}

@@ -10,11 +10,12 @@ import { NumberField, useNumber, usePercentage } from '../parts/number_field';
 import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
 import { sentence } from '../rules';
+import { useWatch } from '../watch';
 import { SettleInvestor } from './settle_investor';
 
 type Props = { of: StatementRow };
 
-/** Everything that delays or reduces a withdrawal. Nothing is shown if there is no such thing. */
+/** Everything that delays or reduces a withdrawal, and the warning before a close-out. Nothing is shown if there is no such thing. */
 export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
   const { investor, shortfall, pending_deposits, suspense, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
   const total = statement.held_for_costs; // it includes the deposits and the suspense
@@ -24,8 +25,11 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
   const [checked, check] = useState<string>(); // the product whose price awaits a second click
   const held = statement.subscriptions.filter(({ position }) => sign(position) !== 0);
   const marks = new Map(held.map(({ product, mark }) => [product, mark]));
+  const protection = useWatch('protection', { investor }).row;
+  const margin = protection?.instructions.close_out.enabled && protection.margins.find(({ status }) => status !== 'sufficient');
   return (
     <>
+      {margin && <p className="refused">{margin.text}</p>}
       {sign(shortfall) > 0 && (
         <p className="refused">
           <strong>

@@ -3,15 +3,19 @@ import { useState } from 'react';
 import type { StatusProblem } from '../api';
 import { label_of } from '../condition';
 import { operates, useMe } from '../me';
+import { ConfirmCommand } from '../parts/command_dialog';
+import { useNames } from '../parts/investor_name';
+import type { Command } from '../request';
 import { to } from '../route';
 import { Explanation, useCondition } from '../status';
 import { ResumeDialog } from '../stop';
-import { is_cash_task, screen_for, waiting_in } from '../tasks';
+import { is_cash_task, is_plan_task, rebalance_in, screen_for, waiting_in } from '../tasks';
 import { steps_of } from '../transfer_steps';
 import { useWatch } from '../watch';
 import { AssignDrift } from './assign_drift';
 import { BrokerDialog, broker_decision } from './broker_dialogs';
 import { CloseInvestor } from './close_investor';
+import { Rebalance } from './investing';
 import { LateEntry, can_enter_late } from './mismatches';
 import { Acknowledge } from './open_alerts';
 import { PayIn } from './pay';
@@ -20,6 +24,7 @@ import { TakeStep, step_labels } from './transfers';
 type Action = { label: string; dialog: JSX.Element };
 
 const transfer_codes = ['MONEY_TO_SEND', 'TRANSFER_OPEN', 'APPROVAL_PENDING']; // their subject is a transfer's number
+const investor_codes = ['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'RESERVE_HELD', 'DEPOSIT_IDLE', 'FEES_UNPAID', 'CASH_OVERDRAWN'];
 
 export function TaskList(): JSX.Element {
   const me = useMe();
@@ -29,8 +34,10 @@ export function TaskList(): JSX.Element {
   const row_of = (task: StatusProblem): JSX.Element => {
     const { code, subject = '', severity, is_alert } = task;
     const actions = operates(me) && !is_alert ? actions_of(task) : [];
-    // An action replaces the remedy, and a critical problem has it in its banner. A cash task's remedy selects the action.
-    const explains = is_cash_task(task) ? severity !== 'critical' : actions.length === 0 && !is_alert && severity === 'warning';
+    // An action replaces the remedy, and a critical problem has it in its banner. Some remedies select the action.
+    const selects = is_cash_task(task) || is_plan_task(task);
+    const explains = selects ? severity !== 'critical' : actions.length === 0 && !is_alert && severity === 'warning';
+    const links = actions.length === 0 || code === 'DEPOSIT_IDLE';
     return (
       <li key={`${code} ${subject} ${task.text}`} className={severity} data-code={code}>
         <div>
@@ -45,7 +52,7 @@ export function TaskList(): JSX.Element {
               {action.label}…
             </button>
           ))}
-          {is_alert && operates(me) ? <Acknowledge rule={code} subject={subject} /> : !actions.length && <TaskLink of={task} />}
+          {is_alert && operates(me) ? <Acknowledge rule={code} subject={subject} /> : links && <TaskLink of={task} />}
         </div>
       </li>
     );
@@ -63,13 +70,32 @@ export function TaskList(): JSX.Element {
   );
 }
 
+function plan_actions(task: StatusProblem, name: string, close: () => void): Action[] {
+  const { code, subject, remedy = '' } = task;
+  const scope = rebalance_in(task);
+  const actions: Action[] = scope ? [{ label: 'Rebalance', dialog: <Rebalance of={scope} close={close} /> }] : [];
+  const offer = (label: string, question: string, sends: Command): void => {
+    actions.push({ label, dialog: <ConfirmCommand title={label} question={question} sends={sends} close={close} /> });
+  };
+  if (code === 'DEPOSIT_IDLE')
+    offer('Keep as cash', `Leave the uninvested deposits of ${name} as free cash?`, { message: 'KeepCash', investor: subject });
+  if (code === 'RESIZE_REFUSED' && remedy.includes('subscription accept')) {
+    const entry = { message: 'EnterLate', subscription: subject };
+    if (remedy.includes('subscription enter')) offer('Enter now', `Invest the cash of ${subject} at the current price?`, entry);
+    offer('Accept', `Leave the position of ${subject} as it is? No order is sent.`, { ...entry, accept: true });
+  }
+  return actions;
+}
+
 function useActions(close: () => void): (task: StatusProblem) => Action[] {
   const me = useMe();
+  const name_of = useNames();
   const transfers = useWatch('transfers', { open: 'true' }).rows;
   const drifts = useWatch('drifts').rows.filter(({ open }) => open);
   const mismatches = useWatch('mismatches').rows;
   return (task) => {
     const { code, subject = '' } = task;
+    if (is_plan_task(task)) return plan_actions(task, name_of(subject), close);
     const transfer = transfer_codes.includes(code) && transfers.find(({ number }) => number === subject);
     if (transfer)
       return steps_of(transfer, me).map((step) => ({
@@ -101,7 +127,7 @@ function TaskLink({ of: task }: { of: StatusProblem }): JSX.Element {
   const me = useMe();
   const { code, subject = '' } = task;
   const screen = screen_for(task);
-  const of_subscription = screen === 'investors' && !['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'RESERVE_HELD'].includes(code);
+  const of_subscription = screen === 'investors' && !investor_codes.includes(code);
   const owner = useWatch(of_subscription && 'subscriptions').rows.find(({ subscription }) => subscription === subject)?.investor;
   const has_page = ['investors', 'strategies', 'statements'].includes(screen) && !of_subscription && code !== 'STRATEGY_MISSING';
   const href = owner ? to(screen, owner, subject) : has_page && subject ? to(screen, subject) : to(screen);

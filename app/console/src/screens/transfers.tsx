@@ -14,6 +14,7 @@ import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
 import { moment, ms_of } from '../time';
 import { status_text, steps_of, type Step } from '../transfer_steps';
+import { useKeepCash } from './investing';
 
 /** The list stays mounted while it is empty, because its dialog outlives the row that it settles. */
 export function PendingTransfers({ investor, empty }: { investor?: string; empty?: string }): JSX.Element {
@@ -153,12 +154,14 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
   const description = with_names(transfer.description, useNames());
   const [note, set_note] = useState('');
   const arrived = useAmount(transfer.amount);
-  const request = useRequest((key, fields: object) =>
-    command(
+  const keep = useKeepCash(transfer.investor);
+  const request = useRequest(async (key, fields: object) => {
+    await keep.send(key, `transfer:${transfer.number}`);
+    return command(
       { message: step === 'cancel' ? 'CancelTransfer' : 'AdvanceTransfer', transfer: Number(transfer.number), ...fields },
       key,
-    ),
-  );
+    );
+  });
   const credits = step === 'confirm' && transfer.status === 'announced';
   // An approval repeats what the operator saw, so that it cannot apply to anything else.
   const approved = step === 'approve' && transfer.kind === 'withdrawal' && { amount: transfer.amount, payee: transfer.payee };
@@ -169,7 +172,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
   const summary = credits
     ? arrived.value && (
         <>
-          Credit <Amount of={arrived.value} /> to <InvestorName of={transfer.investor} />?
+          Credit <Amount of={arrived.value} /> to <InvestorName of={transfer.investor} />?{keep.outcome}
         </>
       )
     : (step !== 'reverse' || note.trim() !== '') && `${step_labels[step]}: ${description}?`;
@@ -185,6 +188,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
       <p>{sentence(capitalized(description))}</p>
       <SupplementLink of={transfer} />
       {credits && <NumberField of={arrived}>Amount that arrived</NumberField>}
+      {credits && keep.field}
       <TextField value={note} set={set_note}>
         {step === 'reverse' ? 'Reason' : 'Note (optional)'}
       </TextField>

@@ -36,7 +36,12 @@ export function ChangeDialog({ title, action, send, close, children }: ChangePro
   return (
     <Dialog title={title} close={() => close(change.answer)}>
       {change.answer ? (
-        <ChangeResult of={change.answer} close={() => close(change.answer)} />
+        <div className="fields" role="status">
+          <ChangeDetails of={change.answer} />
+          <button className="main" onClick={() => close(change.answer)}>
+            Done
+          </button>
+        </div>
       ) : (
         <form className="fields" onSubmit={submit}>
           {children}
@@ -50,11 +55,11 @@ export function ChangeDialog({ title, action, send, close, children }: ChangePro
   );
 }
 
-function ChangeResult({ of: result, close }: { of: UserChange; close: () => void }): JSX.Element {
+export function ChangeDetails({ of: result }: { of: UserChange }): JSX.Element {
   const origin = usePublicOrigin();
   const until = result.expires && moment(result.expires);
   return (
-    <div className="fields" role="status">
+    <>
       {result.request && (
         <p>
           <strong>Another operator must approve this change</strong> by {until}.
@@ -82,10 +87,7 @@ function ChangeResult({ of: result, close }: { of: UserChange; close: () => void
         </>
       )}
       <PendingNodes of={result} />
-      <button className="main" onClick={close}>
-        Done
-      </button>
-    </div>
+    </>
   );
 }
 

@@ -2,7 +2,7 @@
 import { useMe } from '../me';
 import { Money, Price, Quantity } from '../parts/figures';
 import { no_match, useHistoryFilters, type Filters } from '../parts/history_filters';
-import { InvestorName } from '../parts/investor_name';
+import { InvestorName, useNames } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useChoice } from '../parts/tabs';
@@ -34,8 +34,14 @@ function Begin(): JSX.Element {
   const [list, tabs] = useChoice<keyof typeof lists>('from', me.role === 'investor' ? own : lists); // a signal is its provider's
   const subscriptions = useWatch('subscriptions').rows;
   const names = list === 'signals' ? (['source', 'product'] as const) : filter_names.slice(me.role === 'investor' ? 1 : 0);
+  const name_of = useNames();
   const filters = useHistoryFilters(
-    names.map((name) => ({ name, label: capitalized(name), known: subscriptions.map((row) => row[name]) })),
+    names.map((name) => ({
+      name,
+      label: capitalized(name),
+      known: subscriptions.map((row) => row[name]),
+      name_of: name === 'investor' ? name_of : undefined,
+    })),
   );
   return (
     <>

@@ -1,0 +1,61 @@
+// The parts of a plan in words, and as the fields of its editor. Pure. The server validates the plan as a whole.
+import type { PlanPart, PlanRow } from './api';
+import { compare, percent, rounded, sign, times } from './decimal';
+import { read_number, read_percentage } from './typed_number';
+
+export const products_in = (text: string): string[] => text.split(/[\s,]+/).filter((name) => name !== '');
+
+export const abridged = (names: string[], most = 5): string =>
+  names.slice(0, most).join(', ') + (names.length > most ? ` and ${names.length - most} more` : '');
+
+export const part_text = ({ weight, source, products, slots }: EditedPart): string =>
+  `${percent(weight, 2)} ${source} on ${slots === '0' ? abridged(products) : `${slots} of ${products.length} products`}`;
+
+export const plan_text = ({ parts, cash_weight }: Pick<PlanRow, 'parts' | 'cash_weight'>): string =>
+  abridged(parts.map(part_text)) + (sign(rounded(cash_weight, 4)) > 0 ? `, ${percent(cash_weight, 2)} cash` : '');
+
+/** `before` keeps the settings that the editor does not show. */
+export type PartDraft = Record<'source' | 'products' | 'weight' | 'risk' | 'leverage' | 'slots', string> & { before?: PlanPart };
+
+export const empty_draft: PartDraft = { source: '', products: '', weight: '', risk: '100', leverage: '1', slots: '' };
+
+export const draft_of = (part: PlanPart): PartDraft => ({
+  source: part.source,
+  products: part.products.join(', '),
+  weight: times(part.weight, '100'),
+  risk: times(part.terms.risk_fraction, '100'),
+  leverage: part.terms.leverage_max,
+  slots: part.slots === '0' ? '' : part.slots,
+  before: part,
+});
+
+export const is_rotation = ({ products, slots }: PartDraft): boolean => products_in(products).length > 1 || slots !== '';
+
+export const numbers_of = (draft: PartDraft) => ({
+  weight: read_percentage(draft.weight),
+  risk: read_percentage(draft.risk),
+  leverage: read_number(draft.leverage),
+  slots: read_number(draft.slots, { places: 0 }),
+});
+
+export type EditedPart = Partial<PlanPart> & Pick<PlanPart, 'source' | 'products' | 'weight' | 'slots' | 'terms'>;
+
+/** Nothing while a field is incomplete. As in a plan file, a new risk fraction below 100 % requires a stop ratio. */
+export function part_of(draft: PartDraft): EditedPart | undefined {
+  const { before, source } = draft;
+  const { weight, risk, leverage, slots: typed_slots } = numbers_of(draft);
+  const products = products_in(draft.products);
+  const slots = is_rotation(draft) ? typed_slots.value : '0';
+  if (!source || products.length === 0 || !weight.value || !risk.value || !leverage.value || !slots) return undefined;
+  const is_partial = (fraction: string): boolean => compare(fraction, '1') < 0;
+  const keeps_rule = before && is_partial(before.terms.risk_fraction) === is_partial(risk.value);
+  const stop_required = keeps_rule ? before.terms.stop_required : is_partial(risk.value);
+  const terms = { active: true, ...before?.terms, risk_fraction: risk.value, leverage_max: leverage.value, stop_required };
+  return { ...before, source, products, weight: weight.value, slots, terms };
+}
+
+const integers = ['slots', 'ticks', 'limit_ticks', 'patience_ms', 'window_ms', 'exit_wait_ms'];
+
+/** A response has its integers as text, but a command takes numbers. */
+export const command_parts = (parts: EditedPart[]): object[] =>
+  JSON.parse(JSON.stringify(parts), (name, value) => (integers.includes(name) ? Number(value) : value));
