@@ -6,6 +6,7 @@
 #include "messages/catalog.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
 #include "tests/system/account_simulation/generators.hpp"
+#include "tests/system/account_simulation/plan_generators.hpp"
 #include "tests/system/account_simulation/payment_world.hpp"
 #include "tests/system/account_simulation/runner.hpp"
 #include "tests/support/catch.hpp"
@@ -29,6 +30,7 @@ SeedRange seeds_from_environment(std::uint64_t by_default) {
   SeedRange range{number_from("TALLY_SIMULATION_FIRST", 1), number_from("TALLY_SIMULATION_SEEDS", by_default)};
   if (std::getenv("TALLY_SEED")) range = {number_from("TALLY_SEED", 1), 1};
   if (std::getenv("TALLY_SIMULATION_TRACE")) range.detail = LogDetail::everything;
+  range.shrinks = number_from("TALLY_SIMULATION_SHRINK", 1) != 0;
   return range;
 }
 
@@ -40,9 +42,10 @@ std::vector<std::string_view> commands_and_reports() {
 }
 
 template <class Generators>
-std::vector<std::string_view> produced_by(const Generators& all) {
+std::vector<std::string_view> produced_by(const Generators& all, int weight_min = 0) {
   std::vector<std::string_view> names;
-  for (const auto& generator : all) names.insert(names.end(), generator.produces.begin(), generator.produces.end());
+  for (const auto& generator : all)
+    if (generator.weight >= weight_min) names.insert(names.end(), generator.produces.begin(), generator.produces.end());
   return names;
 }
 
@@ -78,7 +81,7 @@ void run_with_coverage(SeedRange range, const std::string& test, std::uint64_t s
 }
 
 void check_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
-  check_reached(produced_by(generators()), 3);
+  check_reached(produced_by(generators(), 1), 3);
   check_reached({"crash", "transfer arrives", "wire fee", "payout held: MARKET_CLOSED"}, seeds / 20);
   check_reached({"exit held back", "exit beside a stalled order", "peak reset", "CLOCK_UNCHECKED"}, 2);
   check_reached(
@@ -122,7 +125,7 @@ void check_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
 }
 
 void check_accounting_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
-  check_reached(produced_by(accounting_generators()), 3);
+  check_reached(produced_by(accounting_generators(), 1), 3);
   check_reached({"dividend", "funding", "split", "InternalNettingSettled", "partial fill", "FeesAssessed", "SlotAssigned"},
                 seeds / 2);
   check_reached({"return_of_capital",
@@ -152,6 +155,7 @@ void check_accounting_coverage(const CheckReached& check_reached, std::uint64_t 
                  "commission reallocated",
                  "daily accrual",
                  "accruals posted",
+                 "fee above a hurdle",
                  "BooksAmended",
                  "price corrected",
                  "PeriodClosed",
@@ -182,6 +186,22 @@ TEST_CASE(
   run_with_coverage(range, "Each subscription*", seeds_for_coverage / 3, check_accounting_coverage);
 }
 
+TEST_CASE("A fill that is reported after a later funding payment lets nobody withdraw their share of it") {
+  run_without_failure({17861, 1}, "No investor*");
+}
+
+TEST_CASE("A leaver repays a currency debt even if all their equity is held back") {
+  SeedRange range{282, 1};
+  range.scenario = accounting_scenario_of;
+  run_without_failure(range, "Each subscription*");
+}
+
+TEST_CASE("A fee that is paid while a day waits for its marks does not change that day's interest") {
+  SeedRange range{561, 1};
+  range.scenario = accounting_scenario_of;
+  run_without_failure(range, "Each subscription*");
+}
+
 TEST_CASE("A close-out acts exactly below its level and completes, in random histories of a whole account") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = close_out_scenario_of;
@@ -203,6 +223,53 @@ TEST_CASE("The remedies of the cash tasks lead to the true books, in random week
   SeedRange range = seeds_from_environment(seeds_by_default / 2);
   range.scenario = payment_scenario_of;
   run_with_coverage(range, "The remedies*", seeds_for_coverage / 2, check_payment_coverage);
+}
+
+TEST_CASE("Plans invest each deposit once and lose no exit, in random histories at an unreliable broker") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 10);
+  range.scenario = plan_scenario_of;
+  run_with_coverage(range, "Plans invest*", seeds_for_coverage / 10, [](const CheckReached& check_reached, std::uint64_t seeds) {
+    check_reached(produced_by(plan_generators()), 3);
+    check_reached({"whole division checked", "position joined", "position grown", "position reduced by a rebalance"}, seeds);
+    check_reached({"crash", "ResizeDeferred", "transfer in transit"}, 3);
+  });
+}
+
+TEST_CASE("Plans keep their weights, in random weeks of facts, fees, transfers and rotations") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 20);
+  range.scenario = accounting_plan_scenario_of;
+  run_with_coverage(range, "Plans keep*", seeds_for_coverage / 20, [](const CheckReached& check_reached, std::uint64_t seeds) {
+    check_reached({"whole division checked", "weights checked", "rebalanced size checked"}, seeds);
+    check_reached({"investment: recall", "protected position grown", "SlotAssigned", "StopTriggered"}, 2);
+  });
+}
+
+TEST_CASE("A position that a bust has left against its signal holds up no deposit and no rebalance") {
+  for (const std::uint64_t seed : {26U, 44U}) run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A rebalance converts enough if foreign cash covers the margin of a short position") {
+  run_without_failure({.first = 28, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("Plans go on investing after a start with a wrong date") {
+  run_without_failure({.first = 128, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A plan does not activate a dropped subscription that an operator has switched off since") {
+  run_without_failure({.first = 131, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A deposit does not reopen a flattened subscription after a roll") {
+  run_without_failure({.first = 225, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A combination of many transfers that fits by chance posts no deposit") {
+  run_without_failure({.first = 38, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A limit order does not rest for ever if another intent arrived during its risk check") {
+  run_without_failure({.first = 410, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
 TEST_CASE("Every command and every venue report has a generator in the account simulation") {

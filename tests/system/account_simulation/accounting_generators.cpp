@@ -2,6 +2,7 @@
 #include "node/views/statements/closing.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
 #include "tests/system/account_simulation/generators.hpp"
+#include "tests/system/account_simulation/plan_generators.hpp"
 #include "tests/system/account_simulation/undo_generators.hpp"
 
 namespace tally::account_simulation {
@@ -150,9 +151,11 @@ void set_fees(AccountingWorld& world, Random& random) {
   if (random.chance(40))
     terms.push_back({FactKind::provider_share, Ratio::parse("0.1"), manager, payer, universe().sources.front(), months});
   if (random.chance(10)) terms.front().rate = Ratio::whole(-1);
+  const OperatorId by = some_operator(random);
+  if (random.chance(50)) terms[1].hurdle = fraction_of(Ratio::whole(1), random.below(5), 20);
   world.deliver_reports();
   world.show_all_prices();
-  world.command(SetFeeTerms{world.next_key(), some_operator(random), terms});
+  world.command(SetFeeTerms{world.next_key(), by, terms});
 }
 
 void charge_fees(AccountingWorld& world, Random& random) {
@@ -162,6 +165,7 @@ void charge_fees(AccountingWorld& world, Random& random) {
   if (world.charge_was_deferred()) violate("fees are charged while all prices are fresh", "the charge was deferred");
   world.fees().check_charges();
   world.log().coverage.count("fees checked");
+  if (world.fees().has_charged_above_hurdle()) world.log().coverage.count("fee above a hurdle");
 }
 
 // ---- transfers
@@ -350,7 +354,8 @@ std::vector<AccountingGenerator> all() {
 const std::vector<AccountingGenerator>& accounting_generators() {
   static const std::vector<AccountingGenerator> rows = [] {
     std::vector<AccountingGenerator> all = accounting_steps::all();
-    for (const auto section : {fact_generators, undo_generators, closing_generators, lifecycle_generators})
+    for (const auto section :
+         {fact_generators, undo_generators, closing_generators, lifecycle_generators, accounting_plan_generators})
       for (AccountingGenerator& generator : section()) all.push_back(std::move(generator));
     return all;
   }();
@@ -372,7 +377,8 @@ Scenario accounting_scenario_of(std::uint64_t seed) {
   }
   std::vector<std::size_t> urn;
   for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i].weight >= 10 || random.chance(75)) urn.insert(urn.end(), static_cast<std::size_t>(all[i].weight), i);
+    if (all[i].weight >= 10 || (all[i].weight > 0 && random.chance(75)))
+      urn.insert(urn.end(), static_cast<std::size_t>(all[i].weight), i);
   for (int i = 0; i < random_steps; ++i) scenario.steps.push_back({random.one_of(urn), random()});
   return scenario;
 }

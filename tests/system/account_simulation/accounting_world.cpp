@@ -9,9 +9,23 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "messages/formats.hpp"
 #include "tests/system/account_simulation/generators.hpp"
+#include "tests/system/account_simulation/plan_generators.hpp"
 #include "tests/system/account_simulation/report_checks.hpp"
 
 namespace tally::account_simulation {
+namespace {
+
+PlanLedger plan_ledger_of(const AccountingOracle& oracle) {
+  return {[&](SubscriptionId id) { return oracle.subscriptions().at(id).position; },
+          [&](SubscriptionId id) { return oracle.equity(oracle.subscriptions().at(id)); },
+          [&](InvestorId id) {
+            return oracle.investors().contains(id) ? oracle.investors().at(id).cash - oracle.investors().at(id).receivable
+                                                   : Money{};
+          }};
+}
+
+}  // namespace
+
 AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
     : scenario_(scenario),
       log_(log),
@@ -19,7 +33,8 @@ AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
       node_(now_, accounting_universe()),
       oracle_(broker_),
       fees_(oracle_, accrues() ? &accruals_ : nullptr),
-      views_(node_.journal(), oracle_) {}
+      views_(node_.journal(), oracle_),
+      plans_(scenario, accounting_universe(), plan_ledger_of(oracle_), log) {}
 
 // ---- a run
 
@@ -71,13 +86,14 @@ void AccountingWorld::finish() {
     fill_and_deliver();
     reconcile();
   }
+  finish_plans(*this);
   const Money unposted = accrued_[""] + oracle_.in_dollars(accrued_[euro]);
   if (abs(oracle_.total_equity() - unposted - broker_.equity()) > conversion_tolerance)
     violate("the investors' equity adds up to the broker's", oracle_.total_equity(), "against", broker_.equity());
   oracle_.check_commissions();
   views_.check_ledger_export();
   views_.check_period_statements();
-  check_reports(node_.journal(), oracle_, broker_);
+  check_reports(node_.journal(), oracle_, fees_, broker_);
   if (scenario_.seed % 8 == 1) check_history_index(node_.journal(), oracle_);
   log_.coverage.count("exports checked");
 }
@@ -179,6 +195,10 @@ void AccountingWorld::advance(std::int64_t ns) {
       if (!accrues() || !fees_.day_waits()) accruals_.check();
       accruals_.end_day(midnight);
       fees_.end_day(midnight);
+      if (std::exchange(awaits_closing_marks_, false)) {  // a node records this together with the day's end
+        run_deadlines(next + -ns_per_ms, true);
+        submit(ClosingMarksAwaited{midnight});
+      }
       run_deadlines(next, true);
     }
   }
@@ -233,6 +253,7 @@ bool AccountingWorld::observe() {
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) {
       fees_.take(event.body);
+      plans_.take(event.body);
       oracle_.take(event.body, entry->at);
       accruals_.take(event.body, entry->at);
       check_event(event.body);
@@ -245,6 +266,7 @@ bool AccountingWorld::observe() {
   views_.check_statement(node_.marks(), !prices_unsettled_);
   check_slots();
   entries_.check_at_rest(node_);
+  plans_.check_at_rest();
   return accepted;
 }
 

@@ -8,6 +8,7 @@
 #include "tests/system/account_simulation/entry_checks.hpp"
 #include "tests/system/account_simulation/fee_checks.hpp"
 #include "tests/system/account_simulation/history_log.hpp"
+#include "tests/system/account_simulation/plan_checks.hpp"
 #include "tests/system/account_simulation/simulated_node.hpp"
 
 namespace tally::account_simulation {
@@ -38,6 +39,7 @@ class AccountingWorld {
     now_ = std::max(now_, at);
     run_due_deadlines();
   }
+  void await_closing_marks() { awaits_closing_marks_ = true; }  // at the next midnight
   void restart(bool from_new_snapshot);
   void reconcile();
   // Without rates or fees, the account records no closing prices by itself.
@@ -53,6 +55,8 @@ class AccountingWorld {
   AccrualOracle& accruals() { return accruals_; }
   FeeChecks& fees() { return fees_; }
   HistoryLog& log() { return log_; }
+  const PlanChecks& plans() const { return plans_; }
+  SimulatedNode& node() { return node_; }
   const Transfer* newest_request() const;  // null if there is none
   const std::map<std::uint64_t, Transfer>& transfers() const { return transfers_; }
   const std::map<GroupId, GroupUpdated>& groups() const { return groups_; }
@@ -86,6 +90,7 @@ class AccountingWorld {
   FeeChecks fees_;
   AccountingViews views_;
   EntryChecks entries_{log_};
+  PlanChecks plans_;
 
   Time reconciles_until_;
   Offset observed_ = 0;
@@ -104,6 +109,7 @@ class AccountingWorld {
   std::map<GroupId, GroupUpdated> groups_;
   std::map<GroupId, std::int64_t> most_slots_;
   std::map<SubscriptionId, GroupId> members_;
+  bool awaits_closing_marks_ = false;
   bool charge_deferred_ = false;
   bool splitting_ = false;
   bool prices_unsettled_ = false;  // shares were delivered, and no price has been shown since

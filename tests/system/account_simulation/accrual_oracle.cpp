@@ -141,7 +141,7 @@ bool AccrualOracle::expect_shared(const AccountFact& fact) {
   return true;
 }
 
-// Each line's difference to the accruals of its own side counts on the last day of its period.
+// Each line's difference to the accruals of its own side counts on the last day of its period. A single line replaces all days.
 const std::map<AccrualOracle::Cost, AccrualOracle::Days>& AccrualOracle::posted_amounts() const {
   if (computed_) return *computed_;
   std::map<Cost, Days>& all = computed_.emplace(daily_amounts());
@@ -149,7 +149,8 @@ const std::map<AccrualOracle::Cost, AccrualOracle::Days>& AccrualOracle::posted_
     Days& days = all[posting.cost];
     std::map<bool, Amounts> sides;
     for (auto day = days.upper_bound(posting.from); day != days.upper_bound(posting.to); ++day)
-      for (const auto& [holder, amount] : day->second) sides[is_debit_day(day->second)][holder] += amount;
+      for (const auto& [holder, amount] : day->second)
+        sides[posting.amounts.size() == 1 ? posting.amounts.begin()->first : is_debit_day(day->second)][holder] += amount;
     for (const auto& [is_debit, amount] : posting.amounts)
       share_by_net_side(amount - sum_of_holders(sides[is_debit]), sides[is_debit], days[posting.to]);
   }

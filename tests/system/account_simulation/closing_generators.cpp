@@ -21,7 +21,7 @@ void close_late(AccountingWorld& world, Random& random) {
   world.advance(midnight - world.now() - ns_per_s);
   const ClosingMarksRecorded close = closing_marks(world, midnight);
   world.submit(MarketHoursReported{acme, {world.now(), midnight + 60 * ns_per_s}, world.now()});
-  world.submit(ClosingMarksAwaited{midnight});
+  world.await_closing_marks();
   world.advance(2 * ns_per_s);
   const auto& all = accounting_generators();
   for (const std::string_view name : {"price move", "signal", "deposit", "signal"})

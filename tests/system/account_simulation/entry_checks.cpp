@@ -37,6 +37,7 @@ void EntryChecks::take(const Message& event, Time at) {
     take_signal(late->signal, late->subscription);
   }
 
+  take_resizes(event);
   take_halts(event, at);
   if (const auto* reached = std::get_if<LossLimitReached>(&event)) end_entry(reached->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event)) std::ranges::for_each(flatten->subscriptions, end_entry);
@@ -68,11 +69,35 @@ void EntryChecks::take_signal(const SignalReceived& signal, SubscriptionId subsc
     follower.may_wait[signal.key] = latest;
     return;
   }
-  follower.ended.insert(std::exchange(follower.signal, signal.key));
+  const bool repeats = std::exchange(follower.direction, signal.direction) == signal.direction;
+  if (!repeats || !follower.purchases.contains(follower.signal)) follower.ended.insert(follower.signal);
+  follower.signal = signal.key;
   if (signal.window) follower.may_wait[signal.key] = signal.window->until;
   if (follower.terms.group) follower.may_wait[signal.key] = signal.received_at + 4 * ns_per_day;
+  for (const IdempotencyKey& key : follower.purchases)  // a repeated signal does not end their wait
+    follower.may_wait[signal.key] = std::max(follower.may_wait[signal.key], follower.may_wait[key]);
   if (follower.deferred && follower.deferred->obstacle == Code::DAILY_LOSS_PAUSE)  // a repeated signal inherits the wait
     follower.may_wait[signal.key] = std::max(follower.may_wait[signal.key], follower.deferred->expires_at);
+}
+
+// A purchase with new money outlasts a halt, so each of its attempts is a new entry.
+void EntryChecks::take_resizes(const Message& event) {
+  if (const auto* late = std::get_if<LateEntryGranted>(&event); late && late->grows)
+    followers_.at(late->subscription).purchases.insert(late->key);
+  if (const auto* request = std::get_if<ResizeRequested>(&event))
+    for (const ResizeRow& row : request->rows) followers_.at(row.subscription).purchases.insert(request->key);
+  if (const auto* ended = std::get_if<ResizeEnded>(&event); ended && is_purchase(ended->kind))
+    followers_.at(ended->subscription).purchases.erase(ended->key);
+  const auto* due = std::get_if<ResizeDue>(&event);
+  if (!due) return;
+  for (const SubscriptionId subscription : due->signal->subscriptions) {
+    Follower& follower = followers_.at(subscription);
+    for (const IdempotencyKey& key : follower.purchases) {
+      follower.may_wait[key] = due->signal->window->until;
+      follower.ended.erase(key);
+      if (follower.deferred && follower.deferred->signal == key) follower.deferred.reset();
+    }
+  }
 }
 
 // A daily-loss pause ends no entry, and neither does a resume that ends only a pause.

@@ -28,9 +28,12 @@ class EntryChecks {
     std::set<IdempotencyKey> renewed{};            // signals whose expired entries a split has renewed
     BrokerQuote quote{};
     Time quoted_at{};
+    Direction direction{};                 // of `signal`
+    std::set<IdempotencyKey> purchases{};  // deposits, rebalances and late entries that may add to the position
   };
 
   void take_signal(const SignalReceived& signal, SubscriptionId subscription);
+  void take_resizes(const Message& event);
   void take_halts(const Message& event, Time at);
   void end_entries(const TradingScope& scope);
   void check_deferral(const EntryDeferred& deferred);

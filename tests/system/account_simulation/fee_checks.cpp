@@ -12,19 +12,25 @@ struct FeeChecks::Expected {
   long double performance = 0;  // charged
   long double management = 0;   // accrued or charged
   long double management_charged = 0;
-  long double last_day = 0;  // of the management fee
+  long double last_day = 0;   // of the management fee
+  long double mark_days = 0;  // the sum of the period's daily high-water marks, of the money that is still invested
+  long double last_mark = 0;  // the last day's part of that
+  bool charged_above_hurdle = false;
   int roundings = 1;
 
   long double net(const Valuation& value) const { return value.equity - management - performance; }
   long double accrued(const Valuation& value) const {
-    return value.terms.performance_rate * std::max(net(value) - high_water_mark, 0.0L);
+    return value.terms.performance_rate *
+           std::max(net(value) - high_water_mark - mark_days * value.terms.hurdle_rate / 365, 0.0L);
   }
 
   void charge(const Valuation& value) {
     const long double fee = accrued(value);
     performance += fee;
-    management_charged = management;
-    if (fee > 0 || value.occasion == Occasion::new_terms) high_water_mark = std::max(high_water_mark, net(value));
+    charged_above_hurdle = charged_above_hurdle || fee * mark_days * value.terms.hurdle_rate > 0;
+    mark_days = last_mark = 0;
+    if (value.occasion != Occasion::new_hurdle) management_charged = management;
+    if (value.terms != Terms{}) high_water_mark = std::max(high_water_mark, net(value));
     // The first terms start from the present equity, even if it is negative.
     if (value.occasion == Occasion::new_terms && value.terms == Terms{}) high_water_mark = net(value);
     ++roundings;
@@ -38,6 +44,8 @@ struct FeeChecks::Expected {
       withdraw({Occasion::withdrawal, value.at, value.terms, value.equity + value.withdrawn, -value.withdrawn});
       last_day = own_fee;
     }
+    last_mark = std::max(high_water_mark, 0.0L);
+    mark_days += last_mark;
     const CivilDay next = civil_day(value.at.ns / ns_per_day);
     if (next.day == 1 && value.terms.months > 0 && (next.month - 1) % value.terms.months == 0) charge(value);
   }
@@ -46,11 +54,15 @@ struct FeeChecks::Expected {
   void withdraw(const Valuation& value) {
     const long double unassessed = value.day_waits ? last_day : 0;  // that day is assessed on the equity that remains
     management -= unassessed;
+    if (!value.day_waits) last_mark = 0;
+    mark_days -= last_mark;
     const long double fee = accrued(value), left = net(value) - fee + value.amount;
     const long double part = left < 0.01L ? 1 : -value.amount / (net(value) - fee);
     const bool keeps_loss = value.leaves && high_water_mark > net(value);
     performance += part * fee;
     high_water_mark = keeps_loss ? high_water_mark + value.amount : part == 1 ? left : high_water_mark * (1 - part);
+    last_mark = keeps_loss && value.day_waits ? high_water_mark : last_mark * (1 - part);
+    mark_days = (keeps_loss ? 0 : mark_days * (1 - part)) + last_mark;
     last_day = unassessed * (1 - part);
     management += last_day;
     ++roundings;
@@ -122,10 +134,14 @@ void FeeChecks::take_dated_flow(const InvestorLedgerUpdated& flow) {
 // Other terms end the period, and a loss that is carried forward stays.
 void FeeChecks::take_terms(const FeeTermsSet& set) {
   const InvestorId named = set.terms.front().investor;
-  const Terms terms{approximately(set.terms.at(1).rate), approximately(set.terms.front().rate), set.terms.front().period_months};
+  const Terms terms{approximately(set.terms.at(1).rate), approximately(set.terms.front().rate), set.terms.front().period_months,
+                    approximately(set.terms.at(1).hurdle.value_or(Ratio{}))};
   for (const auto& [investor, holding] : oracle_.investors()) {
     const bool applies = named.empty() ? !terms_.contains(investor) : investor == named;
-    if (applies && investor != recipient() && terms != terms_of(investor)) check_charge(investor, Occasion::new_terms, set.at);
+    Terms earlier = terms_of(investor);
+    if (!applies || investor == recipient() || terms == earlier) continue;
+    earlier.hurdle_rate = terms.hurdle_rate;
+    check_charge(investor, terms == earlier ? Occasion::new_hurdle : Occasion::new_terms, set.at);
   }
   terms_[named] = terms;
 }
@@ -178,15 +194,29 @@ void FeeChecks::check_charges() {
   for (const auto& [investor, payer] : payers_) check_charge(investor, Occasion::charge, assessed_at_);
 }
 
-void FeeChecks::check_charge(InvestorId investor, Occasion occasion, Time at) {
-  value(investor, occasion, at);
-  const Payer& payer = payers_.at(investor);
+FeeChecks::Expected FeeChecks::expected_of(InvestorId investor) const {
   Expected expected;
-  for (Valuation valuation : payer.valuations) {
+  for (Valuation valuation : payers_.at(investor).valuations) {
     const Time accrued_until = valuation.at + (valuation.day_waits && valuation.occasion != Occasion::day_end ? -ns_per_day : 0);
     if (accruals_) valuation.equity += accruals_->expected(investor, accrued_until, valuation.euro_rate);
     expected.take(valuation);
   }
+  return expected;
+}
+
+long double FeeChecks::unassessed(InvestorId investor) const {
+  if (!payers_.contains(investor)) return 0;
+  const Payer& payer = payers_.at(investor);
+  const long double equity = approximately(oracle_.equity(investor)) + payer.performance_booked + payer.management_booked;
+  const Expected expected = expected_of(investor);
+  return expected.performance + expected.accrued({.terms = terms_of(investor), .equity = equity}) - payer.performance_booked;
+}
+
+void FeeChecks::check_charge(InvestorId investor, Occasion occasion, Time at) {
+  value(investor, occasion, at);
+  const Payer& payer = payers_.at(investor);
+  const Expected expected = expected_of(investor);
+  charged_above_hurdle_ = charged_above_hurdle_ || expected.charged_above_hurdle;
   const long double tolerance = 0.02L * expected.roundings;
   if (std::abs(payer.performance_booked - expected.performance) > tolerance)
     violate("the performance fee is the rate times the gain above the high-water mark", investor, "has paid",

@@ -16,21 +16,25 @@ class FeeChecks {
   static InvestorId recipient() { return InvestorId("manager"); }
   bool day_waits() const { return awaited_ != Time{}; }
   bool has_terms() const { return !terms_.empty(); }
+  bool has_charged_above_hurdle() const { return charged_above_hurdle_; }
 
   // Call before the oracle takes the event.
   void take(const Message& event);
   void end_day(Time midnight);
   // Call after ChargeFees has ended the period of every investor.
   void check_charges();
+  // The change of the performance fee since the investor's last assessment.
+  long double unassessed(InvestorId investor) const;
 
  private:
   struct Terms {
     long double performance_rate = 0;
     long double management_rate = 0;
     std::int64_t months = 0;
+    long double hurdle_rate = 0;
     bool operator==(const Terms&) const = default;
   };
-  enum class Occasion : std::uint8_t { day_end, deposit, withdrawal, charge, new_terms };
+  enum class Occasion : std::uint8_t { day_end, deposit, withdrawal, charge, new_terms, new_hurdle };
   struct Valuation {
     Occasion occasion = Occasion::day_end;
     Time at{};
@@ -56,6 +60,7 @@ class FeeChecks {
   void take_change(const LedgerChange& change);
   void take_restated(const FeeBasisRecorded& basis);
   Terms terms_of(InvestorId investor) const;
+  Expected expected_of(InvestorId investor) const;
   void check_charge(InvestorId investor, Occasion occasion, Time at);
 
   const AccountingOracle& oracle_;
@@ -65,6 +70,7 @@ class FeeChecks {
   std::map<InvestorId, Time> insolvent_since_;
   ShortfallWrittenOff written_off_;  // the newest
   RestatedFeeCosts restated_;
+  bool charged_above_hurdle_ = false;
   Time assessed_at_;
   Time day_end_;
   Time awaited_;  // the end of the day that waits

@@ -1,12 +1,14 @@
 #include "tests/system/account_simulation/generators.hpp"
 
+#include "tests/system/account_simulation/plan_generators.hpp"
+
 namespace tally::account_simulation {
 
 const std::vector<Generator>& generators() {
   static const std::vector<Generator> all = [] {
     std::vector<Generator> rows;
     for (const auto section : {investor_generators, trading_generators, operator_generators, broker_generators, entry_generators,
-                               placement_generators})
+                               placement_generators, plan_generators})
       for (Generator& generator : section()) rows.push_back(std::move(generator));
     return rows;
   }();
@@ -19,6 +21,8 @@ SubscriptionId some_subscription(const World& world, Random& random) {
   const auto& all = world.oracle().subscriptions();
   // Drawing a name first keeps the choice stable when shrinking removes other subscriptions.
   const SubscriptionId drawn = random.one_of(universe().subscriptions);
+  if (world.scenario().plans && !all.empty() && random.chance(50))
+    return std::next(all.begin(), random.below(std::ssize(all)))->first;
   if (all.empty() || all.contains(drawn)) return drawn;
   return std::next(all.begin(), drawn.text().back() % static_cast<std::ptrdiff_t>(all.size()))->first;
 }

@@ -48,10 +48,11 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
   const auto before = std::exchange(previous_, statement.investors);
   if (!input || !before) return;
   const IdempotencyKey key = command_key(*input);
-  const InvestorId actor = investor_among<DepositFunds, WithdrawFunds, CancelWithdrawal, AddSubscription, ChangeSubscription,
-                                          AllotCapital, ReleaseCapital, SetInvestorCeiling>(*input);
+  const InvestorId actor =
+      investor_among<DepositFunds, WithdrawFunds, CancelWithdrawal, AddSubscription, ChangeSubscription, AllotCapital,
+                     ReleaseCapital, SetInvestorCeiling, FollowPlan, KeepCash, RebalanceInvestors>(*input);
 
-  // The prices that are recorded with a command can complete a waiting cross, loss limit, close-out or withdrawal.
+  // The prices that are recorded with a command can complete a waiting cross, loss limit, close-out, withdrawal or investment.
   std::set<InvestorId> excused;
   bool denied = false;
   bool trading_went_on = false;
@@ -70,6 +71,8 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
       excused.insert(released->investor);
     if (const auto* cross = std::get_if<InternalNettingSettled>(event))
       for (const SplitRow& row : cross->rows) excused.insert(row.investor);
+    if (const auto* due = std::get_if<InvestmentDue>(event); due && due->key != key)
+      for (const InvestmentRow& row : due->rows) excused.insert(row.investor);
     trading_went_on = trading_went_on || std::holds_alternative<NettingBatchFormed>(*event);
 
     const auto* cancel = std::get_if<OpeningsCancelRequested>(event);

@@ -313,11 +313,12 @@ class Run {
     if (day_ == 1 || random_.chance(8)) {
       const Ratio rate = fraction_of(Ratio::whole(1), 5 + random_.below(26), 100);
       const InvestorId payer = day_ == 1 ? InvestorId{} : holder.investor;
+      const auto hurdle = rate > Ratio::parse("0.17") ? std::optional(fraction_of(rate, 1, 2)) : std::nullopt;
       send(SetFeeTerms{
           key(),
           universe().operator_name,
           {{FactKind::management_fee, fraction_of(rate, 1, 5), manager, payer},
-           {FactKind::performance_fee, rate, manager, payer},
+           {FactKind::performance_fee, rate, manager, payer, {}, 1, hurdle},
            {FactKind::provider_share, rate, InvestorId("provider"), payer, SignalSourceId(holder.subscription.symbol())}}});
     }
     if (random_.chance(10)) send(ChargeFees{key(), universe().operator_name});

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/plan_keys.hpp"
+
 namespace tally::account_simulation {
 
 void MandateChecks::take(const Message& event) {
@@ -14,6 +16,7 @@ void MandateChecks::take(const Message& event) {
   if (const auto* late = std::get_if<LateEntryGranted>(&event)) mandates_.at(late->subscription).flattened = false;
   if (const auto* add = std::get_if<AddSubscription>(&event)) commands_.try_emplace(add->key, event);
   if (const auto* change = std::get_if<ChangeSubscription>(&event)) commands_.try_emplace(change->key, event);
+  if (const auto* due = std::get_if<InvestmentDue>(&event)) commands_.try_emplace(plan_step_key(due->number), event);
   if (const auto* permissions = std::get_if<VenuePermissionsReported>(&event)) permissions_ = *permissions;
   if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && commands_.try_emplace(flatten->key, event).second)
     for (const SubscriptionId subscription : flatten->subscriptions) mandates_.at(subscription).flattened = true;
@@ -37,6 +40,8 @@ void MandateChecks::take_ceiling(const InvestorCeilingSet& ceiling) {
     mandate.risk_ceiling = ceiling.risk_fraction.value_or(mandate.risk_ceiling);
   };
   apply(investor_ceilings_[ceiling.investor]);
+  if (ceiling.leverage_max) explicit_ceilings_[ceiling.investor].leverage_max = ceiling.leverage_max;
+  if (ceiling.risk_fraction) explicit_ceilings_[ceiling.investor].risk_fraction = ceiling.risk_fraction;
   for (auto& [subscription, mandate] : mandates_)
     if (oracle_.owns(ceiling.investor, subscription)) apply(mandate);
 }
@@ -56,6 +61,7 @@ void MandateChecks::take_update(const SubscriptionUpdated& updated) {
     }
   }
   if (const auto* change = command ? std::get_if<ChangeSubscription>(command) : nullptr) take_change(*change, updated, mandate);
+  if (const auto* due = command ? std::get_if<InvestmentDue>(command) : nullptr) take_plan_terms(due->plan, updated, mandate);
   mandate.terms = updated.terms;
 
   if (updated.terms.leverage_max > mandate.leverage_ceiling || updated.terms.risk_fraction > mandate.risk_ceiling)
@@ -81,6 +87,19 @@ void MandateChecks::take_change(const ChangeSubscription& change, const Subscrip
     mandate.risk_ceiling = change.terms.risk_fraction;
   if (sets(SubscriptionField::active, &SubscriptionTerms::active)) mandate.switched_off = !change.terms.active;
   if (names(SubscriptionField::loss_limit) || (!change.only && change.loss_limit)) mandate.loss_limit = change.loss_limit;
+}
+
+// A part may name another contract than its subscription, so all parts of the source count.
+void MandateChecks::take_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate) {
+  if (!updated.terms.active) return mandate.loss_limit.reset();
+  Ratio leverage, risk;
+  for (const PlanPart& part : plan.parts) {
+    if (part.source != updated.source) continue;
+    leverage = std::max(leverage, part.terms.leverage_max);
+    risk = std::max(risk, part.terms.risk_fraction);
+  }
+  mandate.leverage_ceiling = explicit_ceilings_[updated.investor].leverage_max.value_or(leverage);
+  mandate.risk_ceiling = explicit_ceilings_[updated.investor].risk_fraction.value_or(risk);
 }
 
 // ---- entries

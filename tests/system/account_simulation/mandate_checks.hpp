@@ -30,6 +30,7 @@ class MandateChecks {
   void take_ceiling(const InvestorCeilingSet& ceiling);
   void take_update(const SubscriptionUpdated& updated);
   void take_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const;
+  void take_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate);
   void check_entry(const IntentCreated& intent);
   void check_release(const CapitalReleased& released) const;
   Money notional_allowed(const Mandate& mandate, Money equity) const;
@@ -38,6 +39,7 @@ class MandateChecks {
   const Oracle& oracle_;
   std::map<SubscriptionId, Mandate> mandates_;
   std::map<InvestorId, Mandate> investor_ceilings_;
+  std::map<InvestorId, InvestorCeilingSet> explicit_ceilings_;
   std::map<IdempotencyKey, Message> commands_;
   std::set<std::pair<SubscriptionId, IdempotencyKey>> forbidden_rolls_;
 

@@ -90,6 +90,8 @@ void Oracle::take(const Message& event, Time at) {
 
 void Oracle::take_command(const Message& command) {
   if (const auto* in = std::get_if<DepositFunds>(&command)) requested_.emplace(std::pair(in->investor, in->key), in->amount);
+  if (const auto* in = std::get_if<FollowPlan>(&command); in && in->deposit)
+    requested_.emplace(std::pair(in->investor, in->key), *in->deposit);
   if (const auto* out = std::get_if<WithdrawFunds>(&command))
     requested_.emplace(std::pair(out->investor, out->key), -out->amount);
   if (const auto* correct = std::get_if<CorrectFill>(&command)) corrections_[correct->key] = correct->price;

@@ -33,8 +33,8 @@ void check_yearly_export(const ReportSource& source, const AccountingOracle& ora
 }
 
 // After a single deposit, the return needs no valuation in between. It is undefined if equity has been negative.
-void check_simple_returns(const ReportSource& source, const AccountingOracle& oracle, const InvestorTransfers& transfers,
-                          const std::set<InvestorId>& insolvent) {
+void check_simple_returns(const ReportSource& source, const AccountingOracle& oracle, const FeeChecks& fees,
+                          const InvestorTransfers& transfers, const std::set<InvestorId>& insolvent) {
   for_each_statement(source, "2024", [&](const PeriodStatement& statement) {
     const auto own = transfers.find(statement.investor);
     if (own == transfers.end() || own->second.size() != 1 || own->second.front() <= Money{}) return;
@@ -42,7 +42,8 @@ void check_simple_returns(const ReportSource& source, const AccountingOracle& or
     Money grown = oracle.equity(statement.investor);
     for (const StatementLine& line : statement.lines)
       if (line.key.ends_with("_earned")) grown -= line.amount;  // fee income is no return
-    const long double expected = approximately(grown) / approximately(own->second.front()) - 1;
+    const long double net = approximately(grown) - fees.unassessed(statement.investor);
+    const long double expected = net / approximately(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));
     if (std::abs(approximately(shown) - expected) > 1e-5L)
       violate("the returns agree with the oracle", statement.investor, "has", shown, "instead of", std::to_string(expected));
@@ -62,7 +63,8 @@ void check_compared_books(const ReportSource& source, const AccountingOracle& or
 
 }  // namespace
 
-void check_reports(const Journal& journal, const AccountingOracle& oracle, const AccountingBroker& broker) {
+void check_reports(const Journal& journal, const AccountingOracle& oracle, const FeeChecks& fees,
+                   const AccountingBroker& broker) {
   const ReportSource source{&journal, universe().account.symbol()};
   InvestorTransfers transfers;
   std::set<InvestorId> insolvent;
@@ -74,7 +76,7 @@ void check_reports(const Journal& journal, const AccountingOracle& oracle, const
     }
   });
   check_yearly_export(source, oracle, transfers);
-  check_simple_returns(source, oracle, transfers, insolvent);
+  check_simple_returns(source, oracle, fees, transfers, insolvent);
   check_compared_books(source, oracle, broker);
 }
 

@@ -2,12 +2,12 @@
 #pragma once
 
 #include "persistence/journal.hpp"
-#include "tests/system/account_simulation/accounting_oracle.hpp"
+#include "tests/system/account_simulation/fee_checks.hpp"
 
 namespace tally::account_simulation {
 
 // The yearly export, the returns, and the books that are compared with a broker's statement.
-void check_reports(const Journal& journal, const AccountingOracle& oracle, const AccountingBroker& broker);
+void check_reports(const Journal& journal, const AccountingOracle& oracle, const FeeChecks& fees, const AccountingBroker& broker);
 
 void check_history_index(const Journal& journal, const AccountingOracle& oracle);
 

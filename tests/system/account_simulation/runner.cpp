@@ -13,6 +13,7 @@ namespace {
 void print_failure(std::uint64_t seed, const std::string& invariant, const SeedRange& range, const std::string& program,
                    std::ostream& out) {
   const Scenario shortest = shrink(range.scenario(seed), [&](const Scenario& candidate) {
+    if (!range.shrinks) return false;
     HistoryLog silent(LogDetail::none);
     const std::optional<Violation> violation = run_scenario(candidate, silent);
     return violation && violation->invariant == invariant;
@@ -22,8 +23,9 @@ void print_failure(std::uint64_t seed, const std::string& invariant, const SeedR
   out << "Seed " << seed << ", shrunk to " << shortest.steps.size() << " steps, at a " << (shortest.spot ? "spot" : "margin")
       << " venue" << (shortest.reports_cash ? "" : " that reports no balance")
       << (shortest.has_guarantor ? ", with ann as guarantor" : "") << ":\n"
-      << log.text << "Violation: " << (violation ? violation->detail : "it did not repeat") << '\n'
-      << "Repeat with: TALLY_SEED=" << seed << ' ' << program << '\n';
+      << log.text << "Violation: " << invariant << ": " << (violation ? violation->detail : "it did not repeat") << '\n'
+      << "Repeat with: TALLY_SEED=" << seed << ' ' << program << '\n'
+      << std::flush;
 }
 
 }  // namespace
@@ -63,8 +65,10 @@ RunSummary run_seeds(const SeedRange& range, const std::string& program, std::os
   RunSummary summary;
   const auto run = [&](std::uint64_t seed) {
     HistoryLog log(LogDetail::none);
-    if (const std::optional<Violation> violation = run_scenario(range.scenario(seed), log))
+    if (const std::optional<Violation> violation = run_scenario(range.scenario(seed), log)) {
       summary.failures[violation->invariant].push_back(seed);
+      if (!range.shrinks) print_failure(seed, violation->invariant, range, program, out);
+    }
     summary.coverage.add(log.coverage);
   };
   seed_rotation::run_until(range.first, range.count, run, [&] { return range.covered && range.covered(summary.coverage); });
@@ -72,7 +76,7 @@ RunSummary run_seeds(const SeedRange& range, const std::string& program, std::os
     out << "\nINVARIANT VIOLATED: " << invariant << "\nIn " << seeds.size() << " of " << range.count << " seeds:";
     for (std::size_t i = 0; i < std::min(seeds.size(), seeds_listed_max); ++i) out << ' ' << seeds[i];
     out << (seeds.size() > seeds_listed_max ? " ...\n" : "\n");
-    print_failure(seeds.front(), invariant, range, program, out);
+    if (range.shrinks) print_failure(seeds.front(), invariant, range, program, out);
   }
   return summary;
 }

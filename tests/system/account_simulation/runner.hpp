@@ -21,6 +21,7 @@ struct SeedRange {
   Scenario (*scenario)(std::uint64_t seed) = scenario_of;
   // With TALLY_TURN, the seeds of other turns run only until this holds. Without this function, all seeds run.
   std::function<bool(const Coverage&)> covered{};
+  bool shrinks = true;  // otherwise, each failure is printed at once with its whole history
 };
 
 struct RunSummary {

@@ -66,6 +66,7 @@ Scenario scenario_of(std::uint64_t seed) {
   std::vector<std::size_t> urn;
   for (std::size_t i = 0; i < generators().size(); ++i) {
     const Generator& generator = generators()[i];
+    if (generator.weight == 0) continue;
     const bool drawn = random.chance(65);
     const bool used = generator.usage == Usage::always || (generator.usage == Usage::failure && failures) ||
                       (drawn && (generator.usage == Usage::sometimes || (generator.usage == Usage::off_book && off_book)));

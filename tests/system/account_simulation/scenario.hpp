@@ -31,6 +31,7 @@ struct Scenario {
   bool has_guarantor = false;
   bool closes_out = false;
   bool checks_bookings = false;
+  bool plans = false;
   int promptness = 100;  // percentage of steps after which the broker fills and reports everything
   std::int64_t reconcile_every_ms = 0;
   std::int64_t reconcile_overlap_ms = 0;

@@ -131,6 +131,7 @@ std::map<std::string, Money> investor_figures(AccountCopy& account) {
       equity(fee.recipient) -= accrued;
       Money& mark = figures[sentence("the high-water mark of", investor, fee.source)];
       mark += fee.high_water_mark;
+      figures[sentence("the hurdle of", investor)] += fee.accrued_hurdle();
       if (fee.kind != FactKind::provider_share) continue;
       // A booking and its undo may move a cent from a subscription to the buffer. The provider's mark must fall by as much.
       for (const SubscriptionId subscription : treasury.accounts[treasury.account_index.at(investor)].subscriptions)

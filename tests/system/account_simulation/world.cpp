@@ -12,8 +12,20 @@
 #include "messages/formats.hpp"
 #include "tests/system/account_simulation/exit_checks.hpp"
 #include "tests/system/account_simulation/generators.hpp"
+#include "tests/system/account_simulation/plan_generators.hpp"
 
 namespace tally::account_simulation {
+
+namespace {
+
+PlanLedger plan_ledger_of(const Oracle& oracle) {
+  return {
+      [&](SubscriptionId id) { return oracle.subscriptions().at(id).balances.position(oracle.subscriptions().at(id).product); },
+      [&](SubscriptionId id) { return oracle.equity(oracle.subscriptions().at(id)); },
+      [&](InvestorId id) { return oracle.investors().at(id).cash; }};
+}
+
+}  // namespace
 
 World::World(const Scenario& scenario, HistoryLog& log)
     : scenario_(scenario),
@@ -25,7 +37,8 @@ World::World(const Scenario& scenario, HistoryLog& log)
       balances_(broker_, oracle_, transfers_),
       solvency_(broker_, oracle_, transfers_),
       isolation_(oracle_),
-      views_(node_.journal(), oracle_) {}
+      views_(node_.journal(), oracle_),
+      plans_(scenario, universe(), plan_ledger_of(oracle_), log) {}
 
 // ---- a run
 
@@ -42,6 +55,7 @@ void World::run() {
     if (prompt) let_broker_catch_up();
   }
   settle();
+  finish_plans(*this);
   check_exports();
   if (scenario_.seed % 8 != 0) return;
   const ReplayReport replay = verify_replay(account_program(), node_.journal(), node_.shard(), observed_);
@@ -282,6 +296,7 @@ void World::observe(const Message* input) {
     mandates_.check_loss_limits();
     if (scenario_.closes_out) close_outs_.check_at_rest();
     entries_.check_at_rest(node_);
+    plans_.check_at_rest();
     if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
     isolation_.check(input, events, now, tables_changed);
   } else {
@@ -296,6 +311,7 @@ void World::observe(const Message* input) {
 void World::take_event(const Message& event, Time at) {
   if (const auto* stopped = std::get_if<EntityStopped>(&event); stopped && stopped->cause != SimulatedNode::injected_failure)
     violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
+  plans_.take(event);
   oracle_.take(event, at);
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) broker_.transfer(transfer->amount);
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash)

@@ -8,6 +8,7 @@
 #include "tests/system/account_simulation/history_log.hpp"
 #include "tests/system/account_simulation/isolation_checks.hpp"
 #include "tests/system/account_simulation/mandate_checks.hpp"
+#include "tests/system/account_simulation/plan_checks.hpp"
 #include "tests/system/account_simulation/simulated_node.hpp"
 #include "tests/system/account_simulation/solvency_checks.hpp"
 #include "tests/system/account_simulation/view_checks.hpp"
@@ -45,6 +46,7 @@ class World {
   ModelBroker& broker() { return broker_; }
   SimulatedNode& node() { return node_; }
   HistoryLog& log() { return log_; }
+  const PlanChecks& plans() const { return plans_; }
   const Oracle& oracle() const { return oracle_; }
   const MandateChecks& mandates() const { return mandates_; }
   const AccountStatement& statement() { return views_.statement(node_.marks()); }
@@ -82,6 +84,7 @@ class World {
   IsolationChecks isolation_;
   ViewChecks views_;
   EntryChecks entries_{log_};
+  PlanChecks plans_;
   CloseOutChecks close_outs_{broker_, oracle_};
 
   Offset observed_ = 0;

@@ -1,0 +1,110 @@
+// An independent model of plans: which deposits are invested and where, and which trades a deposit or a rebalance may cause.
+#pragma once
+
+#include <functional>
+#include <set>
+
+#include "tests/system/account_simulation/history_log.hpp"
+#include "tests/system/account_simulation/simulated_node.hpp"
+
+namespace tally::account_simulation {
+
+// The figures of a history's oracle.
+struct PlanLedger {
+  std::function<Quantity(SubscriptionId)> position;
+  std::function<Money(SubscriptionId)> equity;
+  std::function<Money(InvestorId)> free_cash;  // with the groups' pools, and without receivables
+};
+
+class PlanChecks {
+ public:
+  struct Holding {
+    SubscriptionUpdated terms{};
+    std::int8_t direction = 0;  // of its last signal
+    int exit_side = 0;          // of a position that has to be closed
+    bool stays_flat = false;
+    bool has_moved = false;    // to another contract
+    bool keeps_level = false;  // only purchases have happened since its stop was reported
+    std::optional<Ratio> stop_ratio{};
+    std::optional<Price> stop_level{};
+  };
+
+  PlanChecks(const Scenario& scenario, const Universe& names, PlanLedger ledger, HistoryLog& log)
+      : scenario_(scenario), names_(names), ledger_(std::move(ledger)), log_(log) {}
+
+  // Call before the oracle takes the event.
+  void take(const Message& event);
+  // Call between inputs, while no entity is stopped.
+  void check_at_rest();
+  // A deposit, resize, rebalance or exit that has not ended; empty if there is none.
+  std::string unfinished(SimulatedNode& node) const;
+
+  const std::map<PlanId, InvestmentPlan>& plans() const { return plans_; }
+  const std::map<InvestorId, PlanId>& followers() const { return followers_; }
+  const std::map<SubscriptionId, Holding>& holdings() const { return holdings_; }
+  // The investor's subscriptions in this part. None if one is inactive, or if the account may choose among several.
+  std::optional<std::vector<SubscriptionId>> members_of(InvestorId investor, const PlanPart& part) const;
+
+ private:
+  using DepositKey = std::pair<InvestorId, IdempotencyKey>;
+  struct Deposit {
+    Money amount;
+    bool is_posted = false;
+    bool is_due = false;
+  };
+  struct Share {
+    PlanPart part;
+    std::optional<Money> equity{};  // before the deposit; none: unknown
+    Money added{};
+  };
+  struct Division {
+    InvestorId investor;
+    Money amount;
+    Money reserved{};
+    std::vector<Share> shares{};
+    std::optional<Money> cash{};  // with the deposit; none: a debt or an unknown part has a claim on it
+    Money added{};
+  };
+  struct Pool {
+    InvestorId investor;
+    Money cash{};
+    bool is_known = true;  // until a payout or a charge draws on it
+  };
+
+  void take_membership(const Message& event);
+  void take_deposits(const Message& event);
+  void take_investment(const InvestmentDue& due);
+  void take_capital(const Message& event);
+  void take_signals(const Message& event);
+  void take_signal(const SignalReceived& signal, SubscriptionId subscription);
+  void take_stops(const Message& event);
+  void hold_flat(SubscriptionId subscription);
+  void cancel_deposits(InvestorId investor);
+  void value(Division& division) const;
+  void add(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount);
+  void check_division(const Division& division) const;
+  void check_sale(const IntentCreated& intent) const;
+  void check_purchase(const IntentCreated& intent);
+  Money unpooled_cash(InvestorId investor) const;
+  int side_of(SubscriptionId subscription) const;  // a part of a lot is flat
+
+  const Scenario& scenario_;
+  const Universe& names_;
+  PlanLedger ledger_;
+  HistoryLog& log_;
+  std::map<PlanId, InvestmentPlan> plans_;
+  std::map<InvestorId, PlanId> followers_;
+  std::map<SubscriptionId, Holding> holdings_;
+  std::map<GroupId, Pool> pools_;
+  std::map<DepositKey, Deposit> deposits_;
+  std::set<DepositKey> kept_;
+  std::map<IdempotencyKey, Division> divisions_;  // by the key of their allotments
+  std::map<IdempotencyKey, RebalanceInvestors> rebalances_;
+  std::set<DepositKey> rebalanced_;
+  std::set<DepositKey> investments_;  // deposits, recalls and rebalances
+  std::set<IdempotencyKey> flattens_;
+  std::set<std::pair<SignalSourceId, ProductId>> stopped_;
+  bool entity_has_stopped_ = false;
+};
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,306 @@
+#include "tests/system/account_simulation/plan_generators.hpp"
+
+#include <algorithm>
+
+#include "actors/subscription/subscription.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "tests/system/account_simulation/undo_generators.hpp"
+
+namespace tally::account_simulation {
+namespace plan_steps {
+namespace {
+
+constexpr std::string_view ending_invariant = "every deposit, resize, rebalance and exit ends once its obstacles are gone";
+
+// ---- the differences between the two kinds of history
+
+std::vector<ProductId> plan_products(const World&) {
+  return {universe().products[0].product, universe().products[1].product, universe().futures.front()};
+}
+std::vector<ProductId> plan_products(const AccountingWorld&) {
+  return {acme, acme, acme, euro_share, euro_share, newco, fee_coin, future, perpetual, beta_call};
+}
+
+void show_prices(AccountingWorld& world) { world.show_all_prices(); }
+void show_prices(World& world) {
+  for (const ProductDefined& product : universe().products)
+    world.set_price(product.product, world.broker().price(product.product));
+}
+
+void post_deposits(AccountingWorld& world) { world.reconcile(); }
+void post_deposits(World& world) { world.command(RequestReconciliation{world.next_key(), "operator"}); }
+
+// ---- steps of both
+
+PlanId some_plan(Random& random) { return PlanId(random.chance(80) ? "main" : "other"); }
+
+InvestorId some_member(Random& random) {
+  if (random.chance(50)) return random.one_of(universe().investors);
+  return InvestorId(random.chance(50) ? "eve" : "fay");
+}
+
+InvestorId some_follower(const PlanChecks& checks, Random& random) {
+  const InvestorId drawn = some_member(random);
+  const auto next = checks.followers().lower_bound(drawn);
+  return next == checks.followers().end() || random.chance(10) ? drawn : next->first;
+}
+
+template <class AnyWorld>
+PlanPart some_part(const AnyWorld& world, Random& random) {
+  PlanPart part;
+  const std::vector<ProductId> products = plan_products(world);
+  part.source = random.one_of(universe().sources);
+  part.products = {random.one_of(products)};
+  part.terms.risk_fraction = fraction_of(Ratio::whole(1), 2 + random.below(20), 100);
+  part.terms.leverage_max = Ratio::whole(random.chance(75) ? 1 : 3);
+  part.terms.stop_required = false;
+  if constexpr (std::is_same_v<AnyWorld, AccountingWorld>) {
+    if (random.chance(25)) {
+      part.source = SignalSourceId("rotation");
+      part.products = {acme, beta_share, random.chance(60) ? euro_share : fee_coin};
+      part.slots = 1 + random.below(3);
+      part.timing.window_ms = 50;
+    }
+    part.auto_convert = part.products.back() == euro_share && random.chance(60);
+  } else if (random.chance(15)) {
+    part.entry.emplace().type = OrderType::limit;
+    part.entry->ticks = random.below(9) - 4;
+    part.entry->patience_ms = 2'000;
+    part.entry->gives_up = random.chance(30);
+  }
+  return part;
+}
+
+// An edit keeps most parts. A few plans have weights above 1.
+template <class AnyWorld>
+void set_plan(AnyWorld& world, Random& random) {
+  const auto& known = world.plans().plans();
+  const PlanId name = some_plan(random);
+  SetPlan command{world.next_key(), universe().operator_name, {known.empty() ? PlanId("main") : name, {}, random.chance(10)}};
+  std::vector<PlanPart>& parts = command.plan.parts;
+  if (known.contains(name)) {
+    command.action = random.chance(10) ? PlanAction::remove : PlanAction::change;
+    for (const PlanPart& part : known.at(name).parts)
+      if (random.chance(75)) parts.push_back(part);
+  }
+  for (std::int64_t missing = 2 + random.below(3) - std::ssize(parts); missing > 0; --missing) {
+    const PlanPart part = some_part(world, random);
+    std::erase_if(parts, [&](const PlanPart& old) { return old.source == part.source && old.products[0] == part.products[0]; });
+    parts.push_back(part);
+  }
+  std::int64_t percent_left = random.chance(60) ? 100 : 60 + random.below(44);
+  for (PlanPart& part : parts) {
+    const std::int64_t percent = &part == &parts.back() ? percent_left : percent_left * (20 + random.below(40)) / 100;
+    part.weight = fraction_of(Ratio::whole(1), percent, 100);
+    percent_left -= percent;
+  }
+  world.command(command);
+}
+
+template <class AnyWorld>
+void follow_plan(AnyWorld& world, Random& random) {
+  FollowPlan command{world.next_key(), universe().operator_name, some_member(random)};
+  if (random.chance(90)) command.plan = some_plan(random);
+  if (random.chance(world.oracle().equity(command.investor) == Money{} ? 95 : 5)) command.deposit = some_amount(random, 60'000);
+  show_prices(world);
+  world.command(command);
+  if (random.chance(20)) world.command(command);
+  if (random.chance(60)) post_deposits(world);
+}
+
+template <class AnyWorld>
+void top_up(AnyWorld& world, Random& random) {
+  const InvestorId investor = some_follower(world.plans(), random);
+  const DepositFunds deposit{world.next_key(), investor, some_amount(random, random.chance(85) ? 30'000 : 100)};
+  if (random.chance(10)) world.command(KeepCash{world.next_key(), universe().operator_name, investor, deposit.key});
+  if (random.chance(85)) show_prices(world);
+  world.command(deposit);
+  if (random.chance(7)) world.command(KeepCash{world.next_key(), universe().operator_name, investor});
+  if (random.chance(70)) post_deposits(world);
+}
+
+template <class AnyWorld>
+void rebalance(AnyWorld& world, Random& random) {
+  RebalanceInvestors command{world.next_key(), OperatorId("rebalancer")};
+  if (random.chance(50)) command.plan = some_plan(random);
+  if (random.chance(command.plan.empty() ? 97 : 3)) command.investor = some_member(random);
+  if (random.chance(90)) show_prices(world);
+  world.command(command);
+  if (random.chance(20)) world.command(command);
+}
+
+template <class AnyWorld>
+void signal_parts(AnyWorld& world, Random& random) {
+  const PlanId name = some_plan(random);
+  if (!world.plans().plans().contains(name)) return;
+  show_prices(world);
+  for (const PlanPart& part : std::vector(world.plans().plans().at(name).parts))
+    for (const ProductId product : part.products) {
+      const Direction direction{std::array<std::int8_t, 6>{1, 1, 1, 1, -1, 0}[static_cast<std::size_t>(random.below(6))]};
+      const Ratio stop = fraction_of(Ratio::whole(1), 8 + random.below(5), 100);
+      if (random.chance(75)) world.command(SendSignal{world.next_key(), part.source, product, direction, stop});
+    }
+}
+
+template <class AnyWorld>
+void grow_by_hand(AnyWorld& world, Random& random) {
+  const auto& all = world.oracle().subscriptions();
+  if (all.empty()) return;
+  const auto& [subscription, book] = *std::next(all.begin(), random.below(std::ssize(all)));
+  show_prices(world);
+  world.command(AllotCapital{world.next_key(), book.investor, subscription, some_amount(random, 3'000)});
+  world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 60'000, random.chance(15)});
+}
+
+// ---- steps of one kind
+
+void crash_while_investing(World& world, Random& random) {
+  world.node().crash_after(1 + random.below(30));
+  (random.chance(50) ? top_up<World> : rebalance<World>)(world, random);
+}
+
+void rebalance_undisturbed(AccountingWorld& world, Random& random) { check_undisturbed_rebalance(world, some_plan(random)); }
+
+// The stops rest during the first trades. Then they fill, and more money arrives.
+void invest_beside_stops(AccountingWorld& world, Random& random) {
+  const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
+  if (std::ranges::any_of(world.commands(), is_policy)) return;  // their removal could need an approval
+  const auto set_stops = [&, source = random.one_of(universe().sources)](Ratio multiple) {
+    world.command(SetInstructions{
+        world.next_key(), universe().operator_name, {{source, multiple}, {SignalSourceId("rotation"), multiple}}});
+    world.deliver_reports();
+  };
+  world.fill_and_deliver();
+  set_stops(Ratio::whole(1));
+  for (int round = 0; round < 2; ++round) {
+    top_up(world, random);
+    (random.chance(50) ? follow_plan<AccountingWorld> : rebalance<AccountingWorld>)(world, random);
+    for (std::int64_t fills = random.below(4); fills > 0; --fills) {
+      world.advance(101 * ns_per_ms);
+      for (const ClientOrderId& id : world.broker().open_orders())
+        if (const auto& order = world.broker().order(id); order.command.batch.kind != BatchKind::stop)
+          world.broker().fill(id, order.command.quantity - order.filled, random);
+      world.deliver_reports();
+    }
+    world.fill_and_deliver();
+  }
+  set_stops({});
+  world.fill_and_deliver();
+}
+
+// The oracles of fees and interest know no undo. undo_generators.cpp compares those in two copies of the account.
+void undo_top_up(AccountingWorld& world, Random& random) {
+  if (world.accrues() || world.fees().has_terms()) return;
+  const auto& bookings = world.node().state<Treasury>(world.node().shard()).bookings;
+  const std::uint64_t serial = bookings.count + 1;
+  top_up(world, random);
+  if (!bookings.kept.contains(serial) || bookings.kept.at(serial).id.kind != BookingKind::deposit) return;
+  const BookingId id = bookings.kept.at(serial).id;
+  if (random.chance(50)) world.advance(101 * ns_per_ms);
+  if (random.chance(30)) world.fill_and_deliver();
+  world.command(ReverseBooking{world.next_key(), universe().operator_name, id.kind, id.number, "a mistake"});
+  approve_reversal(world);
+}
+
+template <class Row>
+Scenario with_plan_steps(Scenario scenario, const std::vector<Row>& table, std::vector<std::string_view> urn) {
+  constexpr std::size_t first_deposits = 4;
+  Random random(~scenario.seed);
+  const auto add = [&](std::string_view name) {
+    scenario.steps.push_back({static_cast<std::size_t>(std::ranges::find(table, name, &Row::name) - table.begin()), random()});
+  };
+  urn.insert(urn.end(), {"set a plan", "follow a plan", "follow a plan", "top up", "top up", "top up", "top up", "rebalance",
+                         "rebalance", "rebalance", "signal the parts", "signal the parts", "grow by hand"});
+  scenario.plans = true;
+  const std::vector<Step> others = std::exchange(scenario.steps, {});
+  for (std::size_t i = 0; i < others.size(); ++i) {
+    if (i == first_deposits)
+      for (const char* name : {"set a plan", "signal the parts", "follow a plan", "follow a plan", "follow a plan"}) add(name);
+    if (i >= first_deposits && random.chance(30))
+      add(random.one_of(urn));
+    else
+      scenario.steps.push_back(others[i]);
+  }
+  return scenario;
+}
+
+template <class Row, class AnyWorld>
+std::vector<Row> common_rows() {
+  return {{.name = "set a plan", .weight = 0, .produces = {"SetPlan"}, .generate = set_plan<AnyWorld>},
+          {.name = "follow a plan", .weight = 0, .produces = {"FollowPlan"}, .generate = follow_plan<AnyWorld>},
+          {.name = "top up", .weight = 0, .produces = {"KeepCash"}, .generate = top_up<AnyWorld>},
+          {.name = "rebalance", .weight = 0, .produces = {"RebalanceInvestors"}, .generate = rebalance<AnyWorld>},
+          {.name = "signal the parts", .weight = 0, .produces = {}, .generate = signal_parts<AnyWorld>},
+          {.name = "grow by hand", .weight = 0, .produces = {"EnterLate"}, .generate = grow_by_hand<AnyWorld>}};
+}
+
+}  // namespace
+}  // namespace plan_steps
+
+std::vector<Generator> plan_generators() {
+  std::vector<Generator> rows = plan_steps::common_rows<Generator, World>();
+  rows.push_back({"crash while investing", 0, Usage::sometimes, {}, plan_steps::crash_while_investing});
+  return rows;
+}
+
+std::vector<AccountingGenerator> accounting_plan_generators() {
+  std::vector<AccountingGenerator> rows = plan_steps::common_rows<AccountingGenerator, AccountingWorld>();
+  rows.push_back({"undisturbed rebalance", 0, {}, plan_steps::rebalance_undisturbed});
+  rows.push_back({"invest beside stops", 0, {}, plan_steps::invest_beside_stops});
+  rows.push_back({"undo a top-up", 0, {}, plan_steps::undo_top_up});
+  return rows;
+}
+
+Scenario plan_scenario_of(std::uint64_t seed) {
+  return plan_steps::with_plan_steps(scenario_of(seed), generators(), {"crash while investing"});
+}
+
+Scenario accounting_plan_scenario_of(std::uint64_t seed) {
+  return plan_steps::with_plan_steps(accounting_scenario_of(seed), accounting_generators(),
+                                     {"undisturbed rebalance", "undisturbed rebalance", "invest beside stops", "undo a top-up"});
+}
+
+// A retry waits for at most 15 minutes. Some halts end only with a new peak.
+void finish_plans(World& world) {
+  if (world.oracle().input_was_quarantined()) return;
+  const OperatorId by = universe().operator_name;
+  for (int round = 0; !world.plans().unfinished(world.node()).empty(); ++round) {
+    if (round == 50) violate(plan_steps::ending_invariant, world.plans().unfinished(world.node()), "is left");
+    if (round == 0) {
+      world.node().set_quote_status(QuoteStatus::current);
+      world.command(ChangeLimits{world.next_key(), by, generous_limits()});
+      world.report(ClockChecked{"node", ClockVerdict::confirmed, {}, 0, world.now()});
+      open_every_market(world);
+    }
+    // An assigned drift may have left a short position, so that a cash venue lacks the shares for the others' exits.
+    for (const auto& [id, book] : std::map(world.oracle().subscriptions()))
+      if (round == 10 && world.scenario().spot && book.balances.position(book.product) < Quantity{})
+        world.command(FlattenPositions{world.next_key(), by, "drill", {ScopeKind::subscription, id.symbol()}});
+    std::set<TradingScope> halts = world.halts();
+    halts.emplace();  // a daily-loss pause may have outlasted a resume
+    for (const TradingScope& scope : halts) {
+      world.command(RequestRearm{world.next_key(), by, "drill", scope, round % 2 == 1});
+      world.command(ConfirmRearm{world.next_key(), by, world.last_resume_request()});
+    }
+    plan_steps::show_prices(world);
+    world.advance((round < 4 ? 2 : 55) * ns_per_s);
+    world.let_broker_catch_up();
+    assign_every_drift(world);
+  }
+}
+
+// A subscription that was created after its product's end waits for a price, so the operator accepts the missed purchase.
+void finish_plans(AccountingWorld& world) {
+  for (const auto& [subscription, holding] : std::map(world.plans().holdings()))
+    if (world.oracle().has_ended(holding.terms.product) && !world.node().state<Subscription>(subscription.symbol()).ended)
+      world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 0, true});
+  for (int round = 0; !world.plans().unfinished(world.node()).empty(); ++round) {
+    if (round == 12) violate(plan_steps::ending_invariant, world.plans().unfinished(world.node()), "is left");
+    world.show_all_prices();
+    world.advance(300 * ns_per_s);
+    world.fill_and_deliver();
+    world.reconcile();
+  }
+}
+
+}  // namespace tally::account_simulation
