@@ -134,6 +134,8 @@ class Facts(BacktestTest):
     def test_results_are_net_of_fees_and_interest(self):
         result = self.hold([100] * 5 + [150] * 30, [], more="fees: {to: manager, performance: 0.2}\n")
         self.assertEqual((result["income"], result["equity"]), ({"performance_fee": -1000}, 14000))
+        result = self.hold([100] * 5 + [150] * 6, [], more="fees: {to: manager, performance: 0.2, hurdle: 0.0365}\n")
+        self.assertEqual(result["income"], {"performance_fee": -997})  # 15 days accrue a hurdle of 1 each
         result = self.hold([100] * 11, [], "long: close < 0", more="interest: [{creditRate: 0.036}]\n")
         self.assertEqual((result["income"], result["equity"]), ({"interest": 15}, 10015))
 

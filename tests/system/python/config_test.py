@@ -191,6 +191,13 @@ class SingleNode(ConfigTest):
         self.restart()
         self.assertRegex(self.do("config show"), r"investors\].performance_fee is 0.1 .*\n.*leverageMax is 1, .* has 2\naccount")
 
+    def test_a_hurdle_is_a_term_of_the_performance_fee(self):
+        self.begin("fees: {to: manager, performance: 0.2}\n")
+        self.assertIn("hurdle 0.05", self.apply(PROFILE + "fees: {to: manager, performance: 0.2, hurdle: 0.05}\n"))
+        self.assertIn("hurdle of 5 % a year", self.do("fee list"))
+        self.edit("next.yaml", "performance", "management")
+        self.assertIn("needs a performance fee", self.refusal("config apply next.yaml"))
+
     def limits_with(self, profile):
         self.restart("--profile", profile)
         return self.limits()
@@ -412,6 +419,15 @@ class Cluster(ConfigTest):
             node = self.start_node("a", "--profile", "first.yaml")
             self.eventually(lambda: self.ask("time")["ok"] and len(self.history()) == 2)
             self.assertEqual(self.limits(), (500, 2))
+
+    def test_payment_instructions_wait_until_every_node_can_read_them(self) -> None:
+        self.begin(knows=8)
+        self.lead("b")
+        self.eventually(self.history)
+        self.edit("a/accounts/demo.yaml", "currency: USD", "currency: USD, paymentInstructions: Example Bank")
+        self.assertIn("NOT_YET", self.refusal("config apply"))
+        self.lead("a")  # a takeover picks up local edits
+        self.assertEqual(len(self.history()), 1)
 
     def test_an_upgraded_cluster_keeps_its_settings_although_the_leader_has_the_founding_profile(self):
         self.begin(knows=6)

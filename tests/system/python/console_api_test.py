@@ -55,6 +55,17 @@ class Api(Account):
     def send(self, user, message, **fields):
         return self.request(user, "commands", {"message": message, **fields})[0]
 
+    def test_an_investor_sees_their_hurdle(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.invest("ann", 10000)
+        self.serve("ada", "anna")
+        fee = {"kind": "performance_fee", "rate": "0.2", "recipient": "manager", "hurdle": "0.0365"}
+        self.assertEqual(self.send("ada", "SetFeeTerms", terms=[fee]), 200)
+        self.bar("2026-03-05")
+        self.assertEqual(self.read("anna", "fees/terms")[0]["hurdle"], "0.0365")
+        self.assertEqual(self.read("anna", "fees/balances")[0]["hurdle"], {"rate": "0.0365", "accrued": "3"})
+
     def test_an_investor_sees_only_their_part_of_facts_fees_and_statements(self):
         self.open()
         self.bar("2026-03-02", SPY=100)

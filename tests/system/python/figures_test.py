@@ -242,6 +242,8 @@ class Figures(lifecycle_test.Fund):
         self.run_line("risk halt --reason test")
         self.trade("s", "short")
         check("is short. This subscription differs, because a risk check denied the entry", True)
+        self.run_line("investor close ann --yes")
+        check("There is no position, because its investor was closed")
 
     def test_an_operator_sets_the_payment_instructions_and_investors_read_them(self) -> None:
         def change(user: str, text: str) -> tuple[int, str]:
@@ -253,6 +255,7 @@ class Figures(lifecycle_test.Fund):
         for text in ('IBAN: NO93 8601 # "Bjørn" <b>\nReference: your name\n', "0123", "none", "x" * 2000, ""):
             status, response = change("ada", text)
             self.assertEqual(status, 200, response)
+            self.assertIn('"reloads":false', response)
             self.assertEqual(self.get("anna", "payment-instructions"), {"text": text})
             if text:
                 self.assertIn("# publicOrigin", self.get("ada", "config")["profile"])  # the comments are kept

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from rehearsal_accounts import YEARS
 from rehearsal_parts import run_parts
+from rehearsal_plans import SPANS, run_plan
 from rehearsal_scenarios import Scenario
 from rehearsal_stops import EPISODES, run_episodes
 from support import TALLY
@@ -120,6 +121,7 @@ def main():
                         help="run these episodes for protective stops instead (default: three for each seed)")
     parser.add_argument("--years", nargs="*", choices=list(YEARS), help="run these years on real prices (default: all)")
     parser.add_argument("--parts", type=int, metavar="RUNS", help="fail every worker and child process, divided among RUNS")
+    parser.add_argument("--plans", choices=list(SPANS), help="run three investors on a plan for this time instead")
     options = parser.parse_args()
     if options.adapter:
         from rehearsal_facades import isolate
@@ -131,6 +133,8 @@ def main():
         run = partial(run_year, options=["--seed", str(options.seed), "--faults", str(6 * options.faults)])
     if options.stops is not None:
         run = partial(run_episodes, names=options.stops)
+    if options.plans:
+        run = partial(run_plan, span=options.plans, has_crashes=options.faults)
     if options.parts:
         seeds, run = range(options.parts), partial(run_parts, shares=options.parts)
     with ProcessPoolExecutor(min(options.jobs, len(seeds))) as pool:

@@ -191,6 +191,26 @@ class Statements(Account):
                          [("dividends", "150", "100"), ("performance_fee", "-630", "0")])
         self.assertRegex(self.hledger(self.do("statement", "--ledger"), "balance", "Income:ann"), r"-150(\.0+)? USD")
 
+    def test_the_fee_calculation_and_the_returns_include_the_hurdle(self):
+        self.open()
+        self.bar("2026-03-22", SPY=100)
+        self.invest("ann", 10000)
+        self.assertIn("--hurdle needs a performance fee", self.refused("fee", "set", "--hurdle", "0.0365"))
+        self.do("fee", "set", "--performance", "0.1", "--to", "manager")
+        self.do("fee", "set", "--hurdle", "0.0365")
+        self.assertIn("plus a hurdle of 3.65 % a year", self.do("fee", "set", "--performance", "0.2"))
+        self.bar("2026-03-27")
+        self.bar(SPY=110)
+        self.assertEqual(self.returns("all")["ann"]["time_weighted"], "0.0801")
+        self.assertRegex(self.do("fee", "list"), r"MARK +HURDLE .*\n.* 10,000.00 +5.00 ")
+        self.bar("2026-03-31")
+        self.bar("2026-04-02")
+        self.assertEqual(self.summary("ann", "2026-03")["performance_fee"], -198)
+        self.assertIn("on 990.00 above the high-water mark of 10,000.00 plus a hurdle of 10.00 (3.65% a year)",
+                      self.do("statement", "ann", "--period", "2026-03"))
+        self.do("fee", "set", "--hurdle", "0")
+        self.assertNotIn("hurdle", self.do("fee", "list", "--json"))
+
     def test_all_views_agree_after_deliveries_a_reverse_split_and_a_cash_offer(self):
         self.open(DELIVERED_PRODUCTS)
         self.bar("2026-03-02", SPY=100, CALL=11)

@@ -268,6 +268,20 @@ class PaperAccount(Console, ProgramTest):
         self.change("deployments", draft={"text": SLOWER, "replaces": "trend"})
         self.eventually(lambda: "begins when" in self.comparison()["problem"])
 
+    def test_investors_fees_open_no_gap_between_live_and_backtest(self) -> None:
+        self.upload("SPY", prices())
+        self.change("deployments", draft=new())
+        self.play("2024-01-15")
+        self.do("investor deposit ann 30000")
+        self.do("subscription add ann --product SPY --investor ann --source trend --capital 30000 --risk 0.02 --leverage 1")
+        self.play("2024-01-28")
+        self.do("fee set --management 0.02 --to manager")  # after the entry, because fees reduce the size of the next one
+        self.play("2024-02-02")
+        result, (ann, manager) = self.comparison(), self.call("investors")["rows"]
+        self.assertGreater(Decimal(manager["fee_income"]), 0)
+        self.assertEqual(Decimal(result["period"]["live"]["pnl"]), Decimal(ann["result"]) + Decimal(manager["fee_income"]))
+        self.assertEqual((result["difference"], result["period"]["notes"]), ("0", []))
+
     def test_both_sides_end_with_the_last_finished_bar_and_warm_up_on_the_price_file(self):
         bars = prices(62, timedelta(hours=1), "%Y-%m-%dT%H:%M:%SZ").splitlines(True)
         self.upload("SPY", "".join(bars[:1] + bars[21:]))

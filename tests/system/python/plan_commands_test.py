@@ -1,0 +1,359 @@
+"""Plans through the command line and the API. Each preview is compared with the trades that follow it."""
+
+import json
+from decimal import Decimal
+from typing import Any
+
+import console_api_test
+from accounts import AccountTest
+from service_rig import ServiceTest
+from setup_support import Terminal
+from support import main
+
+PRODUCTS = "".join(f"  - {{product: {name}, lot: 1, tick: 0.01, multiplier: 1}}\n" for name in "ABXYZ")
+FOREIGN = """  - {product: E, lot: 1, tick: 0.01, multiplier: 1, currency: EUR}
+  - {product: EURUSD, lot: 1, tick: 0.0001, multiplier: 1, baseCurrency: EUR}
+"""
+BALANCED = "parts: [{source: stocks, product: A, weight: 0.6}, {source: bonds, product: B, weight: 0.4}]"
+
+
+class PlanAccount(AccountTest):
+    def prepare(self, products: str = "", **settings: str) -> None:
+        self.open_account(products=PRODUCTS + products, **settings)
+        self.play(1, A=100, B=50, X=10, Y=20, Z=40)
+        self.signal("stocks", "A", "long")
+        self.signal("bonds", "B", "long")
+        self.set_plan("create main", BALANCED)
+
+    def set_plan(self, command: str, text: str) -> str:
+        self.write("plan.yaml", text)
+        return self.do(f"plan {command} --file plan.yaml")
+
+    def held(self) -> dict[str, Decimal]:
+        return {name: position for name, position in self.positions().items() if position}
+
+    def as_previewed(self, command: str) -> Any:
+        before = self.held()
+        preview = self.read(command + " --dry-run")["preview"]
+        self.assertEqual(self.held(), before)
+        self.assertEqual(self.read(command)["preview"], preview)
+        self.do("reconcile")
+        expected = before | {trade["subscription"]: Decimal(trade["position"]) for trade in preview["trades"]
+                             if trade["product"] != "EURUSD"}
+        self.assertEqual(self.held(), {name: position for name, position in expected.items() if position})
+        return preview
+
+
+class Commands(PlanAccount):
+    def join_and_rebalance(self, running: bool = True) -> None:
+        self.as_previewed("investor add Ann 10000")
+        self.as_previewed("investor add Bob 20000 --key joined")
+        self.assertIn("already processed", self.do("investor add Bob 20000 --key joined"))
+        self.assertIn("The plan main invests the deposit", self.do("investor deposit ann 10000"))
+        self.do("reconcile")
+        self.assertEqual(self.held(), {"ann-stocks-A": 120, "ann-bonds-B": 160, "bob-stocks-A": 120, "bob-bonds-B": 160})
+        self.restart()
+        self.play(2, A=125, B=50)
+        if not running:
+            self.kill(self.node)
+        self.fails("investor rebalance ann", 2, "Pass --yes")
+        self.assertIn("Netted: sell 20 A for 2,500.00 USD", self.do("investor rebalance --plan main --dry-run"))
+        preview = self.as_previewed("investor rebalance --plan main --yes --key once")
+        self.assertEqual([(order["product"], order["quantity"]) for order in preview["orders"]], [("A", "-20"), ("B", "48")])
+        self.assertIn("already processed", self.do("investor rebalance --plan main --key once"))
+        self.check_books()
+
+    def test_investors_join_and_rebalance_on_a_running_node(self) -> None:
+        self.prepare()
+        self.join_and_rebalance()
+
+    def test_investors_join_and_rebalance_without_a_node(self) -> None:
+        self.prepare()
+        self.kill(self.node)
+        self.join_and_rebalance(running=False)
+
+    def test_a_short_and_a_group_are_previewed_and_copied(self) -> None:
+        self.prepare()
+        self.signal("bonds", "B", "short")
+        self.signal("turn", "X", "long")
+        self.set_plan("change main", "parts: [{source: bonds, product: B, weight: 0.3},"
+                                     " {source: turn, products: [X, Y, Z], slots: 2, weight: 0.6}]")
+        preview = self.read("investor add ann 10000")["preview"]
+        self.do("reconcile")
+        self.play(2, B=50, X=10)
+        self.play(3, B=50, X=10)
+        self.assertEqual({trade["subscription"]: Decimal(trade["position"]) for trade in preview["trades"]}, self.held())
+        self.assertEqual(set(self.held()), {"ann-bonds-B", "ann-turn.X"})
+        self.assertIn("Free slots", str(preview["notes"]))
+        self.do("plan create copy --like ann")
+        self.assertEqual(self.do("plan show copy --yaml"), self.do("plan show main --yaml"))
+
+    def test_a_foreign_product_is_previewed_with_its_conversion(self) -> None:
+        self.prepare(FOREIGN)
+        self.play(2, E=10, EURUSD=1.25)
+        self.signal("stocks", "E", "long")
+        self.set_plan("change main", "parts: [{source: stocks, product: E, weight: 0.5, autoConvert: true}]")
+        self.assertEqual([trade["product"] for trade in self.as_previewed("investor add ann 10000")["trades"]], ["EURUSD", "E"])
+        self.play(3, E=12, EURUSD=1.3)
+        trades = self.as_previewed("investor rebalance ann --yes")["trades"]
+        self.assertEqual([trade["product"] for trade in trades], ["E", "EURUSD"])
+
+    def test_an_edit_lists_who_differs_until_a_rebalance(self) -> None:
+        self.prepare()
+        self.as_previewed("investor add ann 10000")
+        changed = self.set_plan("change main", "parts: [{source: bonds, product: B, weight: 1}]")
+        self.assertIn("rebalance --plan main`: ann", changed)
+        self.assertEqual(self.read("plan list")[0]["differing"], ["ann"])
+        self.as_previewed("investor rebalance ann --yes")
+        self.assertEqual((self.held(), self.read("plan show main")["differing"]), ({"ann-bonds-B": 200}, []))
+        self.fails("plan remove main", 3, "PLAN_IN_USE")
+        self.do("investor plan ann --none")
+        self.do("plan remove main")
+        self.assertEqual(self.read("plan list"), [])
+
+    def test_a_printed_file_keeps_every_field(self) -> None:
+        self.prepare()
+        part = {"source": "stocks", "products": ["X", "Y"], "slots": 1, "weight": 0.5, "risk": 0.02, "leverage": 2, "lossMax": 70,
+                "notionalMax": 900, "stopRequired": False, "autoConvert": True, "sameOpen": True, "windowMs": 5,
+                "exitWaitMs": 6000, "entry": {"type": "limit", "ticks": 2, "timeout": "5m"}}
+        self.set_plan("change main --wait-for-signal", json.dumps({"parts": [part]}))
+        self.set_plan("create copy", self.do("plan show main --yaml"))
+        self.assertEqual(self.read("plan show copy") | {"name": "main"}, self.read("plan show main"))
+        self.assertIn("waits for its next signal", self.do("investor add ann 1000 --plan main --dry-run"))
+        self.fails("investor add ann 1000", 2, "several plans")
+
+    def test_mistakes_are_explained_and_book_nothing(self) -> None:
+        self.prepare()
+        for old, new, code, text in (("stocks", "stoks", 4, "Did you mean stocks?"), ("0.6", "60", 3, "Write 60 % as 0.6"),
+                                     ("0.6", "0.7", 3, "add up to 1.1"), ("0.6", "0.6, levrage: 1", 2, "leverage"),
+                                     ("A,", "Q,", 3, "no product 'Q'"), ("A,", "A, products: [X],", 2, "cannot be combined"),
+                                     ("]", "", 2, "plan.yaml")):
+            self.write("plan.yaml", BALANCED.replace(old, new))
+            self.fails("plan create other --file plan.yaml", code, text)
+        self.do("investor add Ann 100 --no-plan --id first")
+        for command, code, text in (
+                ("plan create other", 2, "--like"), ("plan create other --file absent", 2, "missing"),
+                ("plan create other --like bob", 5, "no investor"), ("plan create other --like first", 5, "no active"),
+                ("plan show mian", 5, "main"), ("investor add ANN 5", 3, "INVESTOR_EXISTS"), ("investor add ?! 5", 2, "letter"),
+                ("investor add bob 0", 3, "AMOUNT"), ("investor add bob 1.0001 --no-plan", 3, "AMOUNT"),
+                ("investor add bob 5 --plan mian", 3, "UNKNOWN_PLAN"), ("investor add bob 5 --plan main --no-plan", 2, "either"),
+                ("investor plan first", 2, "--none"), ("investor plan bob main", 3, "UNKNOWN_INVESTOR"),
+                ("investor keep-cash bob", 3, "UNKNOWN_INVESTOR"), ("investor rebalance", 2, "--plan"),
+                ("investor rebalance bob --dry-run", 3, "UNKNOWN_INVESTOR")):
+            self.fails(command, code, text)
+        self.assertEqual((self.equity(), len(self.read("plan list"))), ({"first": 100}, 1))
+
+    def test_kept_cash_waits_for_a_rebalance(self) -> None:
+        self.prepare()
+        self.as_previewed("investor add ann 10000")
+        self.do("transfer policy --on")
+        self.do("transfer announce ann 3000")
+        for command in "transfer confirm 2", "investor deposit ann 5000", "investor deposit ann 2000 --date 2026-03-01":
+            self.assertIn("stays free cash", self.do(command + " --keep-cash"))
+        self.do("reconcile")
+        self.assertEqual(self.held()["ann-stocks-A"], 60)
+        self.do("investor withdraw ann 1000")
+        self.fails("transfer confirm 3 --keep-cash", 2, "only to a deposit")
+        self.as_previewed("investor rebalance ann --yes")
+        self.assertEqual(self.held()["ann-stocks-A"], 114)
+
+    def test_the_preview_names_costs_and_obstacles(self) -> None:
+        self.prepare(venue="  perUnit: 0.1\n")
+        self.assertEqual(self.as_previewed("investor add ann 10020")["estimated_cost"], "14")
+        self.assertEqual(self.equity()["ann"], 10006)
+        self.assertRegex(self.do("investor add bob 150 --dry-run"), "Too small for one lot.*: bob-stocks-A")
+        self.signal("bonds", "B", "flat")
+        self.do("halt --reason test")
+        self.assertRegex(self.do("investor add bob 1000 --dry-run"), "halted.*: bob-stocks-A.\nStays flat.*: bob-bonds-B")
+
+    def test_the_preview_names_a_stale_price(self) -> None:
+        self.prepare()
+        self.play(20, A=100)
+        self.assertRegex(self.do("investor add ann 1000 --dry-run"), "price is stale.*: B")
+
+    def test_an_investor_whose_withdrawal_is_open_is_left_out(self) -> None:
+        self.prepare(fills="next_open")
+        self.do("investor add ann 10000")
+        self.do("investor add bob 10000")
+        self.do("reconcile")
+        self.assertIn("Waits for an open order", self.do("investor rebalance ann --dry-run"))
+        for day in 2, 3:
+            self.play(day, A=100, B=50)
+        self.do("investor withdraw bob 5000 --immediate")
+        self.assertEqual(self.read("investor rebalance --plan main --dry-run")["preview"]["left_out"], ["bob"])
+
+    def test_a_rebalance_raises_unpaid_fees_without_a_plan(self) -> None:
+        self.prepare()
+        self.hold("ann", "A", 10000, 10000)
+        self.do("fee set --performance 0.2 --to manager")
+        self.play(2, A=125)
+        self.do("fee charge")
+        self.assertEqual(self.as_previewed("investor rebalance ann --yes")["fees_paid"], "500")
+
+    def test_a_leveraged_plan_is_previewed_before_its_approval(self) -> None:
+        self.prepare()
+        self.set_plan("change main", "parts: [{source: stocks, product: A, weight: 0.5, leverage: 2}]")
+        self.do("transfer policy --on --approval-above 1000")
+        self.assertRegex(self.do("investor add ann 10000 --by ada"), "(?s)buy 100 A.*second operator must approve")
+        self.assertIn("Added ann", self.do("transfer approve 2 --by olga"))
+
+    def test_a_subscription_with_unusual_terms_gets_a_note(self) -> None:
+        self.prepare()
+        self.hold("ann", "A", 1000)
+        self.do("investor deposit bob 1000")
+        add = "subscription add --investor bob --source ann --product A --capital 100 --leverage 1"
+        self.assertNotIn("differently", self.do(add + " same --risk 1"))
+        self.assertIn("differently, with risk fraction 1,", self.do(add + " other --risk 0.01"))
+
+    def test_init_accepts_a_full_name_as_its_operator(self) -> None:
+        self.assertIn("The plan main", self.tally("init", "--yes", "--by=Ann Smith", "--data=data"))
+
+    def test_money_outside_the_plan_is_explained(self) -> None:
+        self.prepare()
+        self.hold("ann", "A", 10000, 10000)
+        self.do("reconcile")
+        for command in "investor plan ann main", "investor rebalance ann --yes":
+            self.assertRegex(self.do(command), "outside the plan.*: ann. To include one")
+        self.assertEqual(self.read("plan show main")["differing"], [])
+
+    def test_an_investor_who_joins_with_other_weights_differs(self) -> None:
+        self.prepare()
+        self.as_previewed("investor add ann 10000")
+        for command in ("investor plan ann --none", "investor deposit ann 90000", "subscription allot ann-stocks-A 90000",
+                        "reconcile", "plan create own --like ann"):
+            self.do(command)
+        for plan, differing in ("own", []), ("main", ["ann"]):
+            self.do(f"investor plan ann {plan}")
+            self.assertEqual(self.read(f"plan show {plan}")["differing"], differing)
+            self.do("investor plan ann --none")
+
+    def test_the_second_operator_sees_the_products_and_terms(self) -> None:
+        self.prepare()
+        self.do("transfer policy --on --approval-above 1000")
+        part = "parts: [{source: stocks, products: [X, Y], slots: 1, weight: 1, lossMax: 5, stopRequired: false}]"
+        self.assertRegex(self.set_plan("change main --wait-for-signal", part),
+                         "X, Y with weight 1, slots 1.*risk cap 5, no notional cap and no required stop; new money waits")
+
+    def test_a_copy_names_its_cash_keeps_waiting_and_can_be_retried(self) -> None:
+        self.prepare()
+        self.as_previewed("investor add ann 10000")
+        self.do("investor deposit ann 10000 --keep-cash")
+        self.do("reconcile")
+        commands = "plan create copy --like ann --wait-for-signal --key one", "plan change copy --like ann --key two"
+        for command in commands:
+            self.assertRegex(self.do(command), "(?s)waits for the next signal.*It keeps 50 % as cash")
+        self.assertIn("It keeps 50 % as cash", self.do("investor add bob 1000 --plan copy --dry-run"))
+        self.play(2, A=110, B=50)
+        for command in commands:
+            self.assertIn("already processed", self.do(command))
+        self.fails("plan create other --like ann --key one", 3, "KEY_REUSED")
+
+    def test_the_preview_lists_purchases_behind_many_waiting_ones(self) -> None:
+        self.prepare()
+        self.do("halt --reason test")
+        for number in range(102):
+            self.do(f"investor add i{number} 1000")
+        self.do("reconcile")
+        self.assertEqual(len(self.read("investor add ann 1000 --dry-run")["preview"]["trades"]), 2)
+
+    def test_the_first_investor_follows_the_first_plan_only_in_a_terminal(self) -> None:
+        options = "init --broker=none --product=A,B --strategy=crossing --investor=me --deposit=1000 --capital=800".split()
+        self.tally(*options, "--risk=all", "--yes", "--data=data")
+        plan = self.read("plan show main")
+        self.assertEqual(([part["weight"] for part in plan["parts"]], plan["investors"]), (["0.4", "0.4"], []))
+        terminal = Terminal(self, *options, "--risk=all", "--stop-multiple=none", "--close-out=no", "--guarantor=none",
+                            "--data=asked")
+        terminal.expect("New deposits of me follow it")
+        self.assertEqual(json.loads(self.tally("plan", "show", "main", "--json", "--data=asked")), plan | {"investors": ["me"]})
+
+
+class Routes(PlanAccount):
+    serve, request, ok = console_api_test.Api.serve, console_api_test.Api.request, console_api_test.Api.ok
+
+    def do(self, *words: str) -> str:
+        return super().do(" ".join(words))
+
+    def call(self, user: str, path: str, body: Any = None) -> Any:
+        return json.loads(self.ok(user, path, body))
+
+    def test_operators_manage_plans_and_investors_read_their_own(self) -> None:
+        self.prepare()
+        self.do("investor add ann 10000")
+        self.do("reconcile")
+        self.serve("ada", "anna")
+        bob = {"name": "Bob Lee", "amount": "20000", "plan": "main"}
+        self.assertEqual([trade["quantity"] for trade in self.call("ada", "investors/preview", bob)["investment"]["trades"]],
+                         ["120", "160"])
+        self.headers["retry"] = self.headers["ada"] | {"Idempotency-Key": "once"}
+        self.assertIn("invests the deposit", self.ok("retry", "investors", bob))
+        self.assertTrue(self.call("retry", "investors", bob)["repeated"])
+        self.assertIn("INVESTOR_EXISTS", self.request("ada", "investors", bob)[1])
+        self.ok("ada", "investors", {"name": "Cy", "amount": "5"})
+        self.do("investor deposit ann 10000 --keep-cash")
+        self.do("reconcile")
+        self.ok("ada", "plans", {"name": "half", "like": "ann"})
+        self.assertEqual(self.request("ada", "plans", {"name": "other", "like": "a b"})[0], 400)
+        self.assertEqual([(row["plan"], row["invested"], row["invested_share"]) for row in self.call("ada", "investors")["rows"]],
+                         [("main", "10000", "0.5"), ("main", "20000", "1"), ("", "0", "0")])
+        self.assertEqual([row["cash_weight"] for row in self.call("ada", "plans")["rows"]], ["0.5", "0"])
+        self.assertEqual([row["investors"] for row in self.call("anna", "plans")["rows"]], [["ann"]])
+        self.assertEqual(self.call("ada", "suggested-terms")["rows"][0]["followers"], 2)
+        self.assertEqual(self.call("ada", "rebalances/preview", {"plan": "main"}),
+                         self.read("investor rebalance --plan main --dry-run")["preview"])
+        own = [("commands", {"message": name, "investor": "ann"}) for name in ("FollowPlan", "KeepCash", "RebalanceInvestors")]
+        for path, body in (*own, ("commands", {"message": "SetPlan", "plan": {"name": "main", "parts": []}}),
+                           ("plans", {"name": "own", "like": "ann"}), ("rebalances/preview", {"investor": "ann"})):
+            self.assertEqual(self.request("anna", path, body)[0], 403, path)
+        self.assertEqual(self.request("anna", "suggested-terms")[0], 404)
+
+    def test_a_copy_is_retried_after_a_price_move(self) -> None:
+        self.prepare()
+        self.as_previewed("investor add ann 10000")
+        self.serve("ada")
+        self.headers["ada"] |= {"Idempotency-Key": "once"}
+        self.ok("ada", "plans", {"name": "copy", "like": "ann"})
+        self.play(2, A=110, B=50)
+        self.assertTrue(self.call("ada", "plans", {"name": "copy", "like": "ann"})["repeated"])
+
+    def test_each_investor_has_their_own_waiting_deposits(self) -> None:
+        self.prepare(fills="next_open")
+        for command in "investor add ann 10000", "investor add bob 10000", "reconcile":
+            self.do(command)
+        for day in 2, 3:
+            self.play(day, A=100, B=50)
+        for command in "investor withdraw bob 5000 --immediate", "investor deposit bob 300", "investor deposit bob 400":
+            self.do(command)
+        self.serve("ada")
+        self.assertEqual([row["awaiting_investment"] for row in self.call("ada", "investors")["rows"]], ["0", "700"])
+
+
+class Cluster(ServiceTest):
+    def test_a_deposit_is_invested_as_previewed_after_the_broker_shows_it(self) -> None:
+        self.configure("{broker: broker.yaml}")
+        self.start_cluster()
+        self.subscribe()
+        self.buy()
+        self.do("plan create main --like ann")
+        added = json.loads(self.do("investor add Bob 5000 --json"))
+        self.assertIn("after the broker shows it", str(added["remarks"]))
+        self.attempt("reconcile")
+        self.assertEqual(self.working(), [])
+        self.broker.cash += 5000
+        self.reconcile()
+        self.assertEqual(Decimal(self.fill()["size"]), Decimal(added["preview"]["orders"][0]["quantity"]))
+        self.await_fills()
+        self.assertIn("Rebalancing bob", self.do("investor rebalance --plan main --yes"))
+
+    def test_a_pending_deposit_is_no_cash_weight(self) -> None:
+        self.configure("{broker: broker.yaml}")
+        self.start_cluster()
+        self.subscribe()
+        self.reconcile()
+        self.do("plan create before --like ann")
+        self.do("investor deposit ann 90000")
+        self.do("plan create after --like ann")
+        self.assertEqual(self.do("plan show after --yaml"), self.do("plan show before --yaml"))
+
+
+if __name__ == "__main__":
+    main()
