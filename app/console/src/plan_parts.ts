@@ -1,7 +1,7 @@
 // The parts of a plan in words, and as the fields of its editor. Pure. The server validates the plan as a whole.
 import type { PlanPart, PlanRow } from './api';
-import { compare, percent, rounded, sign, times } from './decimal';
-import { read_number, read_percentage } from './typed_number';
+import { compare, percent, rounded, sign } from './decimal';
+import { percentage_to_edit, read_number, read_percentage } from './typed_number';
 
 export const products_in = (text: string): string[] => text.split(/[\s,]+/).filter((name) => name !== '');
 
@@ -22,8 +22,8 @@ export const empty_draft: PartDraft = { source: '', products: '', weight: '', ri
 export const draft_of = (part: PlanPart): PartDraft => ({
   source: part.source,
   products: part.products.join(', '),
-  weight: times(part.weight, '100'),
-  risk: times(part.terms.risk_fraction, '100'),
+  weight: percentage_to_edit(part.weight),
+  risk: percentage_to_edit(part.terms.risk_fraction),
   leverage: part.terms.leverage_max,
   slots: part.slots === '0' ? '' : part.slots,
   before: part,

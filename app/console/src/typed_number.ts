@@ -1,5 +1,5 @@
 // Reader for numbers that a user types. It never guesses: a comma is a decimal mark in half the world. Pure.
-import { compare, ratio } from './decimal';
+import { compare, ratio, times } from './decimal';
 
 /** Either `value`, a plain decimal, or a `problem` with the `readings` that the user may have meant. Blank text has neither. */
 export type TypedNumber = { value?: string; problem?: string; readings: string[] };
@@ -60,3 +60,6 @@ export function read_percentage(typed: string, sign: NumberRules['sign'] = 'posi
   if (most !== undefined && compare(read.value, most) > 0) return { problem: `Enter at most ${most} %.`, readings: [] };
   return { ...read, value: ratio(read.value, '100', 9) };
 }
+
+/** The inverse of `read_percentage`. */
+export const percentage_to_edit = (fraction: string): string => times(fraction, '100');
