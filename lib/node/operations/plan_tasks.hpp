@@ -26,7 +26,7 @@ std::vector<OpenResize> open_resizes(ShardReading& reading);
 void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::function<std::int64_t(ProductId, Time)>& open_ns,
                          std::vector<HealthProblem>& rows);
 
-// For a plan's investor whose deposit was taken back. Its remedy names the sales that raise the cash.
+// For an investor whose free cash is overdrawn. Its remedy names the sales that raise the cash.
 std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol account, InvestorId investor, Time now);
 
 }  // namespace tally
