@@ -46,7 +46,7 @@ bool is_announced_dividend(const AccountFact& fact, std::uint16_t rules) {
 std::uint64_t dividend_of_announcement(const TreasuryState& state, const AccountFact& announcement) {
   const auto is_revised = [&](const FactRecord& record) { return record.fact.reference == announcement.reference; };
   if (const std::uint64_t number = find_fact(state.facts, announcement.product, is_revised); number != 0) return number;
-  // An operator or a posting came first. Either may have dated the dividend by its payment.
+  // An operator or a broker posting may have booked the dividend first, possibly under its pay date.
   return find_fact(state.facts, announcement.product, [&](const FactRecord& record) {
     const AccountFact& known = record.fact;
     if (known.kind != FactKind::dividend || known.reference.starts_with(announced_dividend_prefix)) return false;
@@ -106,7 +106,7 @@ void await_dividend_posting(const TreasuryState& state, std::uint64_t number, co
   if (announced_amount(state, record) == Money{}) {
     change.after.paid = true;
   } else if (reached.at < lapses_at) {
-    // Daily, because a late fill may cancel the position out. A node that was down gets a day to fetch the posting.
+    // Check daily, because a late fill may net the position to zero. A node that was down gets a day to fetch the posting.
     return draft.set_deadline(reached.name, draft.now() + ns_per_day);
   } else {
     change.after.status = FactStatus::reversed;

@@ -10,17 +10,18 @@ namespace tally {
 
 bool is_announced_dividend(const AccountFact& fact, std::uint16_t rules);
 
-// The kept dividend that this announcement revises or repeats; 0: none.
+// Returns the number of the recorded dividend that this announcement revises or repeats, or 0.
 std::uint64_t dividend_of_announcement(const TreasuryState& state, const AccountFact& announcement);
 
-// The announced dividend that this report pays; 0: none.
+// Returns the number of the announced dividend that this posting pays, or 0.
 std::uint64_t announcement_of_posting(const TreasuryState& state, const AccountFact& posting);
 
 // Applies the broker's revision, cancellation or posting to `change.after`, and books the difference.
 std::optional<FactRefusal> revise_announcement(const TreasuryState& state, FactChange change, const AccountFact& report,
                                                TreasuryDraft& draft);
 
-// At or after the pay date: pays the dividend if no posting is due, and otherwise waits for it, or lets it lapse.
+// Called at or after the pay date. Pays the dividend if no posting is expected. Otherwise waits for the posting, and reverses the
+// dividend once the posting is overdue.
 void await_dividend_posting(const TreasuryState& state, std::uint64_t number, const DeadlineReached& reached,
                             TreasuryDraft& draft);
 

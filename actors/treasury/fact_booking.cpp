@@ -176,7 +176,7 @@ void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFa
     if (index == state.account_index.end()) continue;
     if (amount < Money{} && (!fact.currency.empty() || equity_of(state, index->second) < -amount))
       draft.may_cause_shortfall = true;
-    // The account pays a closed investor by itself, and a debt has its own alert.
+    // Only informational for a closed investor: a credit is paid out automatically, and a debt has its own alert.
     const bool is_routine = pays_leavers(state.rules) && state.leavers.contains(investor);
     if (number != 0 && amount != Money{} && has_left(state, index->second))
       draft.alert(Code::FORMER_INVESTOR, is_routine ? Severity::info : Severity::warning, investor.text(),
@@ -226,7 +226,7 @@ std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange 
   } catch (const DecimalError&) {
     return FactRefusal{Code::FACT_INVALID, "the " + fact_title(record.fact) + " gives a price that is out of range"};
   }
-  if (!is_period_cost(record.fact)) record.period.reset();  // it only brought a past mark
+  if (!is_period_cost(record.fact)) record.period.reset();  // the period only served to supply a past mark price
   record.status = FactStatus::booked;
   record.paid = !is_cash_fact(record.fact.kind) || !record.fact.pay_at ||
                 (*record.fact.pay_at <= draft.now() && !is_announced_dividend(record.fact, state.rules));

@@ -1,4 +1,5 @@
-// Fills in what a fact leaves out at its effective time: its holders, its price, and whether an option is exercised.
+// Completes a fact (a corporate action or non-trade payment) at its effective time. Fills in its holders, any missing price, and
+// whether an option is exercised.
 #include <algorithm>
 #include <cstdlib>
 #include <tuple>
@@ -28,7 +29,7 @@ std::optional<Price> known_price(const TreasuryState& state, ProductId product) 
   return market == state.markets.end() ? std::nullopt : market->second.price;
 }
 
-// An investor has no foreign cash of their own, so their first subscription in that currency takes their row.
+// Only subscriptions hold foreign cash, so an investor's row moves to their first subscription in that currency.
 void move_to_currency(const TreasuryState& state, const std::string& currency, std::vector<FactHolder>& holders) {
   const auto is_in_currency = [&](SubscriptionId subscription) {
     const auto market = state.markets.find(state.book_of(subscription).product);
@@ -85,7 +86,7 @@ std::vector<FactHolder> product_holders(const TreasuryState& state, FactRecord& 
   return record.holders && !closes_positions ? *record.holders : present_holders(state, fact.product);
 }
 
-// The price at the effective time of a late fact, if admission has found one and the treasury has only a later one.
+// The price at the effective time of a late fact. Empty unless the command supplied one and the treasury has only a later price.
 std::optional<Price> past_mark(const TreasuryState& state, const FactRecord& record) {
   const AccountFact& fact = record.fact;
   if (!record.period || record.period->marks.empty() || state.markets.at(fact.product).priced_at <= fact.effective_at)
@@ -93,7 +94,7 @@ std::optional<Price> past_mark(const TreasuryState& state, const FactRecord& rec
   return split_until(state, record.period->marks.back(), fact.effective_at);
 }
 
-// A charge from before the first deposit falls on the present investors.
+// A charge dated before the first deposit is allocated to the current investors.
 void take_period_holders(const TreasuryState& state, FactRecord& record) {
   if (record.period->assumed) record.fact.period_from = period_start(state, record.fact, *record.period);
   record.holders = period_holders(state, record.fact, *record.period);
@@ -108,10 +109,10 @@ bool jumped_by_ratio(const HeldMarket& market, const AccountFact& split) {
   return 4 * std::max(expected, seen) <= 5 * std::min(expected, seen);
 }
 
-// A split that is dated after its price jump would convert prices that are already new, so it is moved before the jump.
+// A split dated after its price jump would adjust post-split prices again, so it is redated to just before the jump.
 std::optional<FactRefusal> complete_split(const HeldMarket& market, std::optional<Price> last_close, AccountFact& fact) {
   if (!jumped_by_ratio(market, fact)) return std::nullopt;
-  // A jump across an outage starts at an older price.
+  // After an outage, the jump starts from a stale price, so prefer the last close.
   const PriceJump& jump = *market.last_jump;
   if (!fact.price && last_close && jump.at > fact.effective_at && abs(*last_close - jump.from) < abs(*last_close - jump.to))
     fact.price = last_close;
@@ -143,7 +144,7 @@ std::optional<FactRefusal> complete_ratio(const TreasuryState& state, FactRecord
     fact.price = price_after_split(*market.price, fact.old_shares, fact.new_shares);
   else
     fact.price = market.price;
-  if (!fact.price && fact.per_unit.value_or(Money{}) < Money{}) fact.price = Price{};  // the new shares are worth what they cost
+  if (!fact.price && fact.per_unit.value_or(Money{}) < Money{}) fact.price = Price{};  // the new shares are valued at cost
   if (fact.price || record.holders->empty()) return std::nullopt;
   return price_missing(fact, fact.kind == FactKind::split ? fact.product : fact.into);
 }

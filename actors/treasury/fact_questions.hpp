@@ -1,4 +1,4 @@
-// Signs that a valid fact was mistyped. None of them denies it, because each can also be true.
+// Plausibility warnings for a split or dividend that is valid but may be mistyped. They never deny it, because it may be correct.
 #pragma once
 
 #include "actors/treasury/state.hpp"
@@ -9,7 +9,8 @@ constexpr bool may_be_questioned(FactKind kind) {
   return kind == FactKind::split || kind == FactKind::dividend || kind == FactKind::return_of_capital;
 }
 
-// `fact` has its effective time. `mark` is the product's present price, which may be newer than the treasury's.
+// Returns the warnings. `fact` must have its effective time set. `mark` is the product's current price, which may be newer than
+// the treasury's.
 std::vector<std::string> questions_about(const TreasuryState& state, AccountFact fact, const std::optional<MarkCaptured>& mark);
 
 }  // namespace tally

@@ -35,7 +35,7 @@ std::string amounts_text(const AccountFact& fact) {
          std::string(fact.trade.text());
 }
 
-// Funding is paid at least hourly at some venues. Sources agree on the date of anything else, but not on its time zone.
+// Some venues pay funding hourly or more often. For all other kinds, data sources agree on the date but not on the time zone.
 std::int64_t time_tolerance_ns(FactKind kind) {
   return kind == FactKind::funding ? 120 * ns_per_s : ns_per_day / 2 + 2 * 3'600 * ns_per_s;
 }
@@ -46,7 +46,7 @@ std::uint64_t identity_of(const AccountFact& fact) {
                         (is_repeatable(fact) ? amounts_text(fact) : ""));
 }
 
-// A fingerprint cannot be removed. One whose fact was reversed is added again under the next value.
+// Fingerprints cannot be removed, so a report whose fact was reversed is stored again under the next value (linear probing).
 std::pair<std::uint64_t, std::optional<std::uint64_t>> look_up_report(const FactRegister& facts, std::uint64_t fingerprint) {
   for (;; ++fingerprint) {
     const auto number = facts.reports.find(fingerprint);
@@ -86,7 +86,8 @@ bool is_same_fact(const FactRecord& record, const AccountFact& report) {
     return is_posting_of(record, report) || (known.broker_amount == report.broker_amount && distance <= posting_delay_max_ns);
   if (is_repeatable(known) || is_repeatable(report))
     return distance <= tolerance && amounts_text(known) == amounts_text(report) && !references_differ(known, report);
-  // With other terms it is another fact, such as a special dividend, unless it has the same time or the awaited broker's amount.
+  // A report with different terms is a separate fact, such as a special dividend. The exceptions are a report with the same time,
+  // and one that brings the broker's amount that is still awaited.
   const bool contradicts = distance == 0 || (report.broker_amount && !known.broker_amount);
   if (terms_differ(known, report) && (!contradicts || references_differ(known, report))) return false;
   if (has_share_ratio(known.kind)) return known.into == report.into && distance <= split_dating_max_ns;
@@ -95,7 +96,7 @@ bool is_same_fact(const FactRecord& record, const AccountFact& report) {
 
 std::size_t holder_count_of(const FactRecord& record) { return record.holders ? record.holders->size() : 0; }
 
-// Dividends go last, because their tax may be corrected months later. The newest fact always stays.
+// Dividends are dropped last, because their tax may be corrected months later. The newest fact is never dropped.
 void drop_old_facts(FactRegister& facts) {
   const auto is_full = [&] {
     return facts.records.size() - facts.open.size() > facts_kept_max || facts.holder_count > fact_holders_max;

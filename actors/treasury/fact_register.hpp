@@ -1,4 +1,5 @@
-// The treasury's register of facts, and the interest and borrow fees that have accrued since the last posting.
+// The treasury's register of facts (corporate actions and non-trade payments), and the interest and borrow fees that have accrued
+// since the broker last posted them.
 //
 // Recent facts are kept with their holders, so that a later report or a late fill can correct their rows. Older ones are reduced
 // to fingerprints, which still prevent a second booking. A fact that is scheduled or unpaid is never dropped.
@@ -14,25 +15,25 @@
 namespace tally {
 
 inline constexpr std::size_t facts_open_max = 20'000;     // scheduled or unpaid
-inline constexpr std::size_t facts_kept_max = 2'000;      // other than those
+inline constexpr std::size_t facts_kept_max = 2'000;      // not counting the open facts
 inline constexpr std::size_t fact_holders_max = 200'000;  // in all facts that are kept
 
 struct FactRecord {
   IdempotencyKey key;
   AccountFact fact;
   FactStatus status = FactStatus::scheduled;
-  // A scheduled fact has them only if a fill dated after its effective time arrived before its deadline.
+  // Set for a scheduled fact only if a fill dated after its effective time arrived before its deadline.
   std::optional<std::vector<FactHolder>> holders{};
   bool accrued = false;  // as in FactAllocated
   bool paid = false;
-  Boxed<CostPeriod> period{};  // from which the holders' weights were computed. Its changes count as holders
+  Boxed<CostPeriod> period{};  // the source of the holders' weights; its changes count towards fact_holders_max
 };
 BOOST_DESCRIBE_STRUCT(FactRecord, (), (key, fact, status, holders, accrued, paid, period))
 
 struct ProductFacts {
   std::set<std::uint64_t> numbers;
   std::set<std::pair<Time, std::uint64_t>> scheduled;
-  Time newest_booked;  // an earlier fill is late
+  Time newest_booked;  // a fill dated before this is late
   Time newest_under_rules_6{};
 };
 BOOST_DESCRIBE_STRUCT(ProductFacts, (), (numbers, scheduled, newest_booked, newest_under_rules_6))
@@ -51,19 +52,19 @@ struct OpenAccrual {
 };
 BOOST_DESCRIBE_STRUCT(OpenAccrual, (), (from, amounts))
 
-// The recent days on which interest or borrow fees could accrue. accrued_days.cpp has their bounds.
+// The recent days on which interest or borrow fees could accrue. The size limits are in accrued_days.cpp.
 struct AccrualLedger {
-  std::map<Time, AccruedDay> days{};             // by their ends
-  std::vector<PeriodChange> balances{};          // the sum of their changes
+  std::map<Time, AccruedDay> days{};             // by end of day
+  std::vector<PeriodChange> balances{};          // the sum of all days' changes
   std::map<std::uint64_t, AccrualSpan> spans{};  // by fact
   std::optional<Time> from{};                    // earlier days were accrued too, and are not kept
-  std::optional<Time> began{};                   // earlier accruals are corrected only by their posting
+  std::optional<Time> began{};                   // earlier accruals are corrected only by the broker's posting
 
   bool has_day_after(Time at) const { return !days.empty() && at < days.rbegin()->first; }
 };
 BOOST_DESCRIBE_STRUCT(AccrualLedger, (), (days, balances, spans, from, began))
 
-// The key of the fact that takes over the open accruals at the end of a month begins with this.
+// Key prefix of the fact that takes over the open accruals at the end of a month.
 inline constexpr std::string_view month_accrual_prefix = "accrual:";
 
 struct FactRegister {
@@ -74,10 +75,10 @@ struct FactRegister {
   std::uint64_t holder_count = 0;
   KeyFingerprints keys;      // idempotency keys, each with its command's digest
   KeyFingerprints reports;   // digests of reports and identities of facts, each with the fact's number
-  KeyFingerprints reversed;  // numbers
+  KeyFingerprints reversed;  // numbers of reversed facts
   std::map<AccrualKey, OpenAccrual> accruals;
   accounting::DriftDates drift_dates{};
-  Time newest_period{};  // a ledger change before then may restate a fact of any product
+  Time newest_period{};  // latest end of a cost period; an earlier ledger change may restate a fact of any product
   AccrualLedger accrued{};
 };
 BOOST_DESCRIBE_STRUCT(FactRegister, (),
@@ -96,19 +97,19 @@ inline constexpr std::int64_t posting_delay_max_ns = 20 * ns_per_day;  // from t
 
 bool references_differ(const AccountFact& a, const AccountFact& b);
 
-// The instant whose holders a fact belongs to.
+// The time at which positions determine who receives or pays the fact.
 Time holding_time(const AccountFact& fact);
 
-// Of every field. Never zero.
+// A digest of all fields. Never zero.
 std::uint64_t digest_of(const AccountFact& fact);
 
 // The fact that was booked from exactly this report; none if there is none, or if it was reversed.
 std::optional<std::uint64_t> fact_of_report(const FactRegister& facts, std::uint64_t digest);
 
-// A fact that is the same as `report`, and is no longer kept.
+// The number of a fact that matches `report` but has been dropped from the register.
 std::optional<std::uint64_t> dropped_fact(const FactRegister& facts, const AccountFact& report);
 
-// The newest kept fact of a product that is not reversed and satisfies `matches`; 0: none.
+// The number of the product's newest fact that is not reversed and satisfies `matches`, or 0.
 template <class Matches>
 std::uint64_t find_fact(const FactRegister& facts, ProductId product, Matches matches) {
   const auto listed = facts.by_product.find(product);
@@ -119,7 +120,7 @@ std::uint64_t find_fact(const FactRegister& facts, ProductId product, Matches ma
   return 0;
 }
 
-// The kept fact that `report` describes again, perhaps with other amounts; 0: none.
+// The number of the recorded fact that `report` repeats, possibly with different amounts, or 0.
 std::uint64_t same_fact(const FactRegister& facts, const AccountFact& report);
 
 void record_fact(FactRegister& facts, const FactRecorded& recorded);

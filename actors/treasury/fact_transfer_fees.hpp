@@ -1,4 +1,5 @@
-// Fees for a deposit or a withdrawal, as an adapter reports them. They are never shared. Without an owner, they become a drift.
+// Broker fees for a deposit or a withdrawal, as a broker adapter reports them. Each is charged to one investor and never shared.
+// If that investor cannot be identified, the fee becomes a drift (reconciliation break).
 #pragma once
 
 #include "actors/treasury/state.hpp"
@@ -8,7 +9,7 @@ namespace tally {
 
 bool is_transfer_fee(const AccountFact& fact, std::uint16_t rules);
 
-// Throws DecimalError if the fact does not have its transfer's amount.
+// Throws DecimalError if the fact's `symbol` does not contain the transferred amount.
 TransferFeeOwner reported_fee_owner(const TreasuryState& state, const AccountFact& fact);
 
 }  // namespace tally

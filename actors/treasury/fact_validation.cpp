@@ -1,4 +1,4 @@
-// The checks of a fact's fields. Its completion is in fact_completion.cpp.
+// Validation of the fields of a fact (a corporate action or non-trade payment). fact_completion.cpp fills in missing fields.
 #include "actors/treasury/fact_validation.hpp"
 
 #include <algorithm>
@@ -13,7 +13,7 @@ namespace {
 
 using Refused = std::optional<FactRefusal>;
 
-// The years 1906 and 2191, so that differences of times fit.
+// The years 1906 and 2191, so that the difference of two times cannot overflow.
 constexpr Time fact_time_min{-2'000'000'000 * ns_per_s};
 constexpr Time fact_time_max{7'000'000'000 * ns_per_s};
 constexpr std::size_t fact_text_bytes_max = 200;
@@ -70,7 +70,7 @@ bool name_fee_asset(const TreasuryState& state, AccountFact& fact, const std::st
   return false;
 }
 
-// Only the broker's amount shows that a payment was not converted.
+// A payment in another currency needs the broker's amount, which is the only evidence that it was not converted.
 bool may_have_other_currency(const TreasuryState& state, const AccountFact& fact) {
   return books_other_currencies(state.rules) && fact.broker_amount &&
          (fact.kind == FactKind::dividend || fact.kind == FactKind::withholding_tax || fact.kind == FactKind::broker_fee ||
@@ -169,7 +169,8 @@ Refused check_ratio_fact(const AccountFact& fact, std::uint16_t rules) {
   return std::nullopt;
 }
 
-// A file or a statement dates the end of a contract by its day, and reports an exercise at expiry with its quantity.
+// Imported files and statements give only the day of an expiry, and report an exercise at expiry with a quantity. Both are
+// normalized.
 Refused check_contract_fact(const HeldMarket& market, AccountFact& fact) {
   const std::optional<ContractTerms>& contract = market.terms.contract;
   if (fact.kind != FactKind::expiry && (!contract || contract->kind == ContractKind::future))

@@ -1,4 +1,5 @@
-// Validation of facts, and their completion from the account's products, prices and earlier facts.
+// Validation of facts (corporate actions and non-trade payments), and their completion from the account's products, prices and
+// earlier facts.
 #pragma once
 
 #include "actors/accounting/position_allocation.hpp"
@@ -7,10 +8,10 @@
 
 namespace tally {
 
-// "dividend of AAPL", for texts.
+// A title for messages, such as "dividend of AAPL".
 std::string fact_title(const AccountFact& fact);
 
-// Checks everything that does not depend on time, and brings the fact into the one form in which it is compared and stored.
+// Runs the checks that do not depend on time, and normalizes the fact for comparison and storage.
 std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact& fact);
 
 // Checks that the holders belong to the account, and sorts them.
@@ -20,10 +21,10 @@ std::optional<FactRefusal> validate_holders(const TreasuryState& state, const Ac
 // Makes a valid record ready for booking. Fills in its holders and any price that the fact leaves out.
 std::optional<FactRefusal> complete_fact(const TreasuryState& state, FactRecord& record);
 
-// Replaces the end of an option by an exercise or by a settlement, as the underlying's price requires.
+// Turns an option's expiry into an exercise or a settlement, depending on the underlying's price.
 void decide_exercise(const TreasuryState& state, AccountFact& fact);
 
-// The dividend that a tax belongs to; 0: it is not kept.
+// The number of the dividend that a tax belongs to, or 0 if it is not in the register.
 std::uint64_t taxed_dividend(const TreasuryState& state, const AccountFact& tax);
 
 accounting::AllocationTerms allocation_terms(const TreasuryState& state, const AccountFact& fact);

@@ -1,4 +1,5 @@
-// The treasury's decisions on reported facts: whether a report is new, repeats a known fact, or adds the broker's amounts to it.
+// The treasury's decisions on reported facts (corporate actions and non-trade payments): whether a report is new, repeats a known
+// fact, or adds the broker's amounts to it.
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
@@ -73,7 +74,7 @@ std::optional<FactAmendment> fraction_of_split(const TreasuryState& state, const
   return std::nullopt;
 }
 
-// What a report says differently about the terms by which a fact was booked; empty: nothing.
+// Describes how a report contradicts the terms under which the fact was booked. Empty if it does not.
 std::string contradiction(const TreasuryState& state, const AccountFact& known, AccountFact& report) {
   if (ends_product(known)) {
     const bool has_no_details = report.kind == FactKind::expiry && !report.price;
@@ -88,7 +89,7 @@ std::string contradiction(const TreasuryState& state, const AccountFact& known, 
   if (known.kind == FactKind::funding && report.rate && known.rate && report.rate != known.rate) return "another rate";
   if (Int128{known.new_shares} * report.old_shares != Int128{report.new_shares} * known.old_shares) return "another ratio";
   if (known.kind == FactKind::ticker_change && known.symbol != report.symbol) return "another symbol";
-  // Receivers exist only for the shares that were delivered.
+  // The delivered position cannot be corrected, because receiving subscriptions exist only for shares that were delivered.
   const bool delivered = !known.into.empty() && has_share_ratio(known.kind);
   if (delivered && report.broker_position && report.broker_position != known.broker_position) report.broker_position.reset();
   return {};
@@ -105,7 +106,7 @@ void add_broker_amounts(AccountFact& known, const AccountFact& report) {
   if (!known.per_unit && !(known.kind == FactKind::funding && known.rate)) take(&AccountFact::per_unit);
 }
 
-// Until its time, a later report of a fact replaces the earlier one.
+// Until a scheduled fact takes effect, a later report replaces the earlier one.
 std::optional<FactRefusal> amend_scheduled(const TreasuryState& state, FactChange change, AccountFact report,
                                            TreasuryDraft& draft) {
   const AccountFact& known = change.before->fact;
@@ -160,7 +161,8 @@ void choose_funding_holders(const TreasuryState& state, const BookFact& command,
   }
 }
 
-// A dividend that was known only by its payment went to the holders on the pay date. Its announcement has the right ones.
+// A dividend known only from its payment was allocated to the holders on the pay date. A later announcement supplies the ex-date
+// and the correct holders.
 std::optional<FactRefusal> take_ex_date(const TreasuryState& state, const BookFact& command, FactRecord& record) {
   AccountFact& known = record.fact;
   const AccountFact& report = *command.fact;
@@ -172,8 +174,8 @@ std::optional<FactRefusal> take_ex_date(const TreasuryState& state, const BookFa
   return validate_holders(state, known, *record.holders);
 }
 
-// Fees from before the fee history can be neither restated nor reversed. The broker's own report is booked with an alert instead,
-// because a drift would not restate them either, and would lose the holders.
+// Denies a fact older than the fee history, because those fees can be neither restated nor reversed. The broker's own report is
+// booked with an alert instead, because a drift would not restate the fees either, and would lose the holders.
 std::optional<FactRefusal> check_fees_can_be_restated(const TreasuryState& state, const BookFact& command,
                                                       const AccountFact& fact) {
   const std::optional<Time> dropped = state.fees.history.dropped;
@@ -264,7 +266,7 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
   return refused;
 }
 
-// The broker has moved the money, so its report cannot be denied.
+// The broker has already moved the money, so an unbookable report raises an alert and becomes a drift instead of a denial.
 void reject_broker_report(const TreasuryState& state, const BookFact& command, const FactRefusal& refusal, TreasuryDraft& draft) {
   const AccountFact& fact = *command.fact;
   const auto bounded = [](const std::optional<Money>& amount) {
@@ -290,7 +292,7 @@ void reject_broker_report(const TreasuryState& state, const BookFact& command, c
 void Treasury::decide(const State& state, const BookFact& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   const std::uint64_t digest = command_digest(command);
-  // Rules 7 know the key of a request only in hold_large_charge.
+  // Under rules version 7, only hold_large_charge() checks the key of an approval request.
   const bool is_unrecorded = !state.facts.keys.find(fingerprint_of(command.key.text())) && !fact_of_report(state.facts, digest);
   const KeyStanding standing =
       !gates_treasury_commands(moment.rules) && is_unrecorded ? KeyStanding::fresh : standing_of(state, command);

@@ -15,7 +15,7 @@ namespace {
 
 constexpr FactKind fee_order[] = {FactKind::provider_share, FactKind::management_fee, FactKind::performance_fee};
 
-// The unallotted cash or a subscription, before any fee that is not paid yet.
+// A place that fees are paid from: the unallotted cash or a subscription. Its amounts are before unpaid fees.
 struct FeeSource {
   SubscriptionId subscription;
   SignalSourceId source;
@@ -52,7 +52,7 @@ class InvestorAssessment {
     return changed_balances();
   }
 
-  // These three are valid after run(). The periods are none if they are unchanged.
+  // The next three functions are valid after run(). delayed_periods() is empty if the periods are unchanged.
   std::optional<std::vector<DelayedPeriod>> delayed_periods() const {
     return delays_changed_ ? std::optional(delayed_) : std::nullopt;
   }
@@ -116,7 +116,7 @@ class InvestorAssessment {
 
   FeeTermsChange adopt_terms(FeeBalance& balance, bool is_new) const {
     const FeeTerms* terms = fee_terms_of(state_.fees, {investor_, balance.kind, balance.source});
-    if (!terms) return FeeTermsChange::none;  // an imported high-water mark waits for them
+    if (!terms) return FeeTermsChange::none;  // an imported high-water mark may exist before any terms do
     const Ratio rate = terms->recipient == investor_ ? Ratio{} : terms->rate;
     std::optional<FeeHurdle> hurdle;
     if (rate > Ratio{} && terms->hurdle_rate() > Ratio{}) hurdle = FeeHurdle{terms->hurdle_rate(), balance.accrued_hurdle()};
@@ -139,7 +139,7 @@ class InvestorAssessment {
 
   bool is_due(const FeeBalance& balance) const { return request_.charges && request_.charges(balance); }
 
-  // Charges the delayed periods as at their ends. Returns the change of the investor's cash.
+  // Charges the delayed periods, each as of its end. Returns the change in the investor's cash.
   Money charge_delayed() {
     const bool is_valued = request_.occasion == FeeOccasion::day_end || request_.occasion == FeeOccasion::valuation;
     const auto charges = [this](const FeeLine& line) { return is_due(line.balance) || line.outflow > Money{}; };
@@ -226,8 +226,8 @@ class InvestorAssessment {
     }
   }
 
-  // A refund first cancels what is still due. A balance has only one recipient, so a former one is settled in cash. Returns the
-  // change of the investor's cash.
+  // Applies fee corrections, and returns the change in the investor's cash. A refund first cancels any amount still due. A
+  // balance has only one recipient, so a former recipient is settled in cash.
   Money correct(const std::map<FeeScope, FeeCorrection>& corrections) {
     std::vector<Money> paid;
     for (const FeeSource& source : sources_) {
@@ -255,7 +255,7 @@ class InvestorAssessment {
     return repaid;
   }
 
-  // Unallotted cash, with the payments of this assessment.
+  // The unallotted cash, including the payments of this assessment.
   Money cash_of(InvestorId investor) const {
     const auto index = state_.account_index.find(investor);
     if (index == state_.account_index.end()) return {};
@@ -291,8 +291,9 @@ class InvestorAssessment {
     }
   }
 
-  // A payable grows in proportion to equity, so that it reduces both the capital for sizing and the cash that can be withdrawn.
-  // A provider's share is carried by the subscriptions that earned it. A payable shrinks where it is.
+  // Distributes the fee's payable over the sources. An increase is spread in proportion to equity, so that it reduces both the
+  // sizing capital and the withdrawable cash. A provider's share is carried by the subscriptions that earned it. A decrease is
+  // spread in proportion to the existing payables.
   void place_payable(FactKind kind, Money total) {
     Money change = total;
     accounting::Weights placed, equities;
@@ -324,7 +325,7 @@ class InvestorAssessment {
     place_payable(kind, total);
   }
 
-  // After a flow or its reversal every balance is listed, because its fold has changed the marks.
+  // After a deposit, a withdrawal or a reversal, every balance is listed, because that event has moved the high-water marks.
   std::vector<FeeBalance> changed_balances() {
     std::vector<FeeBalance> changed;
     for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
@@ -337,12 +338,12 @@ class InvestorAssessment {
   }
 
   const TreasuryState& state_;
-  const TreasuryState& valued_;  // gives the equity. Payments come from the cash that is free in `state_`
+  const TreasuryState& valued_;  // supplies the equity; payments come from the free cash in `state_`
   const FeeRequest& request_;
   InvestorId investor_;
   FeeAssessment::Rows& rows_;
   Money unit_;
-  Money later_deposits_;  // they have raised the high-water mark already, but accrue no management fee or hurdle yet
+  Money later_deposits_;  // deposits since the assessed time: in the high-water mark, but no management fee or hurdle yet
   InvestorFees fees_;
   std::vector<FeeLine> before_;
   std::vector<DelayedPeriod> delayed_;

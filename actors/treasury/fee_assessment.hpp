@@ -1,10 +1,10 @@
 // The calculation of fees from each investor's equity, and the rows that accrue and pay them.
 //
 // Invariants
-//   order      the provider's share comes first, then the management fee, then the performance fee. Each is computed on what the
-//              previous ones leave
-//   rounding   only whole minimum units are booked, rounded down
-//   transfer   the payer's payable is the recipient's receivable, and a payment never overdraws or sells anything
+// - The signal provider's share comes first, then the management fee, then the performance fee. Each is computed net of the
+//   previous ones.
+// - Only whole minimum currency units are booked, rounded down.
+// - The payer's payable equals the recipient's receivable. A payment never overdraws cash or sells a position.
 #pragma once
 
 #include <tuple>
@@ -20,12 +20,12 @@ struct FeeRequest {
   Time effective_at;
   // Pays charged fees from free cash. It must be false if the investor may spend that cash in the same step.
   bool collects = false;
-  std::function<bool(const FeeBalance&)> charges{};  // whether a fee's period ends; empty: none does
+  std::function<bool(const FeeBalance&)> charges{};  // whether a fee's period ends; if unset, no period ends
   const TreasuryState* at_close = nullptr;           // the books whose equity is measured, if `effective_at` has passed
-  std::set<InvestorId> doubted{};  // at a day's end, their charges are delayed and their delayed ones keep waiting
-  // The occasion `reversal` values nothing, and only books these.
+  std::set<InvestorId> doubted{};  // investors whose valuation is in doubt; at the end of a day, all their charges stay delayed
+  // With FeeOccasion::reversal, no equity is valued and only these corrections are booked.
   std::map<FeeScope, FeeCorrection> corrections{};
-  std::map<CashPlace, Money> paid{};  // refunds go here first
+  std::map<CashPlace, Money> paid{};  // where the fees were paid from; refunds go there first
   bool reverses_deposit = false;
   bool may_borrow = false;  // a leveraged subscription pays with its free margin, as for a withdrawal
 };
@@ -42,7 +42,8 @@ class FeeAssessment {
   Money unallotted_payable_change(InvestorId investor) const;
   FeeBasisRecorded basis(Time now) const;
 
-  // `assessed` gives the key, the named investor and the deferral. Without changes, it is emitted only if `always` is set.
+  // `assessed` supplies the key, the named investor and the deferral. If no balance changed, it is emitted only if `always` is
+  // set.
   void emit(TreasuryDraft& draft, FeesAssessed assessed = {}, bool always = false) const;
 
   // The rows by kind, investor, subscription, and whether they are the recipient's.
@@ -56,14 +57,14 @@ class FeeAssessment {
   std::vector<FeeBalance> balances_;
   Rows rows_;
   std::vector<FeeBasis> bases_;
-  std::map<std::uint64_t, FeeBasisRecorded> restated_;        // by the charge of delayed periods
+  std::map<std::uint64_t, FeeBasisRecorded> restated_;        // past assessments restated by charging delayed periods
   std::map<InvestorId, std::vector<DelayedPeriod>> delayed_;  // those that changed
 };
 
 // fees.cpp
 std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const SetFeeTerms& command, Time now);
 void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft);
-void assess_fees_now(InvestorId investor, TreasuryDraft& draft);  // ends no period
+void assess_fees_now(InvestorId investor, TreasuryDraft& draft);  // ends no fee period
 // `close` is null if the day did not wait for its closing marks, or did not get them.
 void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDraft& draft,
                             const ClosingMarksRecorded* close = nullptr);

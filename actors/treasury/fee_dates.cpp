@@ -1,4 +1,5 @@
-// Fee terms with a value date. The fee history gives the equity of each past day, or else the ledger in the command does.
+// Backdated fee terms (terms with a value date). The equity of each past day comes from the fee history, or else from the ledger
+// attached to the command.
 #include <algorithm>
 
 #include "actors/treasury/amendments.hpp"
@@ -54,7 +55,7 @@ struct PastDays {
   std::optional<FactRefusal> unpriced;
 };
 
-// As on time, a performance fee neither begins nor is charged at a stale price.
+// A backdated performance fee must not start or be charged at a stale price, just like a current one.
 std::optional<FactRefusal> check_past_price(const TreasuryState& state, const AmendBooks& command, const TreasuryState& books,
                                             const PeriodMark& mark, Time end) {
   if ((end - mark.at) / ns_per_ms <= state.mark_age_ms_max) return std::nullopt;
@@ -69,7 +70,7 @@ std::optional<FactRefusal> check_past_price(const TreasuryState& state, const Am
   return std::nullopt;
 }
 
-// Days that have ended while the command waited for its approval have the present equity.
+// Days that ended while the command awaited approval use the current equity.
 PastDays past_days(const TreasuryState& state, const AmendBooks& command, Time from, Time now) {
   PastDays past;
   Time end = from;

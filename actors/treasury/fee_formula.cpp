@@ -11,9 +11,10 @@ namespace {
 
 Money fee_on_gain(Money gain, Ratio rate) { return scaled(std::max(gain, Money{}), rate, Ratio::whole(1), Rounding::down); }
 
-// An outflow of a fraction of net equity charges that fraction of the accrued fee, and shrinks the mark and the hurdle by it.
+// Withdrawing a fraction of net equity crystallizes that fraction of the accrued fee, and shrinks the high-water mark and the
+// hurdle by the same fraction.
 void take_fee_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
-  const Money hurdle = std::exchange(fee.hurdle, {});  // a leaver keeps none
+  const Money hurdle = std::exchange(fee.hurdle, {});  // stays zero if the investor withdraws everything
   if (basis.terms == FeeTermsChange::leaves && fee.high_water_mark > basis.equity + basis.outflow) {
     fee.high_water_mark -= basis.outflow;
     return;
@@ -31,8 +32,8 @@ void take_fee_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
   fee.hurdle = hurdle - proportion_of(hurdle, basis.outflow.units(), net.units());
 }
 
-// A provider's share measures subscriptions, whose equity falls only when a fee is paid from them. Its mark therefore includes
-// what was charged, and the payment lowers it.
+// Computes a performance fee or a signal provider's share. The share is based on the equity of subscriptions, which falls only
+// when a fee is paid from them. Its high-water mark therefore includes the charged fee, and is lowered on payment.
 FeeResult compute_gain_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit) {
   FeeResult fee{basis.carried};
   if (basis.terms == FeeTermsChange::first) fee.high_water_mark = basis.equity;
@@ -47,7 +48,7 @@ FeeResult compute_gain_fee(const FeeBasis& basis, FeeOccasion occasion, Money un
     fee.charged += whole_units(std::exchange(fee.accrued, {}), unit).whole;
     fee.high_water_mark = basis.equity - fee.charged;
   }
-  // A gain within the hurdle raises the mark too. Otherwise the next period would charge it.
+  // A gain within the hurdle raises the high-water mark too. Otherwise the next period would charge it.
   if (basis.charged_by != 0 && basis.hurdle) return {std::max(fee.high_water_mark, basis.equity - fee.charged), {}, fee.charged};
   if (basis.kind == FactKind::provider_share) fee.high_water_mark += fee.charged;
   return fee;
@@ -55,13 +56,13 @@ FeeResult compute_gain_fee(const FeeBasis& basis, FeeOccasion occasion, Money un
 
 }  // namespace
 
-// Rounding up to 1e-18 keeps a sum that is a whole number of units from being rounded down to one less.
+// Rounds up to 1e-18, so that daily fees whose exact sum is a whole number of currency units do not fall one unit short.
 Money daily_management_fee(Money equity, Ratio yearly_rate) {
   return equity < Money{} ? -scaled(-equity, yearly_rate, Ratio::whole(365), Rounding::down)
                           : scaled(equity, yearly_rate, Ratio::whole(365), Rounding::up);
 }
 
-// It is rounded down for the same reason, because it reduces a fee.
+// A hurdle reduces a fee, so it is rounded down for the same reason that the daily fee is rounded up.
 Money daily_hurdle(Money high_water_mark, Ratio yearly_rate) { return -daily_management_fee(-high_water_mark, yearly_rate); }
 
 FeeResult compute_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit) {

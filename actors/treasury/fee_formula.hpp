@@ -1,4 +1,4 @@
-// One fee as a function of its basis. An assessment and its restatement both use it.
+// The fee formulas: pure functions of a fee's inputs (FeeBasis), shared by assessment and restatement.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 namespace tally {
 
 struct FeeResult {
-  Money high_water_mark{};  // these three as in FeeBalance
+  Money high_water_mark{};  // the first three fields are as in FeeBalance
   Money accrued{};
   Money charged{};
   Money hurdle{};  // FeeHurdle::accrued
@@ -18,10 +18,10 @@ struct FeeResult {
 
 FeeResult compute_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit);
 
-// It has the sign of `equity`.
+// The result has the sign of `equity`.
 Money daily_management_fee(Money equity, Ratio yearly_rate);
 
-// It has the sign of `high_water_mark`.
+// The result has the sign of `high_water_mark`.
 Money daily_hurdle(Money high_water_mark, Ratio yearly_rate);
 
 // The cost that a restatement adds to each past assessment, for readers of the journal. A restating FeeBasisRecorded lists each
@@ -30,8 +30,8 @@ class RestatedFeeCosts {
  public:
   using Visit = std::function<void(const FeeBasis& row, Money cost)>;  // > 0: the investor pays more
 
-  // Takes the events of one restatement in order, and ignores a new assessment. The next FeesAssessed ends the restatement. It
-  // may book a further amount, for days whose rows are no longer kept.
+  // Call with the events of one restatement, in order. A new assessment is ignored. The next FeesAssessed ends the restatement,
+  // and may book an additional amount for days whose rows are no longer kept.
   void take(const FeeBasisRecorded& basis, Money unit, const Visit& visit);
 
  private:

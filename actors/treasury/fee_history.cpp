@@ -42,7 +42,7 @@ void drop_oldest_assessment(FeeHistory& history) {
   history.kept.erase(history.kept.begin());
 }
 
-// A clock of bars is at zero until the first bar, so such an assessment is as old as the first one that has a date.
+// A bar-driven clock reads zero until the first bar. Assessments made before then count as being as old as the first dated one.
 bool has_expired_assessment(const FeeHistory& history, Time now) {
   if (now == Time{}) return false;
   const auto dated = std::ranges::find_if(history.kept, [](const auto& kept) { return kept.second.effective_at != Time{}; });
@@ -59,7 +59,7 @@ void keep_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
   history.newest = std::max(history.newest, std::optional(basis.effective_at));
 }
 
-// The booking of a charge shows its restated amount.
+// Updates the booking of a charged fee to its restated amount.
 void note_restated_charge(BookingRegister& bookings, std::uint64_t assessment, const FeeBasis& row, Money change) {
   if (change == Money{}) return;
   FeeBalance terms{row.investor, row.kind, row.source, row.recipient, row.rate};
@@ -114,7 +114,8 @@ PeriodMark present_mark(const TreasuryState& books, ProductId product) {
   return {product, market.priced_at, market.price.value_or(Price{}), rate_of(books, market.terms.currency)};
 }
 
-// The event shows which periods ended with a charge. The books may have moved on since a day's end, so its amounts count.
+// The event shows which periods ended with a charge. The books may have changed since the end of the day, so the event's amounts
+// take precedence.
 void derive_fee_basis(TreasuryState& state, const FeesAssessed& assessed) {
   FeeAssessment again(state, {assessed.occasion, assessed.effective_at});
   std::map<FeeScope, FeeBalance> results;

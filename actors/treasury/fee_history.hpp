@@ -1,4 +1,4 @@
-// The inputs of recent fee assessments, from which fee_replay.hpp computes them again.
+// The stored inputs of recent fee assessments, from which fee_replay.hpp recomputes them.
 #pragma once
 
 #include "actors/rule_changes.hpp"
@@ -6,22 +6,22 @@
 
 namespace tally {
 
-// Beyond this many rows and marks, the oldest days without a charge keep only their marks. A replay then corrects their
-// management fee in proportion to the change of equity.
+// Beyond this many rows and mark prices, the oldest days without a charge are thinned: they keep only their mark prices. A replay
+// then corrects their management fee in proportion to the change in equity.
 inline constexpr std::size_t fee_accrual_rows_max = 20'000;
 // Beyond this many, or after booking_age_max_ns, the oldest assessments are dropped.
 inline constexpr std::size_t fee_history_rows_max = 250'000;
 
-// Derives the inputs of an assessment that earlier rules made. Call it before the event is folded.
+// Reconstructs the inputs of an assessment made under a rules version that did not record them. Call before applying the event.
 void derive_fee_basis(TreasuryState& state, const FeesAssessed& assessed);
 
-// In the order in which they were made. A day that a value date has added has its place in time.
+// The assessments in the order in which they were made. A day that was added by backdating is placed by its date.
 std::vector<const FeeBasisRecorded*> assessments_in_order(const FeeHistory& history);
 
-// Whether the day has lost its rows.
+// Whether the day's rows were dropped to save space.
 inline bool is_thinned(const FeeBasisRecorded& basis) { return basis.rows.empty() && !basis.backdated; }
 
-// Forgets the days that ended by a wrong clock, and moves all else that is dated after `now` to that time.
+// Called after the clock is set back. Drops the days that end after `now`, and moves all other future timestamps to `now`.
 void drop_future_fees(TreasuryState& state, Time now);
 
 PeriodMark present_mark(const TreasuryState& books, ProductId product);

@@ -5,7 +5,7 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t past_terms_max = 64;  // of one fee
+constexpr std::size_t past_terms_max = 64;  // per fee
 
 FeeLine* find_fee_line(InvestorFees& fees, FactKind kind, SignalSourceId source) {
   const auto line = std::ranges::find_if(

@@ -12,7 +12,7 @@ namespace tally {
 inline constexpr std::size_t fee_terms_max = 100'000;
 
 struct FeeScope {
-  InvestorId investor;  // empty: the default
+  InvestorId investor;  // empty for the account's default terms
   FactKind kind = FactKind::management_fee;
   SignalSourceId source;
   auto operator<=>(const FeeScope&) const = default;
@@ -34,15 +34,15 @@ struct InvestorFees {
 };
 BOOST_DESCRIBE_STRUCT(InvestorFees, (), (lines, payables))
 
-// The recent assessments. fee_history.cpp has their bounds.
+// The recent assessments. The size limits are in fee_history.hpp.
 struct FeeHistory {
   std::uint64_t count = 0;
   std::map<std::uint64_t, FeeBasisRecorded> kept{};
   std::uint64_t size = 0;             // rows and marks in `kept`
-  std::uint64_t accrual_size = 0;     // the part of `size` that only accrues, after `thinned_through`
-  std::uint64_t thinned_through = 0;  // up to this assessment, a day that only accrues has lost its rows
+  std::uint64_t accrual_size = 0;     // the part of `size` in accrual-only assessments after `thinned_through`
+  std::uint64_t thinned_through = 0;  // up to this assessment, the rows of accrual-only days were dropped
   std::optional<Time> newest{};       // the latest effective time
-  std::optional<Time> dropped{};      // the same of those that are no longer kept
+  std::optional<Time> dropped{};      // the latest effective time of a dropped assessment
 };
 BOOST_DESCRIBE_STRUCT(FeeHistory, (), (count, kept, size, accrual_size, thinned_through, newest, dropped))
 
@@ -56,19 +56,19 @@ struct FeeRegister {
   std::map<FeeScope, FeeTerms> terms;
   std::map<InvestorId, InvestorFees> balances;
   Time charged_until;    // fee periods that ended by then have been charged, or are listed in `delayed`
-  KeyFingerprints keys;  // of SetFeeTerms and ChargeFees, each with its content
+  KeyFingerprints keys;  // idempotency keys of SetFeeTerms and ChargeFees, with content digests
   std::map<InvestorId, std::vector<DelayedPeriod>> delayed{};
   FeeHistory history{};
-  std::map<FeeScope, std::vector<DatedTerms>> past_terms{};  // oldest first, and up to the present ones
+  std::map<FeeScope, std::vector<DatedTerms>> past_terms{};  // oldest first, including the current terms
 };
 BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys, delayed, history, past_terms))
 
 constexpr bool is_fee(FactKind kind) { return kind >= FactKind::management_fee && kind <= FactKind::provider_share; }
 
-// The investor's own terms, or else the default; null: neither.
+// The investor's own terms, or else the default terms. Null if neither exists.
 const FeeTerms* fee_terms_of(const FeeRegister& fees, const FeeScope& scope);
 
-const DatedTerms* fee_terms_at(const FeeRegister& fees, const FeeScope& scope, Time at);  // the same in the past
+const DatedTerms* fee_terms_at(const FeeRegister& fees, const FeeScope& scope, Time at);  // likewise, as of `at`
 
 // A provider's share applies first, then the management fee, and then the performance fee.
 constexpr int fee_rank(FactKind kind) { return kind == FactKind::provider_share ? 0 : static_cast<int>(kind); }
@@ -79,9 +79,8 @@ const FeeBalance* fee_balance_of(const FeeRegister& fees, const FeeScope& scope)
 std::uint32_t fee_terms_digest(const std::vector<FeeTerms>& terms);
 std::uint32_t fee_charge_digest(InvestorId named);
 
-// Money that enters or leaves what a high-water mark measures, and is not a gain or a loss. `scope` names the fee. An amount that
-// enters raises the mark. One that leaves lowers it in proportion at the next assessment, or at once by its size if it is
-// `internal`.
+// Adjusts the high-water mark of the fee `scope` for a cash flow that is not a gain or a loss. An inflow raises the mark by its
+// amount. An outflow lowers it pro rata at the next assessment, or at once by its amount if the flow is `internal`.
 void record_fee_flow(FeeRegister& fees, const FeeScope& scope, Money amount, bool internal);
 
 void record_fee_terms(FeeRegister& fees, const FeeTermsSet& set);

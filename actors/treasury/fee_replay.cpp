@@ -14,20 +14,21 @@ namespace {
 // The change of one investor's equity at one assessment, before their own fees.
 struct EquityChange {
   Money total{};
-  Money flows{};  // the part that is no gain
+  Money flows{};  // the part that is a cash flow, not P&L
   std::map<SignalSourceId, Money> by_source{};
 };
 
-// The differences that the assessments so far have made for one investor.
+// One investor's differences between the replayed and the recorded assessments so far. A thinned day is one whose rows were
+// dropped (fee_history.hpp).
 struct ReplayedPayer {
   std::map<FeeScope, FeeCorrection> fees{};
-  std::map<FeeScope, Money> payables{};  // of the accruals, in whole units
-  Money equity_days{};                   // the sum over the days without rows, until the next row gives their rate
-  std::int64_t days = 0;                 // their number
-  std::int64_t revised_days = 0;         // of those, the ones after FeeRevision::from
-  Money accrued_before{};                // the recorded management fee before them
-  Time performance_at{INT64_MIN};        // of the last row of the performance fee
-  std::int64_t revised_hurdle_days = 0;  // as `revised_days`, since that row
+  std::map<FeeScope, Money> payables{};  // change in accrued fees, in whole currency units
+  Money equity_days{};                   // equity changes summed over thinned days, until the next row supplies the rate
+  std::int64_t days = 0;                 // the number of those thinned days
+  std::int64_t revised_days = 0;         // how many of them end after FeeRevision::from
+  Money accrued_before{};                // the recorded management fee before those days
+  Time performance_at{INT64_MIN};        // time of the last performance fee row
+  std::int64_t revised_hurdle_days = 0;  // like `revised_days`, but counted since that row
 };
 
 class FeeReplay {
@@ -39,7 +40,7 @@ class FeeReplay {
     for (const auto& [scope, fee] : news.reversed->fees) payers_.try_emplace(scope.investor);
     reversed_serial_ = state.bookings.serials.at(news.reversed->id);
     if (news.reversed->id.kind != BookingKind::fee) return;
-    // The end of a period has also restarted the hurdles of those who paid nothing.
+    // The period's end also reset the hurdles of investors who paid no fee.
     for (const auto& [number, basis] : state.fees.history.kept)
       for (const FeeBasis& row : basis.rows)
         if (row.hurdle && row.charged_by == news.reversed->assessment) payers_.try_emplace(row.investor);
@@ -93,23 +94,24 @@ class FeeReplay {
 
   void replay_row(const FeeBasisRecorded& basis, const FeeBasis& row, EquityChange& equity, ReplayedPayer& payer,
                   FeeBasisRecorded& changed) {
-    FeeBasis again = shifted(row, equity, payer);
-    change_charges(basis, again);
+    FeeBasis replayed = shifted(row, equity, payer);
+    change_charges(basis, replayed);
     if (news_.revision.payers.contains(row.investor)) {
-      news_.revision.revise(basis, again);
-      if (again.charged_by != 0 || again.outflow != Money{} || again.terms != FeeTermsChange::none) changed.only_accrues = false;
+      news_.revision.revise(basis, replayed);
+      if (replayed.charged_by != 0 || replayed.outflow != Money{} || replayed.terms != FeeTermsChange::none)
+        changed.only_accrues = false;
     }
-    if (row.kind == FactKind::management_fee) add_thinned_days(basis, row, again, payer);
-    if (row.kind == FactKind::performance_fee) settle_hurdle(basis, row, again, payer);
-    const Money cost = compare(row, again, basis.occasion, equity.flows, payer);
-    if (cost != Money{} && news_.released.empty()) earned_[again.recipient] += cost;
-    if (again != row || cost != Money{}) changed.rows.insert(changed.rows.end(), {row, again});
+    if (row.kind == FactKind::management_fee) add_thinned_days(basis, row, replayed, payer);
+    if (row.kind == FactKind::performance_fee) settle_hurdle(basis, row, replayed, payer);
+    const Money cost = compare(row, replayed, basis.occasion, equity.flows, payer);
+    if (cost != Money{} && news_.released.empty()) earned_[replayed.recipient] += cost;
+    if (replayed != row || cost != Money{}) changed.rows.insert(changed.rows.end(), {row, replayed});
   }
 
   // ---- equity
 
-  // On a clock of bars, many things share one instant. A day ends before them all, and a backdated fact comes next. A day that
-  // waited for its marks is assessed without the money that was withdrawn meanwhile.
+  // On a bar-driven clock, many events share a timestamp. The end of a day comes first, then a backdated fact, then the rest. A
+  // day that waited for its closing marks is assessed without the money that was withdrawn meanwhile.
   bool precedes(const accounting::DatedChange& change, const FeeBasisRecorded& basis) const {
     if (change.cause == ChangeCause::transfer && news_.dated) return change.at < basis.effective_at;
     const bool was_booked = news_.reversed && basis.bookings >= reversed_serial_;
@@ -125,7 +127,7 @@ class FeeReplay {
     return accounting::past_value(mark, market.terms.currency, balance, position, market.multiplier);
   }
 
-  // A product that had no price at the time has its present one.
+  // Falls back to the current price if the product had no price at the time.
   PeriodMark mark_at(const FeeBasisRecorded& basis, const std::vector<PeriodMark>& repriced, ProductId product) const {
     for (const std::vector<PeriodMark>* marks : {&repriced, &basis.marks})
       if (const auto found = std::ranges::find(*marks, product, &PeriodMark::product); found != marks->end()) return *found;
@@ -157,8 +159,8 @@ class FeeReplay {
     }
   }
 
-  // Valued at an older price, a fill would show a gain or a loss that nobody has had. At a day's end, a price with the fill's own
-  // timestamp is older too: it is the close of the bar before the one at whose open the order was filled.
+  // A fill valued at an older price would show a spurious gain or loss. At the end of a day, a price with the fill's own
+  // timestamp is older too: the order filled at a bar's open, and the price is the previous bar's close.
   bool is_unpriced_fill(const accounting::DatedChange& change, const FeeBasisRecorded& basis,
                         const std::vector<PeriodMark>& repriced) const {
     if (change.cause != ChangeCause::fill) return false;
@@ -202,20 +204,20 @@ class FeeReplay {
     return row;
   }
 
-  // The management fee of the days without rows changes in proportion to their equity and to the rate.
-  void add_thinned_days(const FeeBasisRecorded& basis, const FeeBasis& row, FeeBasis& again, ReplayedPayer& payer) const {
-    if (again.terms == FeeTermsChange::none) again.carried += daily_management_fee(payer.equity_days, again.rate);
+  // The management fee of thinned days changes in proportion to their equity and to the rate.
+  void add_thinned_days(const FeeBasisRecorded& basis, const FeeBasis& row, FeeBasis& replayed, ReplayedPayer& payer) const {
+    if (replayed.terms == FeeTermsChange::none) replayed.carried += daily_management_fee(payer.equity_days, replayed.rate);
     if (payer.revised_days > 0 && row.rate > Ratio{}) {
       const Money revised =
           Money::from_units(prorated_units((row.carried - payer.accrued_before).units(), payer.revised_days, payer.days));
-      again.carried += prorated(revised, again.rate - row.rate, row.rate);
+      replayed.carried += prorated(revised, replayed.rate - row.rate, row.rate);
     }
     payer.equity_days = {};
     payer.days = payer.revised_days = 0;
     payer.accrued_before = compute_fee(row, basis.occasion, state_.minimum_unit).accrued;
   }
 
-  // The hurdle of a day without rows changes in proportion to the high-water mark.
+  // The hurdle of a thinned day changes in proportion to the high-water mark.
   void add_thinned_hurdle(Time day_end, InvestorId investor, Money flows, ReplayedPayer& payer) const {
     const FeeScope scope{investor, FactKind::performance_fee, {}};
     const DatedTerms* dated = fee_terms_at(state_.fees, scope, day_end + -1);
@@ -226,13 +228,13 @@ class FeeReplay {
     payer.revised_hurdle_days += day_end > news_.revision.from ? 1 : 0;
   }
 
-  // If a revision stops the hurdle's accrual, that applies to the preceding days without rows too.
-  static void settle_hurdle(const FeeBasisRecorded& basis, const FeeBasis& row, FeeBasis& again, ReplayedPayer& payer) {
+  // If a revision stops the hurdle's accrual, that applies to the preceding thinned days too.
+  static void settle_hurdle(const FeeBasisRecorded& basis, const FeeBasis& row, FeeBasis& replayed, ReplayedPayer& payer) {
     payer.performance_at = basis.effective_at;
     const std::int64_t days = std::exchange(payer.revised_hurdle_days, 0);
-    if (!again.hurdle || again.hurdle->rate > Ratio{}) return;
-    if (!row.hurdle) return again.hurdle.reset();
-    again.hurdle->carried -= Money::from_units(daily_hurdle(again.carried, row.hurdle->rate).units() * days);
+    if (!replayed.hurdle || replayed.hurdle->rate > Ratio{}) return;
+    if (!row.hurdle) return replayed.hurdle.reset();
+    replayed.hurdle->carried -= Money::from_units(daily_hurdle(replayed.carried, row.hurdle->rate).units() * days);
   }
 
   bool is_released(const FeeBasisRecorded& basis, const FeeBasis& row) const {
@@ -250,7 +252,7 @@ class FeeReplay {
     if (row.charged_by == reversed->assessment && (reversed->id.kind == BookingKind::fee || basis.occasion == FeeOccasion::flow))
       row.charged_by = 0;
     if (basis.assessment == reversed->assessment && row.kind == FactKind::performance_fee) {
-      // A withdrawal with a value date may have joined this one's row.
+      // The row's outflow may also include a backdated withdrawal, which must stay.
       const bool is_withdrawal = dates_flows_for_fees(state_.rules) && reversed->id.kind == BookingKind::withdrawal;
       const Money own = is_withdrawal ? std::min(row.outflow, -reversed->rows.begin()->second.amount) : row.outflow;
       row.carried -= own;
@@ -265,15 +267,15 @@ class FeeReplay {
   }
 
   // Returns the change of this assessment's cost.
-  Money compare(const FeeBasis& row, const FeeBasis& again, FeeOccasion occasion, Money flows, ReplayedPayer& payer) const {
+  Money compare(const FeeBasis& row, const FeeBasis& replayed, FeeOccasion occasion, Money flows, ReplayedPayer& payer) const {
     const Money unit = state_.minimum_unit;
-    const FeeResult was = compute_fee(row, occasion, unit), is = compute_fee(again, occasion, unit);
+    const FeeResult was = compute_fee(row, occasion, unit), is = compute_fee(replayed, occasion, unit);
     const FeeScope scope{row.investor, row.kind, row.source};
     FeeCorrection& fee = payer.fees[scope];
     fee.high_water_mark = is.high_water_mark - was.high_water_mark - (row.kind == FactKind::performance_fee ? flows : Money{});
     fee.accrued = is.accrued - was.accrued;
     fee.hurdle = is.hurdle - was.hurdle;
-    fee.charged[again.recipient] += is.charged - was.charged;
+    fee.charged[replayed.recipient] += is.charged - was.charged;
     const Money payable = whole_units(is.accrued, unit).whole - whole_units(was.accrued, unit).whole;
     return is.charged - was.charged + payable - std::exchange(payer.payables[scope], payable);
   }
@@ -282,7 +284,7 @@ class FeeReplay {
   const FeeNews& news_;
   std::uint64_t reversed_serial_ = 0;
   std::map<InvestorId, ReplayedPayer> payers_;
-  std::map<InvestorId, Money> earned_;  // by recipient, who may pay fees too
+  std::map<InvestorId, Money> earned_;  // change in earned fees by recipient, who may pay fees too
 };
 
 }  // namespace

@@ -12,7 +12,7 @@
 namespace tally {
 namespace {
 
-// A late split or spin-off converts the prices from before it that were still in use afterwards.
+// A late split or spin-off adjusts the earlier prices that were still in use after its effective time.
 void add_converted_prices(const TreasuryState& state, const PositionsConverted& event, FeeNews& news) {
   const auto record = state.facts.records.find(event.fact);
   if (event.reversal || record == state.facts.records.end() || !record->second.holders) return;
@@ -26,7 +26,7 @@ void add_converted_prices(const TreasuryState& state, const PositionsConverted& 
   news.prices.push_back({event.product, convert, *record->second.holders});
 }
 
-// The prices that a reversed fact had set or converted become those from before it.
+// Restores the prices that a reversed corporate action had set or adjusted.
 void add_restored_prices(const TreasuryState& state, const Booking& booking, FeeNews& news) {
   if (booking.marks.empty() || !state.facts.records.contains(booking.id.number)) return;
   const AccountFact& fact = state.facts.records.at(booking.id.number).fact;
@@ -54,7 +54,7 @@ bool changes_fee_basis(const accounting::DatedChange& change, const FeeNews& new
   return change.quantity != Quantity{} || change.cash + change.unpaid != Money{};
 }
 
-// The cash that each place has paid for the restated assessments.
+// The cash that each subscription, or the unallotted cash, has paid for the restated assessments.
 std::map<CashPlace, Money> refundable_payments(const TreasuryState& state, std::uint64_t first, const Booking* reversed) {
   if (reversed && reversed->assessment != 0) return reversed->fees_paid;
   std::map<CashPlace, Money> paid;
@@ -64,7 +64,7 @@ std::map<CashPlace, Money> refundable_payments(const TreasuryState& state, std::
   return paid;
 }
 
-// Every fee and high-water mark of the investor stems from the opening balance.
+// Reversing an opening balance clears the investor's accrued fees and high-water marks, because they all derive from it.
 RestatedFees without_opening(const TreasuryState& state, InvestorId investor) {
   RestatedFees restated;
   if (const auto fees = state.fees.balances.find(investor); fees != state.fees.balances.end())

@@ -1,4 +1,4 @@
-// The correction of fees and high-water marks after late news or a reversal.
+// The correction of fees and high-water marks after a backdated booking or a reversal.
 #pragma once
 
 #include <span>
@@ -8,7 +8,8 @@
 
 namespace tally {
 
-// `reversed` is null for late news, and must not refer into the draft's state. The conversions must outlive the result.
+// `reversed` is null unless a booking is being reversed, and must not point into the draft's state. `conversions` must outlive
+// the result.
 std::vector<Repricing> changed_prices(const TreasuryState& state, std::span<const PositionsConverted> conversions,
                                       const Booking* reversed);
 
@@ -18,10 +19,10 @@ void restate_fees(FeeNews news, const std::optional<InvestorLedgerUpdated>& flow
 // Emits the restated inputs, and the fees' differences as one assessment.
 void book_restated_fees(RestatedFees restated, const Booking* reversed, TreasuryDraft& draft);
 
-// The effect that a reversal would have, apart from the facts that depend on the booking.
+// The effect on fees of reversing the booking, ignoring any facts that depend on it.
 RestatedFees fees_without(const TreasuryState& state, const Booking& booking);
 
-// The same for a withdrawal with a value date.
+// The effect on fees of booking a backdated withdrawal.
 RestatedFees fees_with_withdrawal(const TreasuryState& state, InvestorId investor, Time value_at, Money amount);
 
 }  // namespace tally

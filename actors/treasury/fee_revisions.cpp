@@ -20,7 +20,7 @@ struct FlowSums {
   bool imports_loss = false;
 };
 
-std::map<InvestorId, FlowBookings> standing_flows(const TreasuryState& state) {
+std::map<InvestorId, FlowBookings> unreversed_flows(const TreasuryState& state) {
   std::map<InvestorId, FlowBookings> flows;
   for (const auto& [serial, booking] : state.bookings.kept)
     if (is_flow(booking.id.kind) && !booking.reversed_by)
@@ -40,7 +40,7 @@ FlowSums flows_before(const FlowBookings& flows, const FeeBasisRecorded& basis) 
   return sums;
 }
 
-// Gives rows the terms of their time, and adds the rows of fees that were not assessed then.
+// Applies to each row the fee terms in force at its time, and adds rows for fees that were not assessed then.
 class PastTerms {
  public:
   PastTerms(const TreasuryState& state, Time from, std::optional<PastEquities> equities, bool changes_periods)
@@ -48,7 +48,7 @@ class PastTerms {
         from_(from),
         equities_(std::move(equities)),
         changes_periods_(changes_periods),
-        flows_(standing_flows(state)) {}
+        flows_(unreversed_flows(state)) {}
 
   void complete(const FeeBasisRecorded& basis, InvestorId investor, std::vector<FeeBasis>& rows) {
     const std::optional<Money> equity = basis.effective_at < from_ ? std::nullopt : equity_at(basis, investor, rows);
@@ -59,7 +59,8 @@ class PastTerms {
       if (!dated || std::ranges::count(rows, kind, &FeeBasis::kind) > 0 || !fee_balance_of(state_.fees, scope)) continue;
       Chain& chain = chains_[scope];
       const bool has_joined = *equity != Money{} || flows_before(flows_[investor], basis).deposits != Money{};
-      if (chain.mark && !chain.was_added && !equities_) continue;  // a deposit has no equity for a gap between recorded rows
+      // A backdated deposit supplies no equity to fill a gap between recorded rows.
+      if (chain.mark && !chain.was_added && !equities_) continue;
       if (!chain.was_added && (!has_joined || rate_for(investor, dated) == Ratio{})) continue;
       chain.is_added = true;
       rows.insert(std::ranges::find(rows, FactKind::performance_fee, &FeeBasis::kind),
@@ -75,7 +76,7 @@ class PastTerms {
     if (row.kind == FactKind::performance_fee && (chain.is_added || chain.was_added)) {
       row.carried = chain.mark.value_or(Money{}) + flows.deposits - chain.flows.deposits;
       row.outflow = std::max(flows.withdrawals - chain.flows.withdrawals, Money{});
-      // The first terms start from the equity, unless the investor joins under them.
+      // A fee's first terms set the high-water mark to the equity, unless the investor joined while they were in force.
       if (!chain.mark &&
           fee_terms_at(state_.fees, {row.investor, row.kind, {}}, basis.effective_at)->since >= basis.effective_at) {
         row.carried -= std::exchange(row.outflow, {});
@@ -86,12 +87,12 @@ class PastTerms {
   }
 
  private:
-  // One fee's previous row.
+  // The state carried over from a fee's previous row.
   struct Chain {
-    std::optional<Money> mark{};  // none: it has had no row
+    std::optional<Money> mark{};  // the high-water mark; empty before the first row
     FlowSums flows{};
     bool was_added = false;
-    bool is_added = false;  // the row that is revised next
+    bool is_added = false;  // complete() added the row that is revised next
   };
 
   static Ratio rate_for(InvestorId investor, const DatedTerms* dated) {
@@ -105,7 +106,7 @@ class PastTerms {
     return hurdle;
   }
 
-  // Each of the manager's fees gives the equity for the other.
+  // The equity for a missing management or performance fee row is derived from the other fee's row, if that exists.
   std::optional<Money> equity_at(const FeeBasisRecorded& basis, InvestorId investor, const std::vector<FeeBasis>& rows) {
     for (const FeeBasis& row : rows) {
       if (row.kind == FactKind::performance_fee) return row.equity;
@@ -148,7 +149,7 @@ class PastTerms {
 
   const TreasuryState& state_;
   Time from_;
-  std::optional<PastEquities> equities_;  // none: the terms are unchanged
+  std::optional<PastEquities> equities_;  // empty if the terms are unchanged
   bool changes_periods_;
   std::map<InvestorId, FlowBookings> flows_;
   std::map<FeeScope, Chain> chains_;
@@ -170,7 +171,8 @@ FeeRevision dated_deposit_revision(const TreasuryState& state, InvestorId invest
   return past_terms_revision({investor}, value_at, {state, value_at + 1, std::nullopt, false});
 }
 
-// The replay has moved the mark by the whole amount, as for a deposit. That is right if the fee only begins afterwards.
+// The replay has already moved the high-water mark by the whole amount, as for a deposit. That is correct only if the fee starts
+// after the withdrawal. Otherwise the amount becomes an outflow, which lowers the mark pro rata.
 FeeRevision dated_withdrawal_revision(const TreasuryState& state, InvestorId investor, Time value_at, Money amount) {
   FeeRevision revision{.payers = {investor}, .withdrawn_at = value_at};
   revision.revise = [value_at, amount, unit = state.minimum_unit](const FeeBasisRecorded& basis, FeeBasis& row) mutable {
@@ -186,7 +188,7 @@ FeeRevision dated_withdrawal_revision(const TreasuryState& state, InvestorId inv
 
 FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee) {
   FeeRevision revision;
-  std::map<InvestorId, std::set<std::uint64_t>> uncharged, charged;  // assessments
+  std::map<InvestorId, std::set<std::uint64_t>> uncharged, charged;  // assessment numbers
   for (const FeeBasisRecorded* basis : assessments_in_order(state.fees.history))
     for (const FeeBasis& row : basis->rows) {
       if (row.kind != FactKind::management_fee || !fee.fees.contains({row.investor, row.kind, {}})) continue;
@@ -202,7 +204,8 @@ FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee
   return revision;
 }
 
-// The assessment of the opening deposit precedes the imported mark. If the first terms came later, they began without one.
+// The opening deposit is assessed before the high-water mark is imported. If the first fee terms came later, they started without
+// an imported mark.
 FeeRevision opening_mark_revision(const TreasuryState& state, const Booking& opening, Money change) {
   const auto revise = [&state, serial = state.bookings.serials.at(opening.id), change](const FeeBasisRecorded& basis,
                                                                                        FeeBasis& row) mutable {
@@ -230,7 +233,7 @@ FeeRevision set_back_revision(const TreasuryState& state, Time now) {
 }
 
 Money mark_from_flows(const TreasuryState& state, InvestorId investor, const FeeBasisRecorded& basis) {
-  const FlowSums sums = flows_before(standing_flows(state)[investor], basis);
+  const FlowSums sums = flows_before(unreversed_flows(state)[investor], basis);
   return sums.deposits - sums.withdrawals;
 }
 

@@ -1,31 +1,31 @@
-// The ways in which value dates and corrections change the inputs of past fee assessments. fee_replay.hpp applies them.
+// Revisions of the inputs of past fee assessments, caused by backdating and corrections. fee_replay.hpp applies them.
 //
-// Each result refers to `state`, and serves one replay.
+// Each returned FeeRevision holds a reference to `state`, and can be used for only one replay.
 #pragma once
 
 #include "actors/treasury/fee_replay.hpp"
 
 namespace tally {
 
-// Equity before the manager's fees, by the end of a day.
+// Each investor's equity before the manager's fees, keyed by end of day.
 using PastEquities = std::map<Time, std::map<InvestorId, Money>>;
 
-// Applies the terms that begin at `from`. `equities` serves the days on which an investor had no fee.
+// Applies the terms that begin at `from`. `equities` is used for the days on which an investor had no fee.
 FeeRevision dated_terms_revision(const TreasuryState& state, std::set<InvestorId> payers, Time from, PastEquities equities,
                                  bool changes_periods);
 
 // A new investor pays the fees of the days since the deposit.
 FeeRevision dated_deposit_revision(const TreasuryState& state, InvestorId investor, Time value_at);
 
-// The withdrawal counts at the first assessment after its value date. A negative amount takes it back.
+// The withdrawal counts at the first assessment after its value date. A negative amount reverses it.
 FeeRevision dated_withdrawal_revision(const TreasuryState& state, InvestorId investor, Time value_at, Money amount);
 
-// A management fee that is reversed accrues again at the present rate, which cannot be higher.
+// A reversed management fee accrues again at the lower of its original rate and the current rate.
 FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee);
 
 FeeRevision opening_mark_revision(const TreasuryState& state, const Booking& opening, Money change);
 
-// The days after `now` accrue nothing, and end no fee period.
+// Used after the clock is set back: the days after `now` accrue nothing and end no fee period.
 FeeRevision set_back_revision(const TreasuryState& state, Time now);
 
 // Deposits less withdrawals before an assessment. An opening balance counts with its high-water mark.

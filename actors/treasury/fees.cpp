@@ -12,7 +12,8 @@
 namespace tally {
 namespace {
 
-constexpr Ratio management_rate_max = Ratio::from_units(200'000'000);  // 20 % a year; more is a mistaken percentage
+// 20 % a year; a higher rate is probably a percentage typed as a fraction.
+constexpr Ratio management_rate_max = Ratio::from_units(200'000'000);
 
 FactRefusal invalid_terms(std::string reason) { return {Code::FEE_TERMS_INVALID, std::move(reason)}; }
 
@@ -50,7 +51,7 @@ std::optional<FactRefusal> check_terms(const TreasuryState& state, const FeeTerm
   return std::nullopt;
 }
 
-// The terms that will replace those of a balance; null: it keeps them.
+// The terms that will replace a balance's current terms, or null if they are unchanged.
 const FeeTerms* replacement_for(const TreasuryState& state, const SetFeeTerms& command, const FeeBalance& balance) {
   const FeeScope scope{balance.investor, balance.kind, balance.source};
   const FeeTerms* next = nullptr;
@@ -79,7 +80,7 @@ void add_investors(const TreasuryState& state, const std::vector<FeeTerms>& term
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
 }
 
-// A fee stays owed to the recipient who earned it, and a balance has only one.
+// The recipient cannot change while a fee is due: the fee stays owed to the recipient who earned it, and a balance has only one.
 std::optional<FactRefusal> check_recipients(const TreasuryState& state, const SetFeeTerms& command,
                                             const FeeAssessment& closing) {
   std::map<FeeScope, FeeBalance> balances;
@@ -116,7 +117,8 @@ void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool 
   begin_fee_terms({command.key, command.by, command.terms, draft.now()}, draft);
 }
 
-// A group moves its capital into a member at each entry and out at each exit. Only a first allotment needs an assessment.
+// A group (subscriptions that share a capital pool) moves capital into a member at each entry and out at each exit. Only its
+// first allotment needs an assessment.
 void assess_capital_move(const TreasuryState& state, InvestorId investor, SubscriptionId subscription, TreasuryDraft& draft) {
   if (state.fees.terms.empty() || !state.subscription_index.contains(subscription)) return;
   const SubscriptionBook& book = state.book_of(subscription);
@@ -167,7 +169,7 @@ void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft) {
   opening.emit(draft);
 }
 
-// Nothing has checked the prices, so delayed periods keep waiting.
+// The prices have not been validated, so the investor is marked as doubted and delayed periods stay uncharged.
 void assess_fees_now(InvestorId investor, TreasuryDraft& draft) {
   FeeAssessment assessment(draft.state(), {.effective_at = draft.now(), .doubted = {investor}});
   assessment.add(investor);
@@ -175,7 +177,7 @@ void assess_fees_now(InvestorId investor, TreasuryDraft& draft) {
 }
 
 void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
-  // The terms were set before a clock of bars began.
+  // On a bar-driven clock, the terms may have been set before the first bar, while the clock read zero.
   const bool is_first_day = state.fees.charged_until.ns < ns_per_day && (day_end > Time{} || !trades_before_1970(state.rules));
   const std::int64_t month = month_number(state, day_end);
   const std::int64_t charged_month = month_number(state, is_first_day ? day_end + -1 : state.fees.charged_until);
