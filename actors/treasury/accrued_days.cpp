@@ -13,7 +13,8 @@ namespace {
 constexpr std::size_t accrued_rows_max = 150'000;
 constexpr std::size_t accrued_days_min = 93;
 constexpr std::size_t days_between_row_counts = 16;
-constexpr std::int64_t ended_mark_age_ns = 7 * ns_per_day;  // the reversal of a settlement restores the price in these marks
+// Marks of a settled product are kept this long, because reversing the settlement restores their price.
+constexpr std::int64_t ended_mark_age_ns = 7 * ns_per_day;
 
 using VisitAmounts = std::function<void(const AccrualKey&, const std::vector<FactHolder>&)>;
 
@@ -37,7 +38,7 @@ void compute_accruals(const TreasuryState& books, const VisitAmounts& visit) {
   }
 }
 
-// Cash in the account's currency bears interest wherever the investor keeps it.
+// Cash in the account's currency is summed per investor, because it bears interest whichever subscription holds it.
 void add_balance_rows(const accounting::DatedChange& change, std::vector<PeriodChange>& rows) {
   if (change.quantity != Quantity{})
     rows.push_back({0, 0, change.investor, change.subscription, change.product, {}, change.quantity});
@@ -52,7 +53,7 @@ void add_balance_rows(const accounting::DatedChange& change, std::vector<PeriodC
                     change.cash});
 }
 
-// Leaves one row for each balance, and none for zero.
+// Merges `more` into `rows`, leaving one row per non-zero balance.
 void merge_balance_rows(std::vector<PeriodChange>& rows, const std::vector<PeriodChange>& more, bool subtracts = false) {
   std::map<std::tuple<InvestorId, SubscriptionId, ProductId, std::string>, PeriodChange> sums;
   const auto add = [&](PeriodChange row, bool negated) {
@@ -104,7 +105,8 @@ AccruedDay ended_day(const TreasuryState& books, Time end) {
   return day;
 }
 
-// A month that earlier rules have begun to accrue is finished in their way.
+// Whether to record the day in the accrual ledger. A month that began accruing under an earlier rules version finishes without
+// it.
 bool records_ended_day(const TreasuryState& books) {
   const auto has_rate = [](const auto& market) { return market.second.terms.borrow_rate.has_value(); };
   return keeps_accrued_days(books.rules) &&
@@ -144,7 +146,7 @@ void keep_accrued_day(TreasuryState& state, const AccruedDay& day) {
 
 }  // namespace
 
-// Each holder's accruals are one receivable or one payable, whichever their sum is.
+// Each holder's accruals are netted into one receivable or one payable, depending on the sign of their sum.
 void add_open_accruals(const TreasuryState& state, const AccrualKey& key, Time at, const std::vector<FactHolder>& amounts,
                        TreasuryDraft& draft) {
   const auto open = state.facts.accruals.find(key);

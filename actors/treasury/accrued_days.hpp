@@ -1,6 +1,7 @@
-// Daily interest and borrow fees, and the dated ledger of the balances, prices and rates from which each day was computed.
+// Daily accrual of interest and borrow fees, and the ledger of the balances, prices and rates that each day was computed from.
 //
-// One function computes a day, whether it has just ended or a late change has reached it. postings.hpp books the results.
+// The same function computes a day that has just ended and recomputes a day after a backdated change. postings.hpp books the
+// results.
 #pragma once
 
 #include "actors/treasury/cost_shares.hpp"
@@ -9,25 +10,25 @@
 
 namespace tally {
 
-using AccrualsByDay = std::map<Time, std::vector<FactHolder>>;  // the weights are amounts
+using AccrualsByDay = std::map<Time, std::vector<FactHolder>>;  // each holder's `weight` is the accrued amount
 using AccruedAmounts = std::map<AccrualKey, AccrualsByDay>;
 
-// Accrues a day that has ended. `books` are those at its end.
+// Accrues a day that has ended. `books` is the state at the end of that day.
 void accrue_holding_costs(const TreasuryState& books, Time day_end, TreasuryDraft& draft);
 
 // Adds the holders' weights to the accruals of the present month.
 void add_open_accruals(const TreasuryState& state, const AccrualKey& key, Time at, const std::vector<FactHolder>& amounts,
                        TreasuryDraft& draft);
 
-// The kept days that end after `from`, and by `to`. `state` must outlive the first result.
+// The books and the accruals of the recorded days that end in (from, to]. `state` must outlive the result of kept_days().
 DailyBooks kept_days(const TreasuryState& state, Time from, Time to);
 AccruedAmounts accrued_amounts(const TreasuryState& state, Time from, Time to = Time{INT64_MAX});
 
-// The ledger's changes for late news. It has no days if none is affected.
+// Returns the ledger updates for backdated changes and price corrections. The result has no days if no day is affected.
 AccrualsRecorded late_days(const TreasuryState& state, std::span<const accounting::DatedChange> changes,
                            std::span<const Repricing> prices, Time now);
 
-// Accruals from before this time cannot be computed again; none: all can.
+// Accruals from before the returned time cannot be recomputed. Empty if all accruals can.
 std::optional<Time> accruals_fixed_until(const TreasuryState& state, Time now);
 
 }  // namespace tally

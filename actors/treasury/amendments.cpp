@@ -23,7 +23,7 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t value_day_max = 100'000;           // days from 1970 whose time fits
+constexpr std::int64_t value_day_max = 100'000;           // days since 1970; keeps the date within the range of Time
 constexpr std::int64_t same_payment_ns = 7 * ns_per_day;  // a bank takes up to five working days
 
 std::optional<FactRefusal> check_value_date(const TreasuryState& state, const BooksAmended& event) {
@@ -38,7 +38,8 @@ std::optional<FactRefusal> check_value_date(const TreasuryState& state, const Bo
                                                 " cannot be computed again. Give that date or a later one"};
 }
 
-// Missing cash is no obstacle, because the withdrawal may explain it. Income that it leaves in doubt is held back.
+// Applies the payout checks, except that missing cash does not block: the withdrawal may explain it. Income that remains
+// unconfirmed is held back.
 std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorIndex investor, Time now) {
   if (awaited_cash_check(state, 0))
     return FactRefusal{payout_rule::reconciliation_pending,
@@ -48,7 +49,7 @@ std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorI
   return FactRefusal{hold->rule, hold->reason};
 }
 
-// The money must have been the investor's on its value date. `own` is the same withdrawal under another date.
+// The investor must have owned the money on the value date. If a withdrawal is moved to another date, `own` is its amount.
 std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& state, const BooksAmended& event, Money own) {
   const std::string name(event.investor.text());
   const auto index = state.account_index.find(event.investor);
@@ -89,8 +90,8 @@ bool completes_waiting_payout(const TreasuryState& state, const BooksAmended& ev
          payout->second.request.amount == -event.amount;
 }
 
-// The payment may be in the books already, as a confirmed announcement or as a payout. Missing cash proves a second payout if the
-// first is posted.
+// Rejects a payment that seems to be booked already, as a confirmed announcement or as a payout. If the earlier payout is
+// confirmed and cash is still missing, this is a genuine second payout.
 std::optional<FactRefusal> check_is_new_payment(const TreasuryState& state, const BooksAmended& event) {
   if (!denies_duplicate_deposits(state.rules) || is_another_payment(event.key) || completes_waiting_payout(state, event))
     return std::nullopt;
@@ -125,7 +126,8 @@ std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const Bo
   return invalid_amendment("the investor's cash would be out of range. Check the amount");
 }
 
-// The assessment ends the investor's fee history before the flow, so that a replay reaches the present.
+// Books a backdated deposit or withdrawal. The extra fee assessment extends the investor's fee history to the present, so that
+// the fee replay covers the whole period.
 void book_dated_flow(BooksAmended event, TreasuryDraft& draft) {
   if (event.value_at == event.at) event.value_at.reset();
   draft(event);
@@ -165,7 +167,7 @@ std::optional<FactRefusal> plan_rebooking(const TreasuryState& state, const Amen
     return invalid_amendment(booking_name(id) +
                              " has not been sent. Reverse it and request the right one, or record its payment first");
   if (command.date.empty()) event.value_at = std::min(booking->value_at.value_or(booking->at), event.at);
-  // A clock of bars is at zero until the first bar.
+  // A bar-driven clock reads zero until the first bar.
   if (event.value_at == Time{} && event.at.ns > booking_age_max_ns)
     event.value_at = start_of_day(state, event.at + -booking_age_max_ns);
   event.amount = row.amount;

@@ -9,7 +9,7 @@
 
 namespace tally {
 
-// A valid amendment. `book` refers to the command.
+// A validated amendment. `book` holds a reference to the command, which must outlive it.
 struct AmendmentPlan {
   BooksAmended event;
   std::function<void(const BooksAmended&, TreasuryDraft&)> book{};
@@ -23,14 +23,14 @@ std::uint32_t amendment_digest(const AmendBooks& command);
 // The key of the reversal that belongs to a rebooking.
 IdempotencyKey rebooking_key(const IdempotencyKey& key);
 
-// The start of the command's date; none if it is no date.
+// The start of the command's value date. Empty if the date is invalid.
 std::optional<Time> value_time_of(const TreasuryState& state, const AmendBooks& command);
 
 FactRefusal invalid_amendment(std::string reason);
 
 // fee_dates.cpp
 std::optional<FactRefusal> plan_dated_terms(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan);
-// Gives the fee history the days from `from` on that had no assessment. `marks` has their prices, if they matter.
+// Adds the days since `from` that had no fee assessment to the fee history. `marks` holds their prices, if prices are needed.
 void add_missing_fee_days(Time from, const std::map<Time, std::vector<PeriodMark>>& marks, TreasuryDraft& draft);
 
 // opening_correction.cpp

@@ -1,15 +1,15 @@
-// The operations by which folds change the booking register. They keep its index, its row count and its bounds.
+// Mutators of the booking register, for use by event handlers. They maintain its index, row count and size limits.
 #pragma once
 
 #include "actors/treasury/state.hpp"
 
 namespace tally {
 
-// Both return null if it is not kept.
+// Both return null if the booking is not in the register.
 Booking* booking_with_serial(BookingRegister& bookings, std::uint64_t serial);
 Booking* kept_booking(BookingRegister& bookings, BookingId id);
 
-// A number of zero stands for the next one of its kind.
+// If `id.number` is zero, the booking gets the next number of its kind.
 Booking& add_booking(BookingRegister& bookings, BookingId id, IdempotencyKey key, Time at);
 
 BookedRow& booked_row(BookingRegister& bookings, Booking& booking, const CashPlace& place);

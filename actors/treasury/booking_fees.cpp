@@ -14,7 +14,8 @@ Money one_day_of(Money amount, Ratio yearly_rate, std::int64_t days_per_year) {
   return sign(amount) * sign(yearly_rate) < 0 ? -size : size;
 }
 
-// The withdrawal that caused the assessment, or a new booking if it charges fees.
+// Returns the booking that the assessed fees belong to: the withdrawal that caused the assessment, or a new fee booking. May be
+// null.
 Booking* assessed_booking(BookingRegister& bookings, const FeesAssessed& assessed) {
   bookings.assessing = 0;
   if (assessed.rows.empty() || assessed.occasion == FeeOccasion::reversal) return nullptr;

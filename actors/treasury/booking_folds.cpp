@@ -109,7 +109,7 @@ void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved) {
   if (moved.reverses || (!is_deposit && moved.reason != LedgerReason::withdrawal)) return;
   const BookingKind deposit = state.opening.contains(moved.investor) ? BookingKind::opening : BookingKind::deposit;
   const std::uint64_t transfer = is_deposit ? transfer_of_deposit_key(moved.key) : 0;
-  if (is_deposit && moved.amount < Money{}) {  // the bank has taken it back
+  if (is_deposit && moved.amount < Money{}) {  // the bank has reversed the deposit
     for (auto& [serial, booking] : state.bookings.kept)
       if (transfer != 0 && booking.transfer == transfer) booking.reversed_by = moved.key;
     return;
@@ -141,13 +141,14 @@ void note_booking(TreasuryState& state, const DriftDetected& found) {
                                              found.cause,  found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}})};
 }
 
-// A drift that several subscriptions take is superseded under the command's key, and its shares follow without a key.
+// If a drift (reconciliation break) is assigned to several subscriptions, the first event supersedes it and carries the command's
+// key. One event per share follows, without a key.
 void note_booking(TreasuryState& state, const DriftResolved& resolved) {
   BookingRegister& bookings = state.bookings;
   auto open = bookings.open_drifts.extract(resolved.drift);
   if (!open || resolved.reverses != 0) return;
   const bool is_assigned = resolved.resolution == DriftResolution::assigned;
-  if (is_assigned && !resolved.investor) return;  // rules 1 did not record the investor
+  if (is_assigned && !resolved.investor) return;  // rules version 1 did not record the investor
   Booking* booking = booking_with_serial(bookings, bookings.count);
   if (!resolved.key.empty()) {
     booking = &add_booking(bookings, {BookingKind::drift, resolved.drift}, resolved.key, resolved.at);
@@ -167,7 +168,8 @@ void note_booking(TreasuryState& state, const DriftResolved& resolved) {
         notional(resolved.price, resolved.quantity, multiplier_of(resolved));
 }
 
-// Funding and the fees of fills are so frequent that they would displace everything else. The fact register can reverse them.
+// Funding payments and fill fees are skipped, because they are so frequent that they would evict all other bookings. They can
+// still be reversed through the fact register.
 void note_booking(TreasuryState& state, const FactRecorded& recorded) {
   const BookingId id{BookingKind::fact, recorded.number};
   if (recorded.status == FactStatus::reversed) {
@@ -246,7 +248,7 @@ void restore_market(TreasuryState& state, const PositionsConverted& reversal) {
     market.priced_at = mark.priced_at;
     market.marked_at = mark.marked_at;
   }
-  // A jump from the price that the booking set is really one from the price before it.
+  // After the reversal, a price jump is measured from the price before the booking, not from the price that the booking set.
   std::optional<PriceJump> jump;
   if (mark.jumped_at) jump = PriceJump{mark.jumped_from, mark.jumped_to, *mark.jumped_at};
   if (mark.price && market.price && mark.price != mark.price_after && !market.terms.contract &&
@@ -279,7 +281,7 @@ void Treasury::evolve(State& state, const TransferUpdated& updated) {
       continue;
     booking.transfer = transfer.number;
     booking.pending = transfer.is_open();
-    // A dated withdrawal begins as sent, but it may be a typing mistake until it is posted.
+    // A backdated withdrawal starts with the status `sent`, but may be a typing mistake until it is confirmed.
     if (kind == BookingKind::withdrawal && (transfer.status != TransferStatus::sent || !updated.by.empty()))
       booking.sent = transfer.status != TransferStatus::collected;
     return;

@@ -1,11 +1,11 @@
-// The upkeep of the booking register, and queries on it.
+// Event handlers that maintain the booking register (booking_register.hpp), and queries on the register.
 #pragma once
 
 #include "actors/treasury/state.hpp"
 
 namespace tally {
 
-// The treasury calls these before it folds the event into its books.
+// The treasury calls these before it applies the event to its books.
 void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved);
 void note_booking(TreasuryState& state, const DriftDetected& found);
 void note_booking(TreasuryState& state, const DriftResolved& resolved);
@@ -16,29 +16,29 @@ void note_booking(TreasuryState& state, const PositionsSettled& event);
 void note_booking(TreasuryState& state, const FeesAssessed& assessed);
 void note_booking(TreasuryState& state, const InvestorOpened& opened);
 
-// And these afterwards.
+// The treasury calls these after it has applied the event.
 void note_marks_after(TreasuryState& state, std::uint64_t fact);
 void restore_market(TreasuryState& state, const PositionsConverted& reversal);
 void restore_holder(TreasuryState& state, const DriftResolved& reversal);
 
-// Null if it is not kept. The number of a drift's share finds the whole assignment.
+// Returns null if the booking is not in the register. For a drift, the number of any one share finds the whole assignment.
 const Booking* find_booking(const BookingRegister& bookings, BookingId id);
 
-// The investor's newest opening balance. Null if it was reversed, or is not kept.
+// The investor's latest opening balance. Null if it was reversed or is no longer in the register.
 const Booking* standing_opening(const BookingRegister& bookings, InvestorId investor);
 
-// The booking's part of each investor's equity, at the newest prices.
+// The booking's contribution to each investor's equity, at the latest prices.
 std::map<InvestorId, Money> equity_from(const TreasuryState& state, const Booking& booking);
 
-// Its first row is the amount that entered or left the account.
+// Whether the booking is an external cash flow. The first row of such a booking is the amount that entered or left the account.
 constexpr bool is_flow(BookingKind kind) {
   return kind == BookingKind::opening || kind == BookingKind::deposit || kind == BookingKind::withdrawal;
 }
 
-// "deposit 3"
+// A display name, such as "deposit 3".
 std::string booking_name(BookingId id);
 
-// The content that is stored with the key of a reversal, or of a charge that waits for approval.
+// The content digest that is stored with the idempotency key of a reversal, or of a charge that awaits approval.
 std::uint32_t reversal_digest(BookingId id);
 std::uint32_t charge_digest(AccountFact charge);
 

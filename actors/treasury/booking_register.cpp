@@ -16,7 +16,7 @@ void drop_booking(BookingRegister& bookings, std::uint64_t serial) {
   bookings.kept.erase(serial);
 }
 
-// A clock of bars is at zero until the first bar, so such a booking is as old as the first one that has a date.
+// A bar-driven clock reads zero until the first bar. Bookings made before then count as being as old as the first dated booking.
 bool holds_too_much(const BookingRegister& bookings, Time now) {
   if (bookings.kept.size() >= bookings_kept_max || bookings.rows > booking_rows_max) return true;
   if (now.ns < ns_per_day) return false;
@@ -79,7 +79,7 @@ std::map<InvestorId, Money> equity_from(const TreasuryState& state, const Bookin
     if (!row.product.empty()) {
       const HeldMarket& market = state.markets.at(row.product);
       const auto mark = booking.marks.find(row.product);
-      // Without the booking, a price that it set would be the one before.
+      // If the booking set the current price, the position without the booking is valued at the previous price.
       const bool set_price = mark != booking.marks.end() && mark->second.price && market.priced_at == mark->second.priced_after;
       if (set_price && is_split && mark->second.price != market.price) continue;
       value +=
@@ -95,7 +95,7 @@ std::string booking_name(BookingId id) { return std::string(shape::enumerator_na
 
 std::uint32_t reversal_digest(BookingId id) { return static_cast<std::uint32_t>(fingerprint_of(booking_name(id))); }
 
-// The retry of a charge without a date gets later times.
+// Excludes the timestamps, because each retry of an undated charge gets new ones.
 std::uint32_t charge_digest(AccountFact charge) {
   charge.effective_at = {};
   charge.period_from.reset();

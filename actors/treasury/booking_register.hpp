@@ -1,4 +1,4 @@
-// The treasury's recent bookings, each with everything that its reversal must take back.
+// The register of the treasury's recent bookings, with the data needed to reverse each of them.
 #pragma once
 
 #include <map>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// The oldest bookings are dropped first, so every booking that follows a kept one is kept too.
+// The oldest bookings are dropped first, so the register has no gaps.
 inline constexpr std::size_t bookings_kept_max = 4'000;
 inline constexpr std::size_t booking_rows_max = 100'000;
 inline constexpr std::int64_t booking_age_max_ns = 400 * ns_per_day;
@@ -20,9 +20,9 @@ struct BookedRow {
   ProductId product{};
   Money amount{};  // cash and receivables less payables, after `fee`
   Money fee{};
-  Money converted{};  // of an opening balance: the change of its cash in the account's currency, for its foreign cash
+  Money converted{};  // opening balance only: the change in account-currency cash from converting to its foreign cash
   Quantity quantity{};
-  // The holder's state, which shows a later trade.
+  // The holder's position and last trade times, used to detect a trade after the booking.
   Quantity position_after{};
   Time traded_before{};
   Time traded_after{};
@@ -35,9 +35,9 @@ struct BookedMark {
   std::optional<Price> price{};
   Time priced_at{};
   Time marked_at{};
-  std::optional<Price> price_after{};  // while this and the next still hold, no newer price has arrived
+  std::optional<Price> price_after{};  // if the market still has `price_after` and `priced_after`, no newer price has arrived
   Time priced_after{};
-  std::optional<Time> jumped_at{};  // of a price jump that the booking explained
+  std::optional<Time> jumped_at{};  // time of a price jump that the booking explained
   Price jumped_from{};
   Price jumped_to{};
 };
@@ -66,22 +66,22 @@ struct Booking {
   BookingId id{};
   IdempotencyKey key{};
   Time at{};
-  std::string currency{};  // of the rows; empty: the account's
+  std::string currency{};  // currency of the rows; empty for the account's currency
   std::map<CashPlace, BookedRow> rows{};
-  std::map<ProductId, BookedMark> marks{};  // of the products in which a fact changed positions
+  std::map<ProductId, BookedMark> marks{};  // for each product whose positions a corporate action changed
   std::map<FeeScope, BookedFee> fees{};
   std::map<CashPlace, Money> fees_paid{};
-  Money interest{};  // accrued on a deposit or a withdrawal since, on days that AccrualLedger does not have
+  Money interest{};  // interest accrued on this deposit or withdrawal, on days that AccrualLedger does not cover
   Boxed<DriftAssignment> drift{};
   std::uint64_t transfer = 0;
   bool sent = false;  // an operator has ordered the withdrawal at the broker
   std::optional<IdempotencyKey> reversed_by{};
-  std::uint64_t assessment = 0;    // that charged `fees`
-  std::optional<Time> value_at{};  // of a deposit or a withdrawal, if it is not `at`
-  Money high_water_mark{};         // this and the next, of an opening balance
+  std::uint64_t assessment = 0;    // number of the assessment that charged `fees`
+  std::optional<Time> value_at{};  // value date of a deposit or withdrawal, if it differs from `at`
+  Money high_water_mark{};         // opening balance only, like `lots`
   std::vector<ImportedLot> lots{};
   bool pending = false;  // its transfer is open
-  Money overdraft{};     // of the free cash before a deposit
+  Money overdraft{};     // deposit only: how far the free cash was overdrawn before it
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
                       (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by,
@@ -99,8 +99,8 @@ struct BookingRegister {
   std::map<InvestorId, std::uint64_t> unassessed{};  // withdrawals whose fee assessment follows
   std::map<std::uint64_t, DriftAssignment> open_drifts{};
   std::vector<BookingHeld> held{};
-  std::optional<Money> approval_above{};  // none: second approval is off
-  KeyFingerprints keys{};                 // of reversals and held charges, each with its content
+  std::optional<Money> approval_above{};  // empty if second approval is off
+  KeyFingerprints keys{};                 // idempotency keys of reversals and held charges, with content digests
 };
 BOOST_DESCRIBE_STRUCT(BookingRegister, (),
                       (count, kept, serials, newest, rows, compared, assessing, unassessed, open_drifts, held, approval_above,

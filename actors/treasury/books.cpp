@@ -13,7 +13,7 @@ InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
   return index->second;
 }
 
-// A name belongs to the investor who used it first.
+// A subscription name belongs to the first investor who used it.
 SubscriptionIndex open_subscription(TreasuryState& state, SubscriptionId subscription, InvestorId investor) {
   const auto [index, added] =
       state.subscription_index.try_emplace(subscription, static_cast<SubscriptionIndex>(state.subscriptions.size()));
@@ -41,8 +41,8 @@ void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription
   if (currency.empty()) {
     book.cash += cash;
     account.buffer += residual;
-    // The residual leaves the equity that a provider's share measures, but is no loss. Otherwise the share would depend on the
-    // number of rows in which an amount is booked.
+    // Moving the rounding residual to the buffer lowers the equity on which the signal provider's fee is based, but is not a
+    // loss. It is recorded as an outflow. Otherwise the fee would depend on the number of rows in which an amount is booked.
     if (residual != Money{} && providers_ignore_residuals(state.rules))
       record_fee_flow(state.fees, {account.investor, FactKind::provider_share, book.source}, -residual, true);
     return book_cash(state, book.investor, cash + residual);

@@ -1,4 +1,4 @@
-// The operations by which the treasury's folds change its books.
+// Mutators of the treasury's cash and position records, for use by its event handlers.
 #pragma once
 
 #include "actors/price_jump.hpp"
@@ -9,7 +9,7 @@ namespace tally {
 InvestorIndex open_account(TreasuryState& state, InvestorId investor);
 SubscriptionIndex open_subscription(TreasuryState& state, SubscriptionId subscription, InvestorId investor);
 
-// Call it after the positions have changed.
+// Call this after updating the positions, because it also updates the set of debtors without positions.
 void book_cash(TreasuryState& state, InvestorIndex investor, Money amount);
 
 // In a foreign currency the residual stays in the subscription's cash. Otherwise it goes to the buffer.
@@ -19,13 +19,13 @@ void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription
 void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, Money receivable,
                  Money payable);
 
-// Records who has earned the coins that arrived without holders (remainder_booking.cpp).
+// Records who is entitled to a crypto reward that arrived while nobody held the coin (remainder_booking.cpp).
 void note_unheld_reward(TreasuryState& state, const Remainder& remainder);
 
-// Books rows of one product. Rows and holders both ascend by subscription, so the next holder is usually the right one.
+// Books rows of one product. Rows and holders are both sorted by subscription, so it tries the next holder before searching.
 class HolderLedger {
  public:
-  // `currency` is that of the cash, and must outlive the ledger.
+  // `currency` is the currency of the cash amounts, and must outlive the ledger.
   HolderLedger(TreasuryState& state, ProductId product, Time at, const std::string& currency)
       : state_(state),
         product_(product),

@@ -27,7 +27,7 @@ namespace {
 
 constexpr int expiry_warning_weekdays = 3;
 
-// None for UTC. The node validates the name, so an unknown one means that this machine's tzdata lacks it.
+// Empty for UTC. The node validates the zone name, so an unknown name means that this machine's tzdata lacks it.
 std::optional<Zone> zone_of(const TreasuryState& state) {
   try {
     return state.time_zone.empty() ? std::nullopt : std::optional(Zone(state.time_zone));
@@ -53,7 +53,7 @@ Time weekdays_before(Time at, int weekdays) {
   return at;
 }
 
-// A month's accruals become a fact, which the broker's posting confirms.
+// Books the month's accruals as a fact (a non-trade payment). The broker's posting confirms it later.
 void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& draft) {
   for (const auto& [key, accrual] : state.facts.accruals) {
     FactRecord record{{}, {key.kind, month_end, key.product, key.currency}, FactStatus::booked};
@@ -66,7 +66,7 @@ void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& dr
   }
 }
 
-// Whether the day may charge a fee. Any other day only accrues, and reads nothing but the present balances.
+// Whether this day may charge a fee. Other days only accrue fees, which needs just the current balances.
 bool fees_need_history(const TreasuryState& state, Time day_end) {
   const auto has_outflow = [](const auto& payer) {
     return std::ranges::any_of(payer.second.lines, [](const FeeLine& line) { return line.outflow != Money{}; });
@@ -97,7 +97,7 @@ void accrue_day(Time at, const ClosingMarksRecorded* close, TreasuryDraft& draft
 }
 
 void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
-  // A clock of bars is at zero until the first bar. The days before that bar do not count.
+  // A bar-driven clock reads zero until the first bar. The days before that bar are skipped.
   if (at.ns <= 2 * ns_per_day && draft.now().ns > 365 * ns_per_day)
     return draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, draft.now()));
   if (!state.waiting.ends.contains(at)) {
@@ -112,7 +112,7 @@ void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
 // A scheduled fact that can no longer be booked is cancelled.
 bool book_scheduled(const TreasuryState& state, std::uint64_t number, TreasuryDraft& draft) {
   FactChange change{number, state.facts.records.at(number), state.facts.records.at(number)};
-  // If the fact is on time, any trade of its instant was made at the close before it, and counts.
+  // If the fact is booked on time, use the current holders: a trade with the same timestamp was made at the preceding close.
   if (books_at_last_close(state.rules) && change.after.fact.effective_at == draft.now()) change.after.holders.reset();
   const std::optional<FactRefusal> refused = book_due_fact(state, change, draft);
   if (!refused) return true;

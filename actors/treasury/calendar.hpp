@@ -18,10 +18,10 @@ Time start_of_date(const TreasuryState& state, std::int64_t day_number);  // in 
 
 std::string local_date_text(const TreasuryState& state, Time at);
 
-// Sets the deadline for the end of the day, unless it is set. From then on each day's end sets the next.
+// Schedules the end-of-day deadline if it is not scheduled yet. Each end of day then schedules the next.
 void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft);
 
-// Ends the wait of the days up to `until`, and accrues them at current marks. They end no fee period.
+// Stops waiting for the closing marks of the days up to `until`, and accrues those days at current marks. They end no fee period.
 void accrue_waiting_days(Time until, TreasuryDraft& draft);
 
 }  // namespace tally

@@ -26,12 +26,12 @@ bool has_uncovered_deposit(const TreasuryState& state) {
   });
 }
 
-// Whether whole transfers leave the balance this far below its high end.
+// Whether some combination of pending transfers puts the balance `distance` below the upper bound of its expected range.
 bool explains_distance(const std::vector<PendingTransfer>& transfers, Money distance, Money tolerance) {
   return match_transfers(transfers, high_end(transfers) - distance, tolerance).match != BalanceMatch::none;
 }
 
-// A new loss may have hit the money that was deposited since the hold began.
+// The new loss may affect money deposited since the hold began, so those deposits are no longer exempt from the suspense.
 void note_larger_suspense(CashDoubt& doubt) {
   std::erase_if(doubt.flows, [](const auto& flow) { return flow.second > Money{}; });
 }
@@ -51,7 +51,7 @@ bool exceeds_broker_cash(const TreasuryState& state, Money payouts) {
   Money cash;
   for (const InvestorAccount& account : state.accounts) {
     cash += account.cash;
-    for (const auto& [product, position] : account.positions)  // the broker debits no notional for these
+    for (const auto& [product, position] : account.positions)  // the broker debits no notional for margined products
       if (const HeldMarket& market = state.markets.at(product); market.terms.margin && market.terms.currency.empty())
         cash += market_value(market, position);
   }
@@ -79,7 +79,7 @@ Money hold_back_pending_deposits(const TreasuryState& state, Solvencies& all) {
   return uncovered;
 }
 
-// The posting decides the shares, so each investor who may have caused the fees covers them in full.
+// The allocation is unknown until the broker posts the fees, so the full amount is held back from each recent trader.
 void hold_back_accrued_fees(const TreasuryState& state, Solvencies& all) {
   const CashRange& range = state.proof.doubt->range;
   if (range.accrued_fees == Money{}) return;
@@ -90,13 +90,14 @@ void hold_back_accrued_fees(const TreasuryState& state, Solvencies& all) {
   for (const InvestorIndex trader : traders) hold_back(all[trader], range.accrued_fees);
 }
 
-// The suspense may consist of the amounts that are held back from their owners already, so those bear their share of it.
+// The suspense may consist of amounts that are already held back from their owners, so those amounts absorb their share first.
 void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& all) {
   const CashDoubt& doubt = *state.proof.doubt;
   Money suspense = suspense_of(state), doubtful, total;
   Money uncovered = uncovered_deposits;
   const bool includes_deposits = doubt.range.match == BalanceMatch::none && suspense > missing_cash(state);
-  if (suspense == Money{} && missing_cash(state) > Money{}) {  // unconfirmed income explains it, but its owner may have lost that
+  // Unconfirmed income explains the missing cash, but its owner may no longer be able to cover it.
+  if (suspense == Money{} && missing_cash(state) > Money{}) {
     Money held;
     for (const InvestorSolvency& investor : all) held += investor.unconfirmed;
     uncovered += std::max(missing_cash(state) - held, Money{});
@@ -115,7 +116,7 @@ void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, So
   hold_back_pro_rata(includes_deposits ? std::max(suspense, uncovered) : suspense + uncovered, std::move(weights),
                      &InvestorSolvency::suspense, all);
 
-  // The missing cash may be a deposit that an operator has confirmed by mistake, or that the bank has taken back.
+  // The missing cash may be a deposit that an operator confirmed by mistake, or that the bank has reversed.
   InvestorAmounts confirmed;
   for (const auto* transfers : {&doubt.range.confirmed, &doubt.range.suspects})
     for (const PendingTransfer& transfer : *transfers)
@@ -154,7 +155,8 @@ void note_range(TreasuryState& state, const ReconciliationCompleted& completed) 
   if (range.suspense > before) note_larger_suspense(doubt);
 }
 
-// The cash of the unassigned trades is not known exactly, so only deposits may explain the rest. They stay held back.
+// The cash effect of unassigned trades is only an estimate, so only pending deposits may explain the rest of the gap. Those
+// deposits stay held back.
 Money note_suspense_beside_drifts(TreasuryState& state, Money least, Money proceeds, Money most) {
   CashDoubt& doubt = *state.proof.doubt;
   std::vector<PendingTransfer> deposits = doubt.range.pending;
@@ -166,7 +168,7 @@ Money note_suspense_beside_drifts(TreasuryState& state, Money least, Money proce
   return least - high_end(doubt.range.pending) + low_end(doubt.range.pending);
 }
 
-// Withdrawals and prices do not turn an unchanged difference into a critical one.
+// Payouts stop only when the missing amount grows. Withdrawals and price moves alone never make a difference critical.
 void note_missing_cash(TreasuryState& state, Money missing_before) {
   if (!state.proof.doubt) return;
   CashDoubt& doubt = *state.proof.doubt;
@@ -176,10 +178,10 @@ void note_missing_cash(TreasuryState& state, Money missing_before) {
   Money equity;
   for (InvestorIndex i = 0; missing > Money{} && i < state.accounts.size(); ++i) equity += equity_of(state, i);
   doubt.stops_payouts = (has_grown || stopped) && missing.units() > equity.units() / equity_per_tolerated_loss;
-  // A position drift may be a split that overstates the equity, so it ends no stop.
+  // A position drift may be an unbooked stock split that overstates the equity, so payouts stay stopped while one is open.
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
   if (stopped && missing == missing_before && std::ranges::any_of(state.drifts, is_position)) doubt.stops_payouts = true;
-  // Beside a position drift, the amount changes with the prices.
+  // While a position drift is open, the missing amount moves with prices. That does not count as getting worse.
   doubt.is_worse = (has_grown && missing == state.cash_check.missing) || (doubt.stops_payouts && !stopped);
   if (!doubt.flows.empty() && suspense_of(state) + missing == Money{} && !has_uncovered_deposit(state)) doubt.flows.clear();
 }
@@ -189,11 +191,11 @@ void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved
   if (!state.proof.doubt) return;
   if (suspense_of(state) + missing_cash(state) == Money{} && !(is_withdrawal && has_uncovered_deposit(state))) return;
   Money& flow = state.proof.doubt->flows[moved.investor];
-  // The reversal of an earlier deposit is no withdrawal.
+  // Reversing an earlier deposit does not count as a withdrawal.
   flow = is_withdrawal ? flow + moved.amount : std::max(flow + moved.amount, std::min(flow, Money{}));
 }
 
-// An operator's step counts at once on the statements. A payout still needs a new comparison.
+// An operator's action on a transfer shows on statements at once. A payout still needs a new reconciliation.
 void note_step_in_doubt(TreasuryState& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   if (!state.proof.doubt || transfer.kind > TransferKind::withdrawal) return;

@@ -1,10 +1,11 @@
-// The consequences of a comparison with the broker's balance: which amounts are held back, and when payouts stop.
+// The consequences of cash reconciliation: which amounts are held back from withdrawal, and when payouts stop. The suspense is
+// the amount that the account may have lost, given the broker's balance and the pending transfers.
 //
 // Invariants
-//   owner      a pending deposit is held back from its investor, and accrued fees from those who have traded
-//   suspense   a possible loss is held back once, from everybody pro rata
-//   no race    a deposit or a withdrawal shifts nobody's share of it
-//   stop       payouts stop for everybody only if more than 1 % of the account's equity is missing
+// - A pending deposit is held back from its investor. Accrued broker fees are held back from the investors who have traded.
+// - The suspense is held back once, from all investors pro rata.
+// - A deposit or a withdrawal does not change any investor's share of the suspense.
+// - Payouts stop for all investors only if more than 1 % of the account's equity is missing.
 #pragma once
 
 #include "actors/treasury/solvency.hpp"
@@ -14,24 +15,26 @@ namespace tally {
 
 Money suspense_of(const TreasuryState& state);
 
-// Before rules 9, any missing amount does.
+// Before rules version 9, any missing amount stops payouts.
 bool missing_cash_stops_payouts(const TreasuryState& state);
 
-// Whether the payouts need cash that is in the books, but not at the broker. A payout beyond the books' own cash is
-// a margin loan, about which the broker decides, unless a pending deposit has been invested.
+// Whether the payouts need cash that is in the books but not at the broker. A payout that exceeds even the booked cash is a
+// margin loan and is left to the broker, unless a pending deposit has been invested.
 bool exceeds_broker_cash(const TreasuryState& state, Money payouts);
 PayoutHold broker_cash_hold();
 
-// These need CashProof::doubt. The first returns what the depositors cannot cover, which the last takes.
+// These require CashProof::doubt to be set. hold_back_pending_deposits() returns the amount that the depositors cannot cover.
+// Pass that amount to hold_back_suspense().
 Money hold_back_pending_deposits(const TreasuryState& state, Solvencies& all);
 void hold_back_accrued_fees(const TreasuryState& state, Solvencies& all);
 void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& all);
 
 AlertTriggered missing_cash_alert(const TreasuryState& state, Time now);
 
-// ---- folds ----
+// ---- event handlers ----
 void note_range(TreasuryState& state, const ReconciliationCompleted& completed);
-// The balance is between `least + proceeds` and `most` below its high end, and certainly `least`. Returns the missing amount.
+// Updates the suspense while position drifts are open, and returns the missing amount. The balance is an estimated `least +
+// proceeds` to `most` below the upper bound of its expected range. A gap of `least` is certain.
 Money note_suspense_beside_drifts(TreasuryState& state, Money least, Money proceeds, Money most);
 void note_missing_cash(TreasuryState& state, Money missing_before);
 void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved);

@@ -12,11 +12,12 @@
 namespace tally {
 namespace {
 
-// A trade may have an unreported fee of 1 %, and a purchase without a price may have cost 10 % more than its market value. The
-// cash of a foreign trade is not in `deficit`, but the broker may have converted it.
+// Records the part of a cash deficit that unassigned trades (position drifts) cannot explain. A trade may have an unreported fee
+// of 1 %, and a purchase without a price may have cost 10 % more than its market value. The cash of a foreign-currency trade is
+// not in `deficit`, but the broker may have converted it.
 void note_deficit_beside_drifts(TreasuryState& state, Money deficit) {
-  Money most = deficit;  // if the trades had no fee, and prices that were 10 % better
-  Money proceeds;        // of the sales without a price, at 10 % below their market value
+  Money most = deficit;  // upper bound: assumes no fees, and prices that were 10 % better
+  Money proceeds;        // from sales without a known price, at 10 % below their market value
   for (const auto& [number, drift] : state.drifts) {
     if (drift.kind != DriftKind::position || deficit < state.minimum_unit) continue;
     const auto market = state.markets.find(drift.product);
@@ -60,7 +61,8 @@ std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::u
   return BrokerDoubt{{}, proof.requested > std::max(too_early, proof.answered) ? proof.requested : 0};
 }
 
-// New income does not count, because a comparison precedes its payment. A reversal counts at once.
+// Income booked since the last reconciliation is excluded, because another reconciliation precedes any payout. A reversal reduces
+// the amount at once.
 Money unconfirmed_income(const CashProof& proof, InvestorId investor) {
   const auto doubted = proof.doubted_income.find(investor), added = proof.new_income.find(investor);
   if (doubted == proof.doubted_income.end()) return {};
@@ -79,7 +81,7 @@ void note_in_proof(CashProof& proof, const FactRecorded& recorded) {
   if (!is_reported && !recorded.by.empty()) void_cash_proof(proof);
 }
 
-// While positions differ, the comparison of the balance is not exact, so it confirms no income.
+// While positions differ, the cash reconciliation is not exact, so it confirms no income.
 void note_in_proof(TreasuryState& state, const ReconciliationCompleted& completed) {
   CashProof& proof = state.proof;
   proof.answered = completed.request;
@@ -91,7 +93,7 @@ void note_in_proof(TreasuryState& state, const ReconciliationCompleted& complete
   const bool confirms = completed.cash || completed.clean;
   for (const auto& [investor, amount] : std::exchange(proof.new_income, {}))
     proof.doubted_income[investor] += confirms ? std::min(amount, completed.unproven) : amount;
-  // Before rules 9, an earlier comparison may have taken a deficit for the part of a withdrawal that had left.
+  // Before rules version 9, an earlier reconciliation may have mistaken a deficit for a partly paid withdrawal.
   if (confirms && (!completed.cash || completed.range || completed.cash->withdrawals + completed.cash->surplus == Money{}))
     for (auto& [investor, amount] : proof.doubted_income) amount = std::min(amount, completed.unproven);
   std::erase_if(proof.doubted_income, [](const auto& income) { return income.second <= Money{}; });

@@ -1,7 +1,7 @@
-// The comparison with the broker's cash that precedes a payout or a seal.
+// The cash proof: the reconciliation with the broker's cash that must precede a payout or the sealing of statements.
 //
-// It must begin after the request and after the last manual booking. Fills and the broker's own reports do not void it. Transfers
-// in transit can hide a mistyped amount from it, so income stays in doubt until the balance confirms it.
+// The reconciliation must start after the request and after the last manual booking. Fills and the broker's own reports do not
+// invalidate it. Transfers in transit can mask a mistyped amount, so income stays unconfirmed until the balance confirms it.
 #pragma once
 
 #include "actors/rule_changes.hpp"
@@ -9,10 +9,11 @@
 
 namespace tally {
 
-// None if such a comparison is complete, or none is needed. Its result is TreasuryState::cash_check.
+// Returns the reconciliation to wait for. Empty if it is complete or not needed. Its result is TreasuryState::cash_check.
 std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::uint64_t requested_after);
 
-// As of the last comparison. While a position drift is open, it is the deficit that the unassigned trades cannot explain.
+// The cash deficit at the last reconciliation. While a position drift is open, this is the part that the unassigned trades cannot
+// explain.
 Money missing_cash(const TreasuryState& state);
 
 // Both are in the account's currency.

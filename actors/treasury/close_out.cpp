@@ -10,17 +10,17 @@
 namespace tally {
 namespace {
 
-// Well below any jump factor, so that a gradual move never arrives as a jump.
+// The largest price move between two margin checks. It is well below any jump factor, so a gradual move never looks like a jump.
 constexpr Ratio margin_room_max = Ratio::from_units(100'000'000);
-// A warning ends this far above its level, so that a price near the level does not repeat it.
+// Hysteresis: a warning clears this far above its level, so that a price near the level does not repeat it.
 constexpr Ratio margin_recovery = Ratio::from_units(50'000'000);
 // A gap is a move below the jump factor that may still be a split, such as 6 for 5.
 constexpr Ratio split_gap_factor = Ratio::from_units(1'150'000'000);
 constexpr Ratio split_gap_tolerance = Ratio::from_units(1'100'000'000);
 constexpr std::int64_t split_gap_wait_ns = 60 * ns_per_s;
 
-// A long position is leveraged if it is worth more than its subscription's equity. At a limit of 1, only an import, a delivery or
-// costs cause that, and it matters only if other investors lend the cash. A bought option is paid in full.
+// A long position is leveraged if its market value exceeds its subscription's equity. With a leverage limit of 1, only an import,
+// a delivery or costs cause that, and it matters only if other investors lend the cash. A long option is paid in full.
 bool needs_margin(const Stake& stake, Ratio leverage, const InvestorAccount& account) {
   if (stake.position <= Quantity{}) return stake.position < Quantity{};
   const bool is_option = stake.contract && stake.contract->kind != ContractKind::future;
@@ -28,7 +28,8 @@ bool needs_margin(const Stake& stake, Ratio leverage, const InvestorAccount& acc
          ((leverage > Ratio::whole(1) || account.cash < Money{}) && equity(stake, Price{}) < Money{});
 }
 
-// Most gaps are true, so the wait for a reconciliation is short. It goes on only while the broker's position offsets the gap.
+// Most gaps are real price moves, so the wait for a reconciliation is short. The wait continues only while the broker's position
+// differs from the books by a ratio that offsets the gap, as it would after a split.
 bool gap_may_be_split(const TreasuryState& state, ProductId product, const HeldMarket& market, const DoubtedPrice& gap) {
   if (state.jumps.contains(product) && market.priced_at - gap.at < split_gap_wait_ns) return true;
   Quantity difference, booked;
@@ -60,12 +61,12 @@ const DoubtedPrice* open_price_doubt(const TreasuryState& state, ProductId produ
 
 struct MarginValuation {
   InvestorMargin margin;
-  Money gross{};  // of everything whose value depends on a price or a rate
+  Money gross{};  // absolute value of all holdings that depend on a price or an FX rate
   bool has_doubt = false;
   bool has_rates = false;
 };
 
-// As in the equity, a holding without a price or a rate counts as zero.
+// A holding without a price or an FX rate is valued at zero, as in equity_of().
 MarginValuation value_margin(const TreasuryState& state, InvestorIndex investor, bool counts_jumps) {
   const InvestorAccount& account = state.accounts[investor];
   MarginValuation valued{{account.investor, equity_of(state, investor)}};
@@ -102,8 +103,8 @@ Money equity_above(const InvestorMargin& margin, Ratio level) {
   return margin.equity - scaled(margin.requirement, level, Ratio::whole(1), Rounding::up);
 }
 
-// A move by the fraction f changes the equity by at most f x gross, and a level by less than 2 f x requirement. If rates move
-// too, (1 + f)^2 - 1 < 3 f takes the place of f.
+// Returns the relative price move that cannot use up `distance`. A move by the fraction f changes the equity by at most f x
+// gross, and a threshold by less than 2 f x requirement. If FX rates move too, (1 + f)^2 - 1 < 3 f replaces f.
 Ratio margin_room(const MarginValuation& valued, Money distance) {
   const Money exposed = valued.gross + valued.margin.requirement + valued.margin.requirement;
   if (valued.has_doubt || exposed == Money{}) return {};
@@ -214,7 +215,8 @@ void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket
   const Price trusted = open ? open->trusted : *market.price;
   const Time newest = open ? std::max(open->at, market.priced_at) : market.priced_at;
   const bool has_jumped = open && open->is_jump;
-  const bool is_option = market.terms.contract && market.terms.contract->kind != ContractKind::future;  // jumps are ordinary
+  // Option prices jump routinely.
+  const bool is_option = market.terms.contract && market.terms.contract->kind != ContractKind::future;
   const bool is_jump = is_price_jump(trusted, price, state.price_jump_factor);
   const bool is_gap =
       kept.in_force.close_out.enabled && !market.terms.contract && is_price_jump(trusted, price, split_gap_factor);

@@ -1,11 +1,12 @@
-// The close-out: the broker sees only the pool, so the treasury ends one investor's losing short or leveraged position.
+// Margin close-out per investor. The broker sees only the pooled account, so the treasury itself must liquidate an investor's
+// losing short or leveraged positions.
 //
 // Invariants
-//   current    it decides only on PriceReached, which brings the newest price of every held product
-//   prompt     it watches for the smallest move that could take any investor across a level
-//   confirmed  on the live clock, a price jump counts only once a later price agrees and a split is ruled out. A smaller gap
-//              needs only the latter
-//   once       a position is closed out once. Its subscription retries the exit
+// - Margins are checked only on PriceReached, which carries the latest price of every held product.
+// - The treasury watches for the smallest price move that could take any investor across a warning or close-out level.
+// - On the live clock, a price jump counts only after a later price confirms it and a stock split is ruled out. A smaller gap
+//   counts once a split is ruled out.
+// - A position is closed out only once. Its subscription retries the exit if needed.
 #pragma once
 
 #include "actors/treasury/treasury.hpp"
@@ -16,14 +17,15 @@ namespace tally {
 struct InvestorMargin {
   InvestorId investor;
   Money equity;
-  Money requirement{};                             // each position's notional over its leverage limit at the entry
+  Money requirement{};                             // sum of each position's notional divided by its leverage limit at entry
   std::vector<SubscriptionId> subscriptions{};     // the short, leveraged and margined positions that are not being closed out
-  MarginStatus status = MarginStatus::sufficient;  // that these figures call for, if the close-out is on
+  MarginStatus status = MarginStatus::sufficient;  // the status that these figures imply if close-out is enabled
   ProductId doubted{};                             // a held product whose price jump is not confirmed
   Ratio room{};                                    // no status changes while all prices and rates move by less than this fraction
 };
 
-// Of the investors who have such a position or a warning. Takes time proportional to the number of holders.
+// Returns the margins of investors who have a short, leveraged or margined position, or an active warning. Takes time
+// proportional to the number of holders.
 std::vector<InvestorMargin> investor_margins(const TreasuryState& state);
 
 // The text of the alert for `margin.status`.
@@ -31,13 +33,13 @@ std::string margin_text(const InvestorMargin& margin, const CloseOutInstruction&
 
 struct MarginWatch {
   bool due = false;             // a status is out of date at the known prices
-  std::optional<Ratio> room{};  // none: no price matters
+  std::optional<Ratio> room{};  // the smallest InvestorMargin::room; empty if no price needs watching
 };
 MarginWatch margin_watch(const TreasuryState& state);
 
 void review_margins(const TreasuryState& state, const Moment& moment, Out<Treasury::Events>& out);
 
-// Folds. Call each before the change is made.
+// Event handlers. Call each before applying the change.
 void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket& market, Price price, Time at);
 void note_margin_terms(TreasuryState& state, const SubscriptionBook& book, const SubscriptionTerms& terms);
 

@@ -37,10 +37,10 @@ KeyStanding standing_of(const TreasuryState& state, const BookFact& command) {
 
 bool must_wait_for(TreasuryCommand command, EntityKind stopped) {
   switch (command) {
-    case TreasuryCommand::payout:  // its investor decides it again, but does not know the broker's queued reports
+    case TreasuryCommand::payout:  // the investor entity revalidates a payout, but cannot see the broker's queued reports
       return stopped == EntityKind::broker_session || stopped == EntityKind::netting_book ||
              stopped == EntityKind::reconciliation || stopped == EntityKind::treasury;
-    case TreasuryCommand::fact:     // it is restated when the queued inputs arrive
+    case TreasuryCommand::fact:     // a fact is restated when the queued inputs arrive
     case TreasuryCommand::setting:  // a name, a confirmed price, or terms that the profile sends only once
       return false;
     default:

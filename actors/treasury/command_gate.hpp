@@ -1,4 +1,5 @@
-// The checks that precede every command of the treasury: its key, its operator, and the entities that are stopped.
+// The checks that precede every treasury command: its idempotency key, its operator, and whether an entity it depends on is
+// stopped.
 #pragma once
 
 #include "actors/treasury/draft.hpp"
@@ -9,19 +10,19 @@ namespace tally {
 enum class KeyStanding : std::uint8_t {
   fresh,
   booked,
-  waiting,  // for a second operator
+  waiting,  // awaits a second operator's approval
   lapsed,   // its request expired, failed or was rejected, so nothing was booked
   reversed,
-  reused  // by a command with other content
+  reused  // the key was used by a command with different content
 };
 
-// For a command that is never renewed. A known key with the same content counts as booked.
+// The status of an idempotency key, for commands that cannot be resubmitted. A known key with the same content counts as booked.
 KeyStanding standing_in(const KeyFingerprints& keys, const IdempotencyKey& key, std::uint64_t digest);
 
 KeyStanding standing_of(const TreasuryState& state, const BookFact& command);
 std::uint64_t command_digest(const BookFact& command);
 
-// Only commands that may pass a stopped entity are named.
+// The kinds of command that may proceed while some entity is stopped. All remaining commands are `other`.
 enum class TreasuryCommand : std::uint8_t { other, payout, fact, setting };
 
 // A stopped entity may hold inputs that change what investors own, and the treasury has not seen their effects.
@@ -30,7 +31,8 @@ bool must_wait(const TreasuryState& state, TreasuryCommand command);
 FactRefusal stopped_entity_refusal(const EntityRef& entity);
 std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const TreasuryDraft& draft);
 
-// Returns false if it has answered the command. A retry emits nothing. `earlier_use` completes the denial of a reused key.
+// Returns false if the command was denied or is a retry. A retry emits no event. `earlier_use` ends the denial message for a
+// reused key.
 bool passes_gate(TreasuryCommand command, KeyStanding standing, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
                  std::string_view earlier_use = "for another command");
 

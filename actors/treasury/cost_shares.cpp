@@ -38,7 +38,7 @@ Time month_before(const TreasuryState& state, Time at) {
   return at + -days * ns_per_day;
 }
 
-// Accruals begin with the first amount. Late news may show that earlier days of that month had one too.
+// Accruals start on the first day with a non-zero amount. A backdated change may give earlier days of that month an amount too.
 Time first_unposted_day(const TreasuryState& state, const AccountFact& fact, Time first_accrued) {
   Time posted{INT64_MIN};
   find_fact(state.facts, fact.product, [&](const FactRecord& record) {
@@ -68,15 +68,15 @@ std::optional<std::pair<Time, Time>> accrued_days(const TreasuryState& state, co
   return std::pair(open->second.from, std::max(open->second.from, next + -ns_per_day));
 }
 
-// A price that a reversed fact had converted. The accruals of the days from `first_day` until before `restored_day` used it,
-// unless a newer one had arrived.
+// A price that was adjusted by a corporate action that has since been reversed. The accruals of the days in [first_day,
+// restored_day) used it, unless a newer price had arrived.
 struct MistakenPrice {
   PeriodMark mark{};
   std::uint32_t first_day = 0;
   std::uint32_t restored_day = 0;
 };
 
-// The reversal is the first late change of the fact's positions that has the fact's date.
+// The reversal is identified as the first backdated change to the fact's positions that carries the fact's date.
 std::vector<MistakenPrice> mistaken_prices(const TreasuryState& state, const CostPeriod& period) {
   std::vector<MistakenPrice> prices;
   for (const auto& [serial, booking] : state.bookings.kept) {
@@ -97,8 +97,8 @@ std::vector<MistakenPrice> mistaken_prices(const TreasuryState& state, const Cos
   return prices;
 }
 
-// Visits the books at the end of each day. `first_day` selects from when a change counts. A product without a recorded mark has
-// its present price.
+// Visits the books at the end of each day. `first_day` selects whether a change counts from its effective day or its booking day.
+// A product without a recorded mark is valued at its current price.
 void for_each_period_day(const TreasuryState& state, const CostPeriod& period, std::uint32_t PeriodChange::*first_day,
                          const VisitDay& visit) {
   TreasuryState books = empty_books(state);
@@ -127,7 +127,8 @@ void for_each_period_day(const TreasuryState& state, const CostPeriod& period, s
   }
 }
 
-// As signed weights: equity, the balance that bears interest, or the market value of the position.
+// Returns each holder's signed weight for one day: equity, interest-bearing balance or market value, depending on the fact's
+// kind.
 std::vector<FactHolder> day_balances(const TreasuryState& books, const AccountFact& fact) {
   if (fact.kind == FactKind::interest) return interest_balances(books, fact.currency);
   if (fact.kind == FactKind::lending_income) return lent_values(books, fact.product);
@@ -142,7 +143,7 @@ std::vector<FactHolder> day_balances(const TreasuryState& books, const AccountFa
   return holders;
 }
 
-// Shares the day's net balance among `side`, if the account as a whole is on that side.
+// Allocates the day's net balance among the holders whose balance has the sign `side`, if the net balance has that sign too.
 void add_net_balance(const std::vector<FactHolder>& balances, int side, HolderWeights& weights) {
   Money net, gross;
   for (const FactHolder& holder : balances) {
@@ -277,8 +278,9 @@ std::vector<FactHolder> period_holders(const TreasuryState& state, const Account
   });
 }
 
-// The broker's settled balances may differ from the books, so the account may never seem to have been on the amount's side. The
-// gross balances on that side then decide. If there were none either, the interest rate was negative or it is a refund.
+// Weights the holders by the account's net balance. The broker's settled balances may differ from the books, so the net balance
+// may never have had the sign `side`. The gross balances with that sign are then used. If there were none either, the interest
+// rate was negative or the amount is a refund.
 std::vector<FactHolder> holders_of_days(const AccountFact& fact, int side, const DailyBooks& each_day) {
   const bool is_interest = fact.kind == FactKind::interest;
   HolderWeights net, gross, all;

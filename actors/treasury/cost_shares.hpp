@@ -1,8 +1,8 @@
-// The shares of interest, a borrow fee or an account charge, from the balances at the end of each day of its period.
+// Allocation of interest, borrow fees and account charges among investors, from the end-of-day balances of the billing period.
 //
-// Interest that was charged belongs to the debtors of the days on which the account was in debit, and interest that was paid to
-// the creditors of the other days. A borrow fee belongs to the shorts of the days on which the account was short. Each day
-// counts by the account's net balance. A charge is shared by equity x days.
+// Debit interest goes to the debtors of the days on which the account was in debit. Credit interest goes to the creditors of the
+// other days. A borrow fee goes to the short sellers of the days on which the account was short. Each day is weighted by the
+// account's net balance. An account charge is allocated by equity x days.
 #pragma once
 
 #include <tuple>
@@ -16,26 +16,27 @@ namespace tally {
 inline constexpr std::size_t period_changes_max = 60'000;  // a longer ledger is sampled less often than daily
 
 using HolderWeights = std::map<std::pair<InvestorId, SubscriptionId>, Money>;
-std::vector<FactHolder> weighted_holders(const HolderWeights& weights, std::int64_t divisor = 1);  // without zeros
+std::vector<FactHolder> weighted_holders(const HolderWeights& weights, std::int64_t divisor = 1);  // omits zero weights
 
-// Past books are rebuilt from the account's terms and present prices, and then its changes.
+// To rebuild past books, start with empty_books(), which has the account's terms and current prices, and apply each change.
 TreasuryState empty_books(const TreasuryState& state);
 void book_period_change(const TreasuryState& state, const PeriodChange& change, TreasuryState& books);
 
-// It visits the books at the end of each day, oldest first.
+// A DailyBooks function calls its visitor with the books at the end of each day, oldest first.
 using VisitDay = std::function<void(const TreasuryState& books, Time day_end)>;
 using DailyBooks = std::function<void(const VisitDay&)>;
-DailyBooks days_of(const TreasuryState& state, const CostPeriod& period);  // both must outlive the result
+DailyBooks days_of(const TreasuryState& state, const CostPeriod& period);  // both arguments must outlive the result
 
 // 1 if the amount belongs to credit balances or longs, and -1 if it belongs to debit balances or shorts.
 int side_of_posting(const AccountFact& fact, std::uint16_t rules);
 
 bool is_period_cost(const AccountFact& fact);
 
-// Whether the fact leaves out a price that is the mark at its effective time.
+// Whether the fact omits its price, so that the mark price at its effective time is needed.
 bool takes_past_mark(const AccountFact& fact);
 
-// The bounds of a valid fact's period. If it names none, it is the time since the previous posting, or else one month.
+// The billing period of a valid fact. If the fact specifies none, the time since the previous posting is assumed, or else one
+// month.
 CostPeriod cost_period_of(const TreasuryState& state, const AccountFact& fact, bool includes_end);
 
 // An assumed period becomes shorter if a posting within it is booked later.
@@ -65,7 +66,8 @@ std::vector<FactHolder> holders_of_days(const AccountFact& fact, int side, const
 
 using VisitAccrual = std::function<void(Time day_end, const FactHolder&, Money)>;
 
-// As weights: what the daily accruals have missed, because changes were booked after their days. It visits the terms of each sum.
+// Returns, as weights, the amounts that the daily accruals missed because changes were booked late. Calls `visit` with each daily
+// amount that contributes to a sum.
 std::vector<FactHolder> missed_accruals(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period,
                                         const VisitAccrual& visit);
 

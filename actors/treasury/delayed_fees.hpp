@@ -1,5 +1,6 @@
-// The positions behind a delayed fee, which are kept in case the closing marks of the period's end arrive late.
-// fee_assessment.cpp delays the fee, and later charges it by replaying that day's assessment.
+// Delayed fees: a fee is not charged while the investor's valuation is in doubt. The positions at the end of the fee period are
+// kept, in case that day's closing marks arrive late. fee_assessment.cpp delays the fee, and later charges it by replaying that
+// day's assessment.
 #pragma once
 
 #include "actors/accounting/dated_changes.hpp"
@@ -9,16 +10,16 @@
 
 namespace tally {
 
-inline constexpr std::size_t delayed_periods_max = 24;  // of one investor. A further period absorbs the oldest
+inline constexpr std::size_t delayed_periods_max = 24;  // per investor; beyond this, the oldest period merges into the next
 
-// As valuation_doubt, but only about what one investor holds. Defined in valuation.cpp.
+// Like the account-wide valuation_doubt(), but checks only one investor's holdings. Defined in valuation.cpp.
 std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorIndex investor, Time now);
 
 std::vector<DelayedPosition> positions_to_delay(const TreasuryState& books, InvestorId investor);
 
 void restate_delayed_positions(std::span<const accounting::DatedChange> late, TreasuryDraft& draft);
 
-// Takes the closing marks of a period's end that arrive after its day was accrued.
+// Applies closing marks that arrive after the last day of a delayed period was accrued.
 void revalue_delayed_fees(const ClosingMarksRecorded& close, TreasuryDraft& draft);
 
 }  // namespace tally

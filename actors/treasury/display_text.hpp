@@ -1,4 +1,4 @@
-// The rule for names and notes that statements print.
+// Validation of the names and notes that are printed on statements.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
-// The events of one decision of the treasury, for decisions that take several steps.
+// Collects the events of one treasury decision, so that a later step can see the effects of earlier steps.
 //
-// An entity's own events are folded only after its decision. A later step that depends on them calls state(), which copies the
-// state once and folds them into the copy. A decision of one step copies nothing.
+// An entity's own events are applied (folded) to its state only after its decision. A step that depends on them calls state(),
+// which copies the state once and applies them to the copy. A single-step decision copies nothing.
 #pragma once
 
 #include <functional>
@@ -29,8 +29,8 @@ class TreasuryDraft {
     unfolded_.clear();
     return copy_ ? *copy_ : base_;
   }
-  // A cheap copy of state() without past facts, bookings, assessments and accrued days. Since the last call of state(), the draft
-  // may have emitted only daily accruals.
+  // A cheap copy of state() without past facts, bookings, assessments and accrued days. Precondition: since the last call to
+  // state(), the draft has emitted only daily accruals.
   TreasuryState present_books() const;
   const TreasuryState& base() const { return base_; }  // before this decision
   const Moment& moment() const { return moment_; }
@@ -59,19 +59,21 @@ class TreasuryDraft {
   // Set if the events may have made an investor's equity negative.
   bool may_cause_shortfall = false;
 
-  // Keeps a ledger event for review(), if a booking may depend on it (restatement.cpp). The draft notes its own events.
+  // Saves a ledger event for review() if an earlier booking may depend on it (restatement.cpp). Events emitted through the draft
+  // are saved automatically.
   void note(Message event);
   std::vector<Message> late_events;
-  // For the fees: pairs of changes that move a posting's correction to the days on which it accrued.
+  // Input to the fee restatement: pairs of changes that move the correction from a broker's posting to the days on which it
+  // accrued.
   std::vector<accounting::DatedChange> redated;
 
-  // Restates what depends on the late events, records shortfalls, and clears the payouts that the events have released
+  // Restates the bookings that depend on `late_events`, records shortfalls, and clears payouts that are no longer held
   // (treasury.cpp).
   void review();
 
  private:
-  // The rows move exactly the broker's cash. A transfer between investors also leaves the account's equity and position
-  // unchanged.
+  // Asserts that the rows add up to the change in the broker's cash. A transfer between investors must also leave the account's
+  // equity and position unchanged.
   template <class MoneyEvent>
   static void assert_sums(const MoneyEvent& event) {
     Money cash, unpaid;

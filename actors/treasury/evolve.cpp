@@ -1,4 +1,4 @@
-// The treasury's folds. Those of its own facts and fees are in evolve_facts.cpp.
+// The treasury's state updates (`evolve`). Those for its own fact and fee events are in evolve_facts.cpp.
 #include <algorithm>
 
 #include "actors/epoch.hpp"
@@ -23,7 +23,7 @@
 namespace tally {
 namespace {
 
-// A cross records only the time of its mid. It is taken to have happened at most this much later.
+// An internal cross records only the time of its mid price. The cross is assumed to happen at most this much later.
 constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
 
 void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
@@ -92,7 +92,7 @@ void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subs
   record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group || restores_debt);
 }
 
-// Adds what each investor would pay if `amount` were shared pro rata now.
+// Adds to `drift.payable` the amount that each investor would pay if `amount` were allocated pro rata now.
 void note_payables(const HeldMarket& market, Money amount, ProRataBasis basis, UnassignedDrift& drift) {
   Quantity longs, shorts;
   for (const auto& [subscription, holder] : market.holders) (holder.position > Quantity{} ? longs : shorts) += holder.position;
@@ -107,14 +107,15 @@ void note_payables(const HeldMarket& market, Money amount, ProRataBasis basis, U
   }
 }
 
-// If positions have changed since a payment that longs and shorts share, its shares are not known here and have no bound.
+// If positions have changed since a payment that longs and shorts share, the allocation is unknown and unbounded. Each holder's
+// payable is then set to the maximum.
 void note_unknown_payables(const HeldMarket& market, Time at, UnassignedDrift& drift) {
   if (market.holders.size() < 2) return;
   for (const auto& [subscription, holder] : market.holders)
     if (holder.held_since(at)) drift.payable[holder.investor] = boundary::amount_max;
 }
 
-// News of a trade changes who held the product at each later payment.
+// A late trade report changes who held the product at each later payment.
 void note_late_trade(TreasuryState& state, ProductId product, Time traded_at) {
   if (!doubts_shares_after_late_fill(state.rules)) return;
   for (auto& [number, drift] : state.drifts)
@@ -122,8 +123,8 @@ void note_late_trade(TreasuryState& state, ProductId product, Time traded_at) {
       note_unknown_payables(state.markets.at(product), drift.origin.first_at, drift);
 }
 
-// The `amount` of a position drift without a price: the worst result that its trades may have had, <= 0. Its net quantity does
-// not show that, because trades in both directions cancel out and their losses remain.
+// The worst-case P&L (<= 0) of the trades behind a position drift that has no price. It becomes the drift's `amount`. The net
+// quantity is not enough, because buys and sells cancel out while their losses remain.
 Money worst_drift_result(const TreasuryState& state, const UnassignedDrift& before, UnassignedDrift change) {
   change.quantity -= before.quantity;
   const auto worst = [&] {
@@ -135,7 +136,7 @@ Money worst_drift_result(const TreasuryState& state, const UnassignedDrift& befo
   return boundary::beyond_measure(worst) ? -boundary::amount_max : worst();
 }
 
-// The cash drift takes over the worst result of the position drift that is about to end.
+// The cash drift inherits the worst-case P&L of the position drift that is about to close.
 void note_unknown_result(const TreasuryState& state, UnassignedDrift& cash) {
   for (const auto& [number, trades] : state.drifts) {
     if (trades.kind != DriftKind::position || trades.product != cash.product) continue;
@@ -146,7 +147,7 @@ void note_unknown_result(const TreasuryState& state, UnassignedDrift& cash) {
   }
 }
 
-// A leaver who only repays a debt, such as a wire fee, does not return.
+// A former investor whose deposit only repays a debt, such as a wire fee, does not become active again.
 bool only_covers_debt(const TreasuryState& state, const InvestorLedgerUpdated& deposit) {
   return pays_leavers(state.rules) && state.leavers.contains(deposit.investor) &&
          equity_of(state, state.account_index.at(deposit.investor)) + deposit.amount < small_balance_limit(state.minimum_unit);
@@ -184,14 +185,14 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
   if (started.set_back_ns > 0 || boundary::is_future(Time{state.reserves.today * ns_per_day}, started.at))
     forget_days_after(state.reserves, started.at);
   if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades
-  // Days that ended by a wrong clock end again, unless they were accrued.
+  // Days that ended early because the clock was wrong are ended again, unless they were already accrued.
   if (const auto early = state.waiting.ends.upper_bound(started.at);
       started.set_back_ns > 0 && early != state.waiting.ends.end()) {
     state.day_end = *early;
     state.waiting.ends.erase(early, state.waiting.ends.end());
     if (state.waiting.ends.empty()) state.waiting = {};
   }
-  // A mark with a timestamp in the future must not keep newer prices out for ever.
+  // A mark with a future timestamp must not block newer prices forever.
   for (auto& [product, market] : state.markets)
     if (boundary::is_future(market.marked_at, started.at)) market.marked_at = market.priced_at = {};
 }
@@ -252,7 +253,7 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
                   moved.reason == LedgerReason::deposit || moved.value_at);
 }
 
-// The debt of an undone write-off is no withdrawal, so it lowers the high-water mark by its amount.
+// A debt restored by undoing a write-off is not a withdrawal, so it lowers the high-water mark by its amount, not pro rata.
 void Treasury::evolve(State& state, const CapitalAllotted& allotted) {
   const bool restores_debt = allotted.amount < Money{} && allotted.investor == state.shortfalls.debtor;
   move_capital(state, allotted.investor, allotted.subscription, allotted.amount, restores_debt);
@@ -291,7 +292,7 @@ void Treasury::evolve(State& state, const FillCorrected& corrected) {
 }
 
 void Treasury::evolve(State& state, const ReportMismatched& report) {
-  // A trade that is found among the broker's records becomes a position drift only when a comparison completes.
+  // An unknown trade in the broker's records becomes a position drift only when a reconciliation completes.
   const bool trade_without_drift = report.quantity == Quantity{} && report.rule.text() == "ORPHAN";
   if (told_in_part(report) || trade_without_drift) state.unverified = BrokerDoubt{report.at, 0};
 }
@@ -326,14 +327,14 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
   state.drifts.insert_or_assign(found.drift, std::move(drift));
 }
 
-// An operator's price is that of a past trade, so it is not taken as a mark.
+// The price that the operator specified belongs to a past trade, so it does not replace a known mark.
 void Treasury::evolve(State& state, const DriftResolved& resolved) {
   note_booking(state, resolved);
   auto drift = state.drifts.extract(resolved.drift);
   state.replaced.clear();
   accounting::record_drift(state.facts.drift_dates, resolved);
   if (resolved.resolution == DriftResolution::superseded) state.replaced.insert(std::move(drift));
-  // Only the balance shows whether the end of a drift also explains the broker's cash.
+  // Only a new balance check can show whether resolving the drift also explains the broker's cash.
   const bool ends_position = resolved.kind == DriftKind::position && resolved.resolution != DriftResolution::superseded;
   const bool changes_check = assigns_account_cash(resolved) && state.cash_check.missing + state.cash_check.awaited > Money{};
   if (changes_check || (ends_position && state.balance_reported)) state.unverified = BrokerDoubt{resolved.at, 0};
@@ -362,7 +363,8 @@ void Treasury::evolve(State& state, const VenueStateRequested& requested) {
   if (state.unverified && state.unverified->request == 0) state.unverified->request = requested.request;
 }
 
-// A difference that did not become a drift is inconclusive. It settles no doubt, and raises one.
+// A reconciliation with a difference that did not become a drift is inconclusive. It clears no earlier doubt, and marks the books
+// as unverified.
 void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   for (const Remainder& remainder : completed.remainders) note_unheld_reward(state, remainder);
   const Money missing_before = missing_cash(state);
@@ -387,7 +389,7 @@ void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
 
 void Treasury::evolve(State& state, const EntityStopped& stopped) { state.stopped.insert(stopped.entity); }
 
-// The reports that were queued take several steps to arrive here.
+// The resumed entity's queued reports take several steps to arrive, so the books count as unverified until then.
 void Treasury::evolve(State& state, const EntityResumed& resumed) {
   state.plans.timer_set = false;  // its deadline may have been quarantined
   if (state.stopped.erase(resumed.entity) > 0 && must_wait_for(TreasuryCommand::payout, resumed.entity.kind))

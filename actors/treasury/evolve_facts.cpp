@@ -1,4 +1,4 @@
-// The treasury's folds of its own facts and fees.
+// The treasury's state updates for its own events: facts (corporate actions and non-trade payments) and fees.
 #include "actors/epoch.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
@@ -12,14 +12,14 @@
 namespace tally {
 namespace {
 
-// A mark from before the event must not come back.
+// Also advances the timestamps, so that a mark from before the event cannot overwrite this price.
 void set_price(HeldMarket& market, Price price, Time effective_at) {
   market.price = price;
   market.priced_at = newest_of(market.priced_at, effective_at + 1);
   market.marked_at = newest_of(market.marked_at, effective_at + 1);
 }
 
-// A price jump that the event explains no longer holds withdrawals.
+// A price jump that the corporate action explains no longer blocks withdrawals.
 void explain_jump(TreasuryState& state, const PositionsConverted& event, HeldMarket& market) {
   if (!market.last_jump) return;
   const bool is_split = event.kind == FactKind::split;
@@ -60,7 +60,7 @@ void Treasury::evolve(State& state, const DeadlineSet& set) {
 }
 
 void Treasury::evolve(State& state, const FactRecorded& recorded) {
-  // A posting ends its reserve, so only now does the state show whether that reserve had lapsed before.
+  // Recording a posting ends its reserve, so this is the last chance to see whether the reserve had already expired.
   if (!state.facts.records.contains(recorded.number)) drop_settled_flows(state, recorded.at);
   note_booking(state, recorded);
   note_in_proof(state.proof, recorded);
@@ -69,7 +69,7 @@ void Treasury::evolve(State& state, const FactRecorded& recorded) {
 
 void Treasury::evolve(State& state, const FactAllocated& allocated) { record_allocation(state.facts, allocated); }
 
-// The key of a report that was not booked is remembered too, so that a second copy makes no second drift.
+// Remembers the key of an unbooked report too, so that a duplicate report does not create a second drift.
 void Treasury::evolve(State& state, const FactMismatched& mismatch) {
   const std::uint64_t key = fingerprint_of(mismatch.key.text());
   if (!state.facts.keys.find(key)) state.facts.keys.add(key, 0);
@@ -80,7 +80,8 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
   note_income_in_proof(state, cash);
   state.sequence = cash.sequence;
   for (const CashRow& row : cash.rows) {
-    // A fee that is paid after a waiting day's end, such as a leaver's, still earns its payer that day's interest.
+    // A fee may be paid after the end of a day that still awaits its closing marks, for example when an investor leaves. The
+    // payer still earns that day's interest on the amount.
     if (is_fee(cash.kind) && row.cash != Money{} && dates_fee_payments(state.rules))
       state.waiting.note({.at = cash.effective_at, .investor = row.investor, .cash = row.cash, .unpaid = -row.cash});
     if (row.subscription.empty()) {
