@@ -24,7 +24,7 @@ constexpr bool is_charge(FactKind kind) {
          kind == FactKind::withholding_tax || kind == FactKind::interest || is_holding_income(kind);
 }
 
-// In the account's currency. An amount without an exchange rate is above every limit.
+// The charge's size in the account's currency. Without an exchange rate, it exceeds every limit.
 Money charge_value(const TreasuryState& state, const AccountFact& fact) {
   const Money amount = abs(fact.broker_amount.value_or(Money{}));
   if (cash_currency(state, fact).empty()) return amount;
@@ -32,7 +32,7 @@ Money charge_value(const TreasuryState& state, const AccountFact& fact) {
   return rate == Price{} ? boundary::amount_max : in_account_currency(amount, rate);
 }
 
-// A large charge must not pass as several small ones.
+// Sums the small charges of the last 24 hours, so that a large charge cannot avoid approval by being split up.
 Money small_charges_today(const TreasuryState& state, FactKind kind, Time now) {
   Money sum;
   for (const auto& [serial, booking] : std::views::reverse(state.bookings.kept)) {
@@ -47,7 +47,7 @@ Money small_charges_today(const TreasuryState& state, FactKind kind, Time now) {
 
 TreasuryState without_second_approval(TreasuryState state) {
   state.bookings.approval_above.reset();
-  state.bookings.keys = {};  // so that the request is no retry of itself
+  state.bookings.keys = {};  // so that the request is not treated as a retry of itself
   return state;
 }
 
@@ -105,7 +105,7 @@ bool hold_large_charge(const TreasuryState& state, const BookFact& command, Trea
   if (!passes_gate(TreasuryCommand::fact, standing, command.key, command.by, draft, "for another booking")) return true;
   std::optional<AccountFact> recorded = try_charge(without_second_approval(state), command, draft.moment()).recorded;
   if (!recorded) return false;
-  if (recorded->kind != fact.kind) recorded->broker_amount = fact.broker_amount;  // a tax that joins its dividend
+  if (recorded->kind != fact.kind) recorded->broker_amount = fact.broker_amount;  // a tax that was merged into its dividend
   const Money value = charge_value(state, *recorded);
   if (value + small_charges_today(state, fact.kind, draft.now()) <= *state.bookings.approval_above) return false;
   const std::string title = "the " + fact_title(fact) + " (" + recorded_money_text(-recorded->broker_amount.value_or(Money{})) +

@@ -1,4 +1,4 @@
-// The standing instructions in force, and the state of the close-out.
+// The standing instructions in force (protective stops and margin close-out), and the close-out's state.
 #pragma once
 
 #include <map>
@@ -8,12 +8,12 @@
 
 namespace tally {
 
-// A price that may not start a close-out by itself.
+// An unconfirmed price, which must not trigger a close-out by itself.
 struct DoubtedPrice {
   Price trusted;
   Price price;
   Time at;
-  bool is_jump = true;  // false: it is a mark from before the fill at `trusted`, which happened at `at`
+  bool is_jump = true;  // if false, `price` is a mark older than the last fill, which was at price `trusted` and time `at`
 };
 BOOST_DESCRIBE_STRUCT(DoubtedPrice, (), (trusted, price, at, is_jump))
 
@@ -23,8 +23,8 @@ struct InstructionRegister {
   std::uint64_t margin_updates = 0;
   bool live_clock = false;
   std::map<InvestorId, MarginStatus> warned;
-  std::set<SubscriptionId> closing;                // closed out, and neither flat nor active again
-  std::map<SubscriptionId, Ratio> entry_leverage;  // only if the limit has changed while the position is open
+  std::set<SubscriptionId> closing;                // closed out, but not yet flat or reactivated
+  std::map<SubscriptionId, Ratio> entry_leverage;  // the leverage limit at entry, if it changed while the position is open
   std::map<ProductId, DoubtedPrice> doubts;
 };
 BOOST_DESCRIBE_STRUCT(InstructionRegister, (),

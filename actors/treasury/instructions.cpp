@@ -72,7 +72,7 @@ std::string instruction_error(const StandingInstructions& instructions) {
     if (stop.multiple < Ratio{} || stop.multiple > stop_multiple_max)
       return "the stop multiple of " + std::string(stop.source.text()) + " must be above 0 and at most 100";
   }
-  // An entry at its leverage limit starts with exactly its requirement.
+  // The levels must be below 1, because an entry at the leverage limit starts with equity equal to its margin requirement.
   const CloseOutInstruction& close_out = instructions.close_out;
   if (close_out.level <= Ratio{} || close_out.level > close_out.warning_level || close_out.warning_level >= Ratio::whole(1))
     return "the close-out level (" + close_out.level.text() + ") must be above 0 and at most the warning level (" +

@@ -1,11 +1,12 @@
-// Changes to the standing instructions. Under second approval, a change that weakens one waits for another operator.
+// Changes to the standing instructions (protective stops and margin close-out). If second approval is on, a change that weakens a
+// protection waits for another operator.
 #pragma once
 
 #include "actors/treasury/treasury.hpp"
 
 namespace tally {
 
-// An instruction that the command leaves as it is keeps its operator.
+// Returns the instructions with the command applied. An unchanged instruction keeps its original operator.
 StandingInstructions with_change(StandingInstructions instructions, const SetInstructions& command);
 
 // The command that turns `from` into `to`, without key and operator. None if their terms are equal.
@@ -19,7 +20,7 @@ std::uint32_t instruction_digest(const SetInstructions& command);
 // Executes a command that needs no further approval. Returns the reason if it is denied.
 std::string apply_instructions(const TreasuryState& state, const SetInstructions& command, Out<Treasury::Events>& out);
 
-// Passes the stops to a new product.
+// Sends the protective stop instructions to a newly defined product.
 void pass_instructions(const TreasuryState& state, ProductId product, Out<Treasury::Events>& out);
 
 }  // namespace tally

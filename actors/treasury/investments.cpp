@@ -1,5 +1,5 @@
-// The moment at which a deposit is invested, or a rebalance goes on to its purchases. It is always a deadline, because that
-// input carries the current prices, and no other command of the investor is under way.
+// Decides when a deposit is invested, and when a rebalance proceeds from its sales to its purchases. Both always happen on a
+// deadline, because that input carries the current prices and no other command of the investor is in progress.
 #include <algorithm>
 
 #include "actors/treasury/fee_assessment.hpp"
@@ -37,7 +37,7 @@ std::vector<InvestorId> investors_to_buy_for(const TreasuryState& state, const O
   return investors;
 }
 
-// The investors fold the payment before they decide on their purchases, because both are in one journal entry.
+// Each investor entity applies the fee payment before deciding on purchases, because both are in one journal entry.
 void collect_unpaid_fees(const std::vector<InvestmentRow>& rows, TreasuryDraft& draft) {
   FeeAssessment assessment(
       draft.base(), {.occasion = FeeOccasion::valuation, .effective_at = draft.now(), .collects = true, .may_borrow = true});

@@ -21,7 +21,7 @@ bool is_lot_fraction(const HeldMarket& market, Quantity position) {
   return position != Quantity{} && abs(position) < market.terms.lot;
 }
 
-// Whether no order of the leaver can be open.
+// Whether the investor is a leaver (closed or being closed) who cannot have an open order.
 bool is_idle_leaver(const TreasuryState& state, InvestorId investor) {
   const auto leaver = state.leavers.find(investor);
   const auto payout = state.payouts.find(investor);
@@ -33,7 +33,7 @@ ConvertedRow pooled_row(const HeldMarket& market, const FactHolder& holder, Quan
   return {holder.investor, holder.subscription, holder.position, after, {}, {}, parts.whole, parts.residual};
 }
 
-// Empty unless the buyer ends with one lot, or with none.
+// The rows that transfer leavers' fractional lots to `buyer`. Empty unless the buyer ends up flat or with exactly one lot.
 std::vector<ConvertedRow> pooled_rows(const TreasuryState& state, const HeldMarket& market, const FactHolder& buyer) {
   std::vector<ConvertedRow> rows;
   Quantity position = buyer.position;
@@ -54,7 +54,8 @@ std::vector<ConvertedRow> pooled_rows(const TreasuryState& state, const HeldMark
   return {};
 }
 
-// Each leaver keeps less than one unit of cash. The last investor gets these if they add a unit, which empties the account.
+// Each leaver is left with less than one minimum unit of cash. The last investor receives these remainders if they add a whole
+// unit to the payout, which empties the account.
 void pool_cash_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
   if (state.payouts.size() > 1) return;
   std::vector<CashRow> rows;
@@ -73,7 +74,7 @@ void pool_cash_fractions(const TreasuryState& state, InvestorId closing, Treasur
   emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
 }
 
-// A closing converts foreign cash in whole lots of its pair, so only those count.
+// Closing an investor converts foreign cash in whole lots of the currency pair, so only whole lots count.
 Money leavers_cash(const TreasuryState& state, const InvestorAccount& account) {
   Money cash = account.cash;
   if (!pays_leavers(state.rules) || account.foreign.empty()) return cash;
@@ -137,7 +138,7 @@ bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money sho
          state.accounts[investor].positions.empty();
 }
 
-// A reserve shrinks daily, and a share of a hold moves with each price. Neither must cause a stream of small payouts.
+// A reserve shrinks daily, and an investor's share of a hold moves with prices. Neither may cause a stream of small payouts.
 void start_supplements(const TreasuryState& state, TreasuryDraft& draft) {
   if (!pays_leavers(draft.moment().rules) || draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
   const Money least = small_balance_limit(state.minimum_unit);
@@ -171,7 +172,7 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
                   "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
                       " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
                       "`tally reconcile`. It is then booked automatically, and you must send the money.");
-    const PayoutRequested& request = payout->second.request;  // its client may have been cut off
+    const PayoutRequested& request = payout->second.request;  // the requesting client may have disconnected
     const WithdrawFunds open = left_unattended({request.key, investor, request.amount, request.immediate, request.minimum_unit});
     draft(ApprovalRequested{open.key, open.by, {.withdrawal = open}, draft.now()});
     return;
@@ -188,7 +189,7 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
 void Treasury::evolve(State& state, const InvestorClosingStarted& started) {
   state.leavers[started.investor] = false;
   if (!started.by.empty()) leave_plan(state.plans, started.investor);
-  state.payouts.erase(started.investor);  // if pooled fractions have restarted the closing
+  state.payouts.erase(started.investor);  // pooling fractional lots may have restarted the closure
   state.supplements.awaited.erase(started.investor);
 }
 

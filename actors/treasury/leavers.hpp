@@ -1,20 +1,21 @@
-// Investors who are closed, their later payouts, and the fractions of a lot that they leave behind.
+// Leavers: investors who are closed or being closed. Covers their supplementary payouts and the fractional lots they leave
+// behind.
 //
-// If the leavers' fractions add up to a lot, the investor who is being closed buys the rest of that lot at the mark, and sells
-// it.
+// If the leavers' fractions add up to a lot, the investor being closed buys the rest of that lot from them at the mark price, and
+// then sells the whole lot.
 #pragma once
 
 #include "actors/treasury/draft.hpp"
 
 namespace tally {
 
-// Pools one product's fractions. Returns true if it did. The investor then exits again before the payout.
+// Pools the fractional lots of one product, and returns true if it did. The investor must then exit again before the payout.
 bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft);
 
-// Whether an outflow has left the investor only money that cannot be paid yet.
+// Whether the investor is a leaver, or is flat and has only money that cannot be paid out yet.
 bool is_leaving(const TreasuryState& state, InvestorId investor, Time now);
 
-// Raises the alert for a payout that the broker has left waiting, or for a reserve that has lapsed. Ignores other deadlines.
+// Alerts about a payout that still awaits the broker's cash confirmation, or about an expired reserve. Ignores other deadlines.
 void reach_payout_deadline(std::string_view name, TreasuryDraft& draft);
 inline constexpr std::string_view payout_deadline_prefix = "payout:";
 inline constexpr std::string_view reserve_deadline_prefix = "reserve:";

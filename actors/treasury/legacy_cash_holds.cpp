@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t combined_flows_max = 12;
 
-// The sums of all combinations. The amounts beyond the limit count only together with all that precede them.
+// All subset sums. An amount beyond the first combined_flows_max is only combined with all the amounts before it.
 std::vector<Money> combined_flows(const std::vector<Money>& amounts) {
   std::vector<Money> sums{Money{}};
   for (std::size_t next = 0; next < amounts.size(); ++next)
@@ -24,8 +24,8 @@ bool is_untracked_flow(const Booking& booking) {
   return is_transfer && booking.transfer == 0 && !booking.reversed_by && !booking.rows.empty();
 }
 
-// The bookings behind the totals of the last comparison, newest first. A withdrawal is positive, because it leaves a surplus.
-// Transfers may overtake each other, so those shortly before the newest one count too.
+// The bookings that make up the last reconciliation's in-transit totals, newest first. A withdrawal is positive, because it
+// leaves a surplus. Transfers may arrive out of order, so those shortly before the newest one count too.
 std::vector<Money> flows_in_transit(const TreasuryState& state) {
   InvestorAmounts totals;  // by depositor. The withdrawals have the empty id
   for (const DepositInTransit& deposit : state.cash_check.depositors) totals[deposit.investor] += deposit.amount;
@@ -78,7 +78,7 @@ Money hidden_deficit(const TreasuryState& state) {
   Money unexplained;
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::cash && drift.product.empty() && drift.currency.empty()) unexplained += drift.origin.unexplained;
-  // A position drift sets the cash drift aside, and the last comparison stands.
+  // An open position drift suspends the cash drift, so the last reconciliation's figures are used.
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
   if (check.deposits == Money{} && std::ranges::any_of(state.drifts, is_position))
     unexplained = check.withdrawals + check.surplus;
@@ -101,7 +101,8 @@ Money hold_back_deposits(const TreasuryState& state, Solvencies& all) {
   return uncovered;
 }
 
-// Anybody may have to bear all of it. It includes the awaited deposits and the unconfirmed income, which are held back already.
+// Each investor may have to bear the whole deficit. The deficit includes the awaited deposits and the unconfirmed income, which
+// are already held back.
 void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& all) {
   const Money hidden = hidden_deficit(state), awaited = awaited_deposits(state);
   if (hidden == Money{}) return;

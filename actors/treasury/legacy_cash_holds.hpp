@@ -1,4 +1,5 @@
-// The holds of rules 8 and earlier, which infer transfers from the balance. They are kept to replay those rules' journals.
+// Withdrawal holds under rules version 8 and earlier, which infer transfers from the broker's balance. They are kept so that old
+// journals can be replayed.
 #pragma once
 
 #include "actors/rule_changes.hpp"
@@ -6,19 +7,20 @@
 
 namespace tally {
 
-// The most that may be missing behind transfers in transit, as of the last comparison. Zero if whole transfers explain the
-// balance.
+// The largest deficit that transfers in transit may be masking, as of the last reconciliation. Zero if whole transfers explain
+// the balance.
 Money hidden_deficit(const TreasuryState& state);
 
-// The recorded deposits that the balance lacks.
+// The recorded deposits that the broker's balance does not show yet.
 inline Money awaited_deposits(const TreasuryState& state) {
   return !proves_cash(state.rules) ? state.cash_check.awaited : std::min(state.cash_check.awaited, state.cash_check.deposits);
 }
 
-// If whole deposits explain a deficit between the two amounts, they are held back until the next exact comparison.
+// If whole deposits explain a deficit between `least` and `most`, holds them back until the next exact reconciliation and returns
+// true.
 bool await_deposits_beside_drifts(TreasuryState& state, Money least, Money most);
 
-// Returns what the depositors cannot cover.
+// Returns the amount that the depositors cannot cover.
 Money hold_back_deposits(const TreasuryState& state, Solvencies& all);
 void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& all);
 

@@ -5,8 +5,8 @@
 
 namespace tally {
 
-// One holder for each investor. The weight is their part of the account's net long positions, at market value in the account's
-// currency. If `product` is given, only that one counts, and each subscription is a holder.
+// Returns one holder per investor, weighted by their part of the account's net long positions at market value in the account's
+// currency. If `product` is given, only that product counts, and there is one holder per subscription.
 std::vector<FactHolder> lent_values(const TreasuryState& books, ProductId product);
 
 }  // namespace tally

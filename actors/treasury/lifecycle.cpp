@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t opening_title_investors_max = 10;
 
-// The second operator approves by this text.
+// The description shown to the operator who must approve the import.
 std::string opening_title(const ImportBalances& command, const std::vector<OpeningBalance>& balances) {
   const std::size_t listed = std::min(balances.size(), opening_title_investors_max);
   std::string title = "the import of opening balances (";
@@ -55,7 +55,7 @@ void book_opening_holding(const TreasuryState& state, InvestorId investor, const
   draft(std::move(opened));
 }
 
-// If there is no performance fee yet, a balance with a rate of zero keeps the mark for later terms.
+// If there is no performance fee yet, a zero-rate balance stores the high-water mark for later fee terms.
 void carry_loss_forward(const TreasuryState& state, const OpeningBalance& opening, TreasuryDraft& draft) {
   if (opening.high_water_mark == opening.equity) return;
   FeeBalance balance{opening.investor, FactKind::performance_fee, {}, {}, {}};
@@ -92,7 +92,7 @@ void Treasury::decide(const State& state, const InvestorOpened& opened, const Mo
   carry_loss_forward(state, opened.balance, draft);
 }
 
-// A withdrawal that leaves a receivable behind charges only its own part of the fees.
+// Charges the remaining fees. The final withdrawal charges only its pro-rata part of them if it leaves a receivable behind.
 void Treasury::decide(const State& state, const InvestorClosed& closed, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   if (reserves_of(state, moment.now).contains(closed.investor))

@@ -27,7 +27,7 @@ class OpeningPlanner {
   OpeningPlan plan(const std::vector<OpeningRow>& rows) {
     try {
       check_investors(rows);
-      // Foreign cash joins a holding in its currency, so the lots come before it.
+      // Foreign cash is added to a holding in the same currency, so lots are processed before cash.
       for (const auto step : {&OpeningPlanner::add_terms, &OpeningPlanner::add_lot, &OpeningPlanner::add_cash})
         for (const OpeningRow& row : rows) refuse_if(row.investor, (this->*step)(row));
       for (auto& [investor, balance] : balances_)
@@ -42,7 +42,7 @@ class OpeningPlanner {
   }
 
  private:
-  // The first problem gives the code. Each further one is a line of the reason.
+  // The first problem determines the error code. Each further problem adds a line to the reason.
   void refuse(FactRefusal problem) {
     constexpr std::size_t listed_max = 20;
     if (reasons_.size() > listed_max || !reasons_.insert(problem.reason).second) return;
@@ -58,7 +58,8 @@ class OpeningPlanner {
     refuse({Code::OPENING_INVALID, "investor '" + std::string(investor.text()) + "': " + reason});
   }
 
-  // A second spelling would give a part of the investor's money to somebody else, and the totals would still match the broker's.
+  // Rejects two spellings of one name. They would give part of an investor's money to somebody else, and the totals would still
+  // match the broker's.
   void check_investors(const std::vector<OpeningRow>& rows) {
     std::map<std::string, InvestorId> spelled;
     for (const OpeningRow& row : rows)
@@ -81,7 +82,7 @@ class OpeningPlanner {
     return abs(equity_of(state_, index->second)) >= state_.minimum_unit || std::ranges::any_of(account.subscriptions, holds);
   }
 
-  // Each step returns why the row is invalid, or nothing.
+  // Each step returns why the row is invalid, or an empty string.
   std::string add_terms(const OpeningRow& row) {
     if (row.investor.empty()) return "every row needs an investor";
     OpeningBalance& balance = balances_.try_emplace(row.investor, OpeningBalance{row.investor}).first->second;
@@ -124,7 +125,7 @@ class OpeningPlanner {
       return "the cost of " + name + " is negative. For a short position, only the quantity is negative";
     if (row.price && !boundary::may_trade_at(*row.price, terms.negative_prices))
       return "the price of " + name + " must be above 0";
-    if (row.opened_at == Time{} || (row.opened_at > now_ && now_.ns >= ns_per_day))  // a clock of bars may not have begun
+    if (row.opened_at == Time{} || (row.opened_at > now_ && now_.ns >= ns_per_day))  // a bar-driven clock may not have started
       return "the date of a lot of " + name + " is missing or in the future";
     if (!recent_price(state_, row.product, now_) && !prices_.contains(row.product))
       return "no recent price of " + name + " is known. Start its market data, or give today's price in the column `price`";
@@ -169,7 +170,7 @@ class OpeningPlanner {
     return {};
   }
 
-  // The holding of an import that was reversed is used again.
+  // A subscription left over from a reversed import is reused, so its name does not count as taken.
   bool is_taken(SubscriptionId name, InvestorId investor, ProductId product) const {
     if (!state_.subscription_index.contains(name)) return false;
     const SubscriptionBook& book = state_.book_of(name);
@@ -193,8 +194,8 @@ class OpeningPlanner {
     return holdings.emplace_back(OpeningHolding{name, product, state_.markets.at(product).terms.currency});
   }
 
-  // Returns what the holding adds to the equity. The cash already includes the P&L of a margined position, up to the table's
-  // price.
+  // Returns the holding's contribution to equity. The cash already includes the P&L of a margined position, up to the price in
+  // the imported table.
   Money value(OpeningHolding& holding) const {
     std::ranges::stable_sort(holding.lots, {}, &OpeningLot::opened_at);
     const Price rate = holding.currency.empty() ? Price::whole(1) : rate_of(state_, holding.currency);

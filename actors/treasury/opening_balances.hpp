@@ -1,4 +1,4 @@
-// The validation and valuation of opening balances. The treasury decides by it, and a preview shows it.
+// Validation and valuation of imported opening balances, shared by the treasury and the import preview.
 //
 // An investor's opening equity is booked as a deposit, and their holdings are then bought at market value. The import therefore
 // earns no return and bears no fee. Only the lots keep their original cost and date.
@@ -15,7 +15,7 @@ struct OpeningPlan {
 };
 OpeningPlan plan_opening(const TreasuryState& state, const std::vector<OpeningRow>& rows, Time now);
 
-// Tells a retry from another table under the same key.
+// A content digest that distinguishes a retry from a different table with the same idempotency key.
 std::uint32_t opening_digest(const std::vector<OpeningRow>& rows);
 // The digest of the command that was booked or held under the key.
 std::optional<std::uint32_t> known_opening_digest(const TreasuryState& state, const IdempotencyKey& key);

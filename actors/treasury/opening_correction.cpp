@@ -13,7 +13,7 @@
 namespace tally {
 namespace {
 
-// If there is no performance fee yet, a balance with a rate of zero keeps the mark for later terms.
+// If there is no performance fee yet, a zero-rate balance stores the high-water mark for later fee terms.
 void book_opening_mark(const BooksAmended& event, TreasuryDraft& draft) {
   const Booking& opening = *standing_opening(draft.base().bookings, event.investor);
   draft(event);
@@ -84,7 +84,8 @@ std::optional<FactRefusal> plan_opening_cost(const TreasuryState& state, const B
   const auto cost = [&] { return notional(*command.cost, imported.lot.quantity, market.multiplier); };
   if ((*command.cost < Price{} && !market.terms.negative_prices) || boundary::beyond_measure(cost))
     return invalid_amendment("the cost is negative or out of range. Give the purchase price of one unit");
-  // The cost is corrected in proportion. That fails if a fact has moved or reduced it, or if it was zero before a split.
+  // The lot's cost is corrected by scaling it. That is impossible if a corporate action has since moved or reduced the cost, or
+  // if the cost was zero before a split.
   const std::uint64_t later = find_fact(state.facts, command.product, [&](const FactRecord& record) {
     const FactKind kind = record.fact.kind;
     const bool moves_cost =

@@ -66,7 +66,7 @@ std::optional<FactRefusal> check_payment_currency(const TreasuryState& state, co
 void move_to_payment_currency(const TreasuryState& state, const AccountFact& fact, std::vector<CashRow>& rows) {
   if (!has_third_currency(state, fact)) return;
   for (CashRow& row : rows) row.subscription = subscription_in_currency(state, row.investor, fact.currency);
-  rows = accounting::row_differences({}, rows, allocation_terms(state, fact).unit);  // adds the rows of one subscription
+  rows = accounting::row_differences({}, rows, allocation_terms(state, fact).unit);  // merges the rows of each subscription
 }
 
 }  // namespace tally

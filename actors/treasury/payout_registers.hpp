@@ -1,4 +1,4 @@
-// The parts of the treasury's state that guard a payout or a seal.
+// The parts of the treasury's state that are checked before a payout, or before a period's statements are sealed.
 #pragma once
 
 #include <map>
@@ -11,26 +11,27 @@ namespace tally {
 
 using InvestorAmounts = std::map<InvestorId, Money>;
 
-// The doubts that the last comparison has left about the account's cash, from rules 9 on (cash_doubt.hpp).
+// The uncertainty about the account's cash after the last reconciliation. Used since rules version 9 (cash_doubt.hpp).
 struct CashDoubt {
-  CashRange range{};        // without the transfers that have ended since. Its suspense is that of the last exact comparison
-  Money beside_drifts{};    // the suspense while positions differ
-  Money income{};           // booked by operators since the balance last agreed
-  InvestorAmounts flows{};  // deposits less withdrawals since everybody began to share a hold
+  CashRange range{};        // excludes transfers closed since; its suspense is from the last exact reconciliation
+  Money beside_drifts{};    // the suspense (possible loss) while positions differ from the broker's
+  Money income{};           // booked by operators since the broker's balance last matched
+  InvestorAmounts flows{};  // deposits minus withdrawals since the pro-rata hold began
   bool stops_payouts = false;
-  bool is_worse = false;  // than after the comparison before
+  bool is_worse = false;  // compared with the previous reconciliation
 };
 BOOST_DESCRIBE_STRUCT(CashDoubt, (), (range, beside_drifts, income, flows, stops_payouts, is_worse))
 
-// How far the broker's balance has confirmed the books (cash_proof.hpp). The first four are numbers of reconciliations.
+// How far the broker's balance has confirmed the books (cash_proof.hpp). The first four fields are reconciliation request
+// numbers.
 struct CashProof {
   std::uint64_t requested = 0;
   std::uint64_t answered = 0;
-  std::uint64_t compared = 0;        // the newest during which no cash moved
-  std::uint64_t before_booking = 0;  // the newest that began before the last manual booking
+  std::uint64_t compared = 0;        // the latest reconciliation during which no cash moved
+  std::uint64_t before_booking = 0;  // the latest reconciliation started before the last manual booking
   std::uint64_t reported_fact = 0;   // the fact that is being booked, if it came from the broker
   InvestorAmounts new_income{};      // booked since `compared`
-  InvestorAmounts doubted_income{};  // booked before it, and not confirmed by it
+  InvestorAmounts doubted_income{};  // booked before `compared`, but not confirmed by it
   std::optional<CashDoubt> doubt{};
 };
 BOOST_DESCRIBE_STRUCT(CashProof, (),
@@ -39,8 +40,8 @@ BOOST_DESCRIBE_STRUCT(CashProof, (),
 // The market value of the short positions in one product, or the debit balances in one currency. No amount is negative.
 struct Borrowing {
   InvestorAmounts amounts{};
-  Money gross{};  // their sum
-  Money net{};    // the account's, after the other investors' longs or cash
+  Money gross{};  // the sum of `amounts`
+  Money net{};    // the account's borrowing, net of other investors' longs or cash
   bool operator==(const Borrowing&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Borrowing, (), (amounts, gross, net))
@@ -48,48 +49,48 @@ BOOST_DESCRIBE_STRUCT(Borrowing, (), (amounts, gross, net))
 // UTC days that ended with the same borrowings.
 struct BorrowingSpan {
   std::int64_t from = 0;
-  std::int64_t until = 0;  // the first day after them
+  std::int64_t until = 0;  // exclusive
   std::map<AccrualKey, Borrowing> borrowings{};
 };
 BOOST_DESCRIBE_STRUCT(BorrowingSpan, (), (from, until, borrowings))
 
 struct ReserveRegister {
   bool real_broker = false;
-  std::int64_t today = 0;  // `spans` covers the days from `kept_from` until before this one; 0: none
+  std::int64_t today = 0;  // `spans` covers the days in [kept_from, today); 0 if no day is recorded
   std::int64_t kept_from = 0;
   std::vector<BorrowingSpan> spans{};             // ascending
-  std::map<InvestorId, std::int64_t> released{};  // the first day that an operator has not released
+  std::map<InvestorId, std::int64_t> released{};  // an operator has released the reserve for all days before this day
 };
 BOOST_DESCRIBE_STRUCT(ReserveRegister, (), (real_broker, today, kept_from, spans, released))
 
 struct WriteOff {
   Time lost_at{};
   Money amount{};
-  InvestorAmounts shares{};  // of those who bore it
+  InvestorAmounts shares{};  // the amount that each investor bore
 };
 BOOST_DESCRIBE_STRUCT(WriteOff, (), (lost_at, amount, shares))
 
 struct ShortfallRegister {
-  std::map<InvestorId, Time> since{};  // of the open shortfalls
+  std::map<InvestorId, Time> since{};  // when each open shortfall began
   std::map<InvestorId, WriteOff> last_write_offs{};
   InvestorAmounts recoverable{};  // written off since the investor's last deposit. Their later income is held back for it
-  InvestorId debtor{};            // of the newest ShortfallWrittenOff
-  std::set<InvestorId> small{};   // whose open shortfall raised no critical alert
+  InvestorId debtor{};            // the investor of the latest ShortfallWrittenOff
+  std::set<InvestorId> small{};   // investors whose open shortfall was too small for a critical alert
 };
 BOOST_DESCRIBE_STRUCT(ShortfallRegister, (), (since, last_write_offs, recoverable, debtor, small))
 
-// A closed investor at the end of their last payout.
+// The state of a closed investor after their last payout.
 struct LastPayout {
   Time at{};
-  Money cash{};  // that remained
+  Money cash{};  // the cash left after the payout
   bool had_reserve = false;
-  bool paid_nothing = false;  // it was a supplement that failed, so the next attempt waits a day
+  bool paid_nothing = false;  // a supplementary payout failed, so the next attempt waits a day
 };
 BOOST_DESCRIBE_STRUCT(LastPayout, (), (at, cash, had_reserve, paid_nothing))
 
 struct SupplementRegister {
   std::uint64_t count = 0;
-  std::map<InvestorId, LastPayout> awaited{};  // the leavers whom the account pays by itself
+  std::map<InvestorId, LastPayout> awaited{};  // closed investors who get supplementary payouts automatically
 };
 BOOST_DESCRIBE_STRUCT(SupplementRegister, (), (count, awaited))
 

@@ -31,7 +31,7 @@ std::uint32_t name_content(InvestorId investor, const std::string& name) {
   return static_cast<std::uint32_t>(fingerprint_of(std::string(investor.text()) + ' ' + name));
 }
 
-// Statements print the manager's name before the manager has earned anything.
+// The manager can be named before having a balance, because statements print the name before any fee is earned.
 bool is_manager(const TreasuryState& state, InvestorId name, const Moment& moment) {
   const auto receives = [name](const auto& terms) { return terms.second.recipient == name; };
   return knows_unpaid_managers(moment.rules) && (name.text() == "manager" || std::ranges::any_of(state.fees.terms, receives));

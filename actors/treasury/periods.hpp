@@ -1,4 +1,4 @@
-// The treasury's register of closed periods. Its decisions and folds are in periods.cpp.
+// The treasury's register of closed accounting periods. Its command and event handlers are in periods.cpp.
 //
 // Closed periods follow each other without a gap, and none is closed twice. Closing a period moves no money.
 #pragma once
@@ -9,9 +9,9 @@
 namespace tally {
 
 struct PeriodRegister {
-  std::string last_period;  // empty: none is closed
+  std::string last_period;  // empty if no period is closed
   Time closed_until;
-  KeyFingerprints keys;  // of ClosePeriod and NameInvestor, each with its content
+  KeyFingerprints keys;  // idempotency keys of ClosePeriod and NameInvestor, with content digests
 };
 BOOST_DESCRIBE_STRUCT(PeriodRegister, (), (last_period, closed_until, keys))
 

@@ -1,4 +1,4 @@
-// The folds that maintain the plan register.
+// The event handlers that maintain the register of investment plans (plan_register.hpp).
 #include <algorithm>
 
 #include "actors/transfer_keys.hpp"
@@ -12,10 +12,11 @@ constexpr Ratio joining_deviation_max = Ratio::from_units(50'000'000);  // five 
 
 void remember_plan_command(TreasuryState& state, const IdempotencyKey& key, std::uint32_t digest) {
   const std::uint64_t fingerprint = fingerprint_of(key.text());
-  if (!state.bookings.keys.find(fingerprint)) state.bookings.keys.add(fingerprint, digest);  // it may have been held first
+  // The key is already known if the command was held for approval.
+  if (!state.bookings.keys.find(fingerprint)) state.bookings.keys.add(fingerprint, digest);
 }
 
-// Before the first reconciliation, that is not known.
+// False before the first reconciliation, because the answer is not known yet.
 bool broker_reports_no_cash(const TreasuryState& state) {
   return state.proof.compared > 0 && !state.balance_reported && !state.proof.doubt;
 }
@@ -26,13 +27,13 @@ void keep_deposit(PlanRegister& plans, InvestorId investor, const IdempotencyKey
   keys.push_back(deposit);
 }
 
-// Returns whether it was waiting.
+// Returns whether a waiting investment was removed.
 bool drop_waiting_investment(PlanRegister& plans, InvestorId investor, const IdempotencyKey& key) {
   return std::erase_if(plans.waiting,
                        [&](const WaitingInvestment& waiting) { return waiting.investor == investor && waiting.key == key; }) > 0;
 }
 
-// `investors` ascend.
+// `investors` must be sorted.
 void drop_from_rebalances(PlanRegister& plans, const std::vector<InvestorId>& investors) {
   for (auto& [number, rebalance] : plans.rebalances) {
     std::vector<InvestorId> rest;
@@ -48,7 +49,7 @@ void set_open_sale(TreasuryState& state, SubscriptionBook& book, std::uint64_t r
   if (const auto after = open.find(rebalance); after != open.end()) ++after->second.open_sales;
 }
 
-// The others in the investor's rebalance must not wait for these sales, because a later request may replace them.
+// The other investors in the rebalance must not wait for this investor's sales, because a later request may replace them.
 void forget_open_sales(TreasuryState& state, InvestorId investor) {
   if (state.plans.rebalances.empty() || !state.account_index.contains(investor)) return;
   for (const SubscriptionId subscription : state.accounts[state.account_index.at(investor)].subscriptions)
@@ -64,7 +65,7 @@ void list_unposted_deposits(TreasuryState& state) {
   }
 }
 
-// A strategy's first roll starts at the underlying, after which its contracts are named.
+// A strategy's first roll moves from the underlying to a contract, whose name is the underlying's name plus a suffix.
 bool is_contract_roll(const TreasuryState& state, ProductId from, ProductId to) {
   const auto is_dated = [&](ProductId product) {
     return state.markets.contains(product) && state.markets.at(product).terms.contract;
@@ -72,7 +73,8 @@ bool is_contract_roll(const TreasuryState& state, ProductId from, ProductId to) 
   return is_dated(to) && (is_dated(from) || to.text().starts_with(std::string(from.text()) + '-'));
 }
 
-// Whether a part exceeds its share of all equity, or of the single parts' equity. A group's pool counts as free cash here.
+// Whether a part of the plan exceeds its target weight, measured against total equity or against the equity of the single-product
+// parts. A group's pool counts as free cash here.
 bool has_overweight_part(const TreasuryState& state, InvestorIndex investor, const InvestmentPlan& plan) {
   std::vector<Money> equities;
   Money single_equity;
@@ -137,7 +139,7 @@ void note_in_plans(TreasuryState& state, const ReconciliationCompleted& complete
     if (pending.kind == PendingKind::deposit) state.plans.unposted[{pending.investor, pending.key}] = pending.amount;
 }
 
-// A deposit that only gets another date is not invested a second time.
+// A deposit that is only moved to another date is not invested a second time.
 void note_in_plans(TreasuryState& state, const BookingReversed& reversed) {
   if (state.plans.offered.empty() || reversed.booking.kind != BookingKind::deposit) return;
   const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
@@ -146,7 +148,7 @@ void note_in_plans(TreasuryState& state, const BookingReversed& reversed) {
   if (!was_waiting && reversed.rebooked_to == reversed.investor) keep_deposit(state.plans, reversed.investor, reversed.key);
 }
 
-// A plan follows a roll when its last follower has left the old contract, or when everybody has.
+// After a contract roll, a plan switches to the new contract once all its followers, or all investors, have left the old one.
 void note_in_plans(TreasuryState& state, const SubscriptionUpdated& moved) {
   if (!moved.previous_product || !is_contract_roll(state, *moved.previous_product, moved.product)) return;
   for (auto& [name, plan] : state.plans.offered) {
@@ -174,7 +176,7 @@ void Treasury::evolve(State& state, const PlanSet& set) {
     if (follower.plan == set.plan.name) follower.differs = true;
 }
 
-// An investor's deposits that are still on their way follow the plan too.
+// The investor's deposits that are still in transit are invested under the plan too.
 void Treasury::evolve(State& state, const PlanFollowed& followed) {
   PlanRegister& plans = state.plans;
   const InvestorId investor = followed.investor;
@@ -199,7 +201,7 @@ void Treasury::evolve(State& state, const CashKept& kept) {
     plans.kept[kept.investor].until = kept.at;
   else
     keep_deposit(plans, kept.investor, kept.deposit);
-  for (const auto& [deposit, amount] : plans.unposted)  // they would follow a plan that the investor joins later
+  for (const auto& [deposit, amount] : plans.unposted)  // otherwise a plan that the investor joins later would invest them
     if (kept.deposit.empty() && deposit.first == kept.investor) keep_deposit(plans, kept.investor, deposit.second);
   std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) {
     return waiting.investor == kept.investor && waiting.step == InvestmentStep::deposit &&

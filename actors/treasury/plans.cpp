@@ -18,7 +18,7 @@ namespace tally {
 namespace {
 
 constexpr std::size_t member_product_length_max = Symbol::length_max - 12;  // leaves room for the group's name
-constexpr std::size_t titled_products_max = 20;                             // of one group
+constexpr std::size_t titled_products_max = 20;                             // products listed in a group's title
 
 FactRefusal invalid_plan(std::string reason) { return {Code::PLAN_INVALID, std::move(reason)}; }
 
@@ -47,7 +47,7 @@ std::string part_error(const TreasuryState& state, const PlanPart& part) {
   return "";
 }
 
-// A retry may come from another operator.
+// Excludes the operator, because a retry may come from another operator.
 template <class Command>
 std::uint32_t content_digest(Command command) {
   command.by = {};
@@ -119,7 +119,7 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
   return denial ? std::optional(FactRefusal{*denial.rule, denial.reason}) : std::nullopt;
 }
 
-// A plan's rebalance leaves out those whose payout is open.
+// Rebalancing a plan skips the investors who have an open payout.
 std::optional<FactRefusal> list_rebalanced(const TreasuryState& state, const RebalanceInvestors& command, Time now,
                                            std::vector<InvestorId>& investors) {
   if (command.investor.empty() == command.plan.empty())
@@ -166,7 +166,7 @@ std::string part_title(const PlanPart& part) {
   return text + (terms.stop_required ? " and a required stop" : " and no required stop");
 }
 
-// For the second operator.
+// The description shown to the operator who must approve the plan.
 std::string plan_title(const InvestmentPlan& plan) {
   std::string text = "the plan " + std::string(plan.name.text()) + " (";
   for (const PlanPart& part : plan.parts) text += part_title(part) + "; ";
@@ -179,7 +179,7 @@ std::optional<FactRefusal> check_plan(const TreasuryState& state, const Investme
   if (plan.name.empty()) return invalid_plan("a plan requires a name");
   if (plan.parts.empty() || plan.parts.size() > plan_parts_max) return invalid_plan("a plan has from 1 to 200 parts");
   Ratio total;
-  std::set<std::pair<SignalSourceId, ProductId>> followed;  // a group also counts without a product
+  std::set<std::pair<SignalSourceId, ProductId>> followed;  // an empty product marks the source's group
   for (std::size_t i = 0; i < plan.parts.size(); ++i) {
     const PlanPart& part = plan.parts[i];
     const std::string place = "part " + std::to_string(i + 1) + " (" + std::string(part.source.text()) + "): ";

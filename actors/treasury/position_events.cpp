@@ -1,4 +1,4 @@
-// The events of facts that change positions: splits, deliveries and settlements.
+// Emits the events of corporate actions that change positions: splits, deliveries and settlements.
 #include <algorithm>
 #include <tuple>
 
@@ -9,7 +9,8 @@
 namespace tally {
 namespace {
 
-// "SUBSCRIPTION.PRODUCT", or a name made from its hash if that is too long or belongs to another subscription.
+// The subscription that receives delivered shares. Its name is "SUBSCRIPTION.PRODUCT", or a hashed name if that is too long or
+// taken.
 SubscriptionId receiver_of(const TreasuryState& state, const ConvertedRow& row, ProductId into) {
   std::string name = std::string(row.subscription.text()) + '.' + std::string(into.text());
   for (;; name = "delivery-" + std::to_string(fingerprint_of(name) % 1'000'000'000'000)) {
@@ -140,7 +141,7 @@ void emit_positions(const TreasuryState& state, std::uint64_t number, const Acco
   event.ended = ends_product(fact);
   event.broker_cash = allocation.broker_cash;
   event.mark = mark_afterwards(market, fact);
-  // If prices after the split have been seen, a flat subscription remembers nothing in old shares.
+  // Flat subscriptions need no conversion once a post-split price has arrived, because they then hold no pre-split data.
   const bool converts_flat = fact.kind == FactKind::split && market.priced_at <= fact.effective_at;
   event.rows = present_rows(state, fact, allocation.rows, event.ended || converts_flat);
   draft(std::move(event));

@@ -1,4 +1,5 @@
-// The days that a broker's posting covers. Brokers date it on the last day of its period, on the next, or when they pay it.
+// Infers which days a broker's posting of interest or borrow fees covers. Brokers date a posting on the last day of its period,
+// on the next day, or on the day they pay it.
 #include <algorithm>
 #include <cstdlib>
 
@@ -52,7 +53,7 @@ class PostingDates {
     return abs(posted + fact_.broker_amount.value_or(Money{}) - accrued(from, to));
   }
 
-  // Whether it is a further line for the days of the previous posting, and not one for the days since.
+  // Whether the fact is an additional line for the previous posting's days, rather than a posting for the days since.
   bool adds_to_last() const {
     if (is_same_date(last_->dated, fact_.effective_at) || last_->to >= day_) return true;
     if (is_about_a_month(last_->to, fact_.effective_at)) return false;
@@ -72,7 +73,7 @@ class PostingDates {
     return is_same_date(from, next_month) && next_month < day_ ? next_month : start_of_day(state_, from);
   }
 
-  // The previous month may seem to have no accruals only because news about it is still to come.
+  // The previous month may seem to have no accruals only because a backdated change has not arrived yet.
   Time assumed_start() const {
     const bool began_this_month = (days_.empty() || days_.begin()->first > month_) &&
                                   (state_.facts.accrued.began >= month_ || error(month_, day_) < abs(accrued(month_, day_)));
@@ -115,7 +116,7 @@ std::optional<AccrualSpan> span_of_posting(const TreasuryState& state, const Acc
     if (had_rate(state, day->second, fact))
       return AccrualSpan{0,  fact.kind, fact.product, fact.currency,    std::max(from, ledger.from.value_or(from)),
                          to, true,      side,         fact.effective_at};
-  // Its days may still wait for their closing marks.
+  // The posting's days may still be waiting for their closing marks.
   const auto waiting = state.waiting.ends.upper_bound(from);
   if (waiting == state.waiting.ends.end() || *waiting > to || ledger.days.empty() ||
       !had_rate(state, ledger.days.rbegin()->second, fact))

@@ -25,7 +25,7 @@ bool is_on_side(const AccrualSpan& span, const std::vector<FactHolder>& day) {
   return span.side == 0 || (sum_of_weights(day) < Money{}) == (span.side < 0);
 }
 
-// The owners of the days of one kind of accrual.
+// Determines which posting each accrued day belongs to, for one kind of accrual. postings.hpp lists the rules.
 class DayOwners {
  public:
   DayOwners(const TreasuryState& state, const AccrualKey& key, AccrualsByDay days) : state_(state), days_(std::move(days)) {
@@ -38,8 +38,8 @@ class DayOwners {
     postings_[posting.fact] = {posting, amount.value_or(Money{})};
   }
 
-  // A further line for the same days has no accruals of its own, and is shared like them. If nothing accrued on its side, the
-  // balances decide.
+  // Sets the record's holders. An additional posting for the same days owns no accruals, and is allocated in proportion to those
+  // days' accruals. If nothing accrued on its side (debit or credit), it is allocated by the daily balances.
   void allocate(const AccrualSpan& span, FactRecord& record) const {
     HolderWeights own, shared;
     for (const auto& [end, day] : days_) {
@@ -58,7 +58,7 @@ class DayOwners {
                                  : holders_of_days(record.fact, side, kept_days(state_, span.from, span.to));
   }
 
-  // The accruals that no posting has taken, by the end of their month.
+  // The accruals that belong to no posting, keyed by the end of their month.
   std::map<Time, HolderWeights> unposted() const {
     std::map<Time, HolderWeights> months;
     for (const auto& [end, day] : days_)
@@ -81,7 +81,8 @@ class DayOwners {
     return 0;
   }
 
-  // A line for the other side is awaited if the amount fits its own side better than both, until the next month is posted.
+  // A separate posting for the other side is expected if the amount fits its own side's accruals better than the net of both
+  // sides. The wait ends when the next month is posted.
   bool awaits_other_side(const AccrualSpan& span) const {
     Money amount, own, other;
     for (const auto& [number, posting] : postings_) {
@@ -99,14 +100,14 @@ class DayOwners {
   std::map<std::uint64_t, Posting> postings_;
 };
 
-// They count within the day that ends at `end`.
+// Dates the amounts within the day that ends at `end`, for the fee restatement.
 void redate_accruals(const std::string& currency, Time end, const HolderWeights& amounts, TreasuryDraft& draft) {
   for (const FactHolder& holder : weighted_holders(amounts))
     draft.redated.push_back(
         {end + -1, holder.investor, holder.subscription, {}, currency, {}, {}, holder.weight, ChangeCause::cash_fact});
 }
 
-// Accruals change equity on their own days, and not when a fact takes them over or gives them up.
+// Books a posting or an estimate. Its accruals affect equity on the days they accrued, not when they move between facts.
 std::optional<FactRefusal> book_carrier(const TreasuryState& state, const FactChange& change, TreasuryDraft& draft) {
   if (auto refused = book_change(state, change, draft)) return refused;
   HolderWeights moved;
@@ -150,7 +151,7 @@ void book_estimate(const TreasuryState& state, const AccrualKey& key, Time month
   draft(AccrualsRecorded{draft.now(), {}, {span}});
 }
 
-// The start of a month, by `at`, that no posting crosses.
+// The latest start of a month, at or before `at`, that no posting spans.
 Time start_of_recomputation(const TreasuryState& state, Time at) {
   const Time start = start_of_month(state, at);
   for (const auto& [number, span] : state.facts.accrued.spans)
@@ -158,7 +159,7 @@ Time start_of_recomputation(const TreasuryState& state, Time at) {
   return start;
 }
 
-// The estimate that a posting for its whole month confirms; 0: none.
+// The fact number of the monthly estimate that this whole-month posting confirms, or 0.
 std::uint64_t confirmed_estimate(const TreasuryState& state, const AccrualSpan& posting) {
   for (const AccrualSpan& span : spans_of(state, {posting.kind, posting.product, posting.currency})) {
     const auto record = state.facts.records.find(span.fact);

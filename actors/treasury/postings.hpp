@@ -1,11 +1,12 @@
-// The facts that carry the accrued days. Their rows are a function of the ledger and the broker's postings, in whatever order
-// these became known, and the treasury books the difference.
+// Booking of accrued interest and borrow fees against postings, which are the broker's actual charges and credits. The rows
+// depend only on the accrual ledger and the postings, not on their order of arrival. After a change, the treasury books the
+// difference.
 //
-// Each day belongs to the first of these that exists:
-//   1. a posting of its side, debit or credit, that covers it;
-//   2. a posting of the other side that covers it, and looks like the net amount of both;
-//   3. the estimate of its month, if that has ended;
-//   4. the open accruals.
+// Each accrued day belongs to the first of these that exists:
+// 1. a posting of the same side (debit or credit) that covers the day;
+// 2. a posting of the other side that covers the day and looks like the net amount of both sides;
+// 3. the estimate for the day's month, if the month has ended;
+// 4. the open accruals.
 #pragma once
 
 #include "actors/treasury/accrued_days.hpp"
@@ -13,14 +14,15 @@
 
 namespace tally {
 
-// The days that a valid fact posts. None if it is no posting, or if the profile had no rate for them (posting_spans.cpp).
+// The days that a validated fact covers. Empty if it is not a posting, or if the profile had no rate for those days
+// (posting_spans.cpp).
 std::optional<AccrualSpan> span_of_posting(const TreasuryState& state, const AccountFact& fact);
-// The booked posting that the fact reports again; 0: none.
+// The number of the booked posting that the fact duplicates, or 0.
 std::uint64_t repeated_posting(const TreasuryState& state, const AccountFact& fact, const AccrualSpan& span);
 AccrualSpan estimate_span(const TreasuryState& state, std::uint64_t fact, const AccrualKey& key, Time month_end);
 // Postings and estimates, oldest fact first.
 std::vector<AccrualSpan> spans_of(const TreasuryState& state, const AccrualKey& key);
-// Whether a posting covers a day that is only accrued now.
+// Whether a posting already covers the day that is being accrued.
 bool is_posted_ahead(const TreasuryState& state, Time day_end);
 
 // Emits all events of the posting, or none if it is refused.
@@ -29,8 +31,8 @@ std::optional<FactRefusal> book_posting(FactChange change, AccrualSpan span, Tre
 // Books the differences for the days after `since`. The month that ends at `open_until` has no estimate yet.
 void book_accruals_again(Time since, TreasuryDraft& draft, std::optional<Time> open_until = {});
 
-// Records the ledger's change, frees the days of reversed postings, and books the differences. The draft's `redated` moves them
-// to the days on which they accrued.
+// Records a change to the accrual ledger, frees the days of reversed postings, and books the differences. TreasuryDraft::redated
+// dates the differences on the days on which they accrued.
 void restate_accrued_days(AccrualsRecorded change, TreasuryDraft& draft);
 
 }  // namespace tally

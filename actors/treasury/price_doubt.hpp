@@ -1,4 +1,4 @@
-// The doubt about a price that fees must wait for.
+// Checks for a price jump that may be an unbooked stock split. Fees are not charged until the jump is explained.
 #pragma once
 
 #include "actors/rule_changes.hpp"
@@ -6,11 +6,12 @@
 
 namespace tally {
 
-// BrokerDoubt::request of a price jump at which longs and shorts cancelled out. A split leaves the broker's position at zero.
+// The value of BrokerDoubt::request for a price jump while longs and shorts netted to zero. No reconciliation can rule out a
+// split then, because the broker's position stays zero.
 inline constexpr std::uint64_t no_request_settles = UINT64_MAX;
 
 // Whether the product's price recently jumped as in a split, and neither a booked split nor an operator has explained it. A clean
-// reconciliation does not, because a venue that only adds up its trades knows of no split. Defined in valuation.cpp.
+// reconciliation is no proof, because a venue that only sums its trades does not know about splits. Defined in valuation.cpp.
 bool may_have_split(const TreasuryState& state, ProductId product, Time now);
 
 bool has_held_since(const TreasuryState& state, InvestorIndex investor, ProductId product, Time at);
