@@ -1,7 +1,8 @@
-// Books the remainders of a reconciliation as facts. A coin is bought or sold at its mark, with income or a fee of equal value.
+// Books remainders: small differences found by reconciliation, such as rounding or crypto rewards. A difference in coins is
+// booked as a purchase or sale at the mark price, plus income or a fee of equal value.
 //
-// Coins would give a flat subscription a position. So the next holders buy a reward that arrived without holders, and the
-// previous holders get the income.
+// A reward may arrive while nobody holds the coin. Crediting it would give a flat subscription a position, so the next holders
+// buy the coins and the previous holders get the income.
 #include <algorithm>
 #include <utility>
 
@@ -52,7 +53,7 @@ std::vector<FactHolder> reward_owners(const TreasuryState& state, const Remainde
   return owners;
 }
 
-// Each fill is rounded by about the same amount, whatever its size. None if all of these investors have left.
+// Weights the recent traders equally, because a fill's rounding error does not depend on its size. Empty if they have all left.
 std::optional<std::vector<FactHolder>> traders_since(const TreasuryState& state, Time from) {
   std::vector<FactHolder> traders;
   for (const auto& [product, market] : state.markets)

@@ -51,7 +51,7 @@ std::map<AccrualKey, Borrowing> present_borrowings(const TreasuryState& state) {
   return borrowings;
 }
 
-// The broker's lines for its newest period.
+// The broker's postings for its latest billing period, summed.
 struct LastPosting {
   std::int64_t from = 0;
   std::int64_t until = 0;
@@ -83,7 +83,8 @@ struct ReserveTerms {
   bool on_net = false;  // only the investor's share of the account's net borrowing counts
 };
 
-// A broker may charge interest although the account as a whole has cash, so only a posting shows that the net debit counts.
+// A broker may charge interest even though the account as a whole has cash. Interest is therefore based on the net debit only if
+// a posting has shown that.
 ReserveTerms posted_terms(const TreasuryState& state, const AccrualKey& key, const BorrowingSpans& spans) {
   const LastPosting last = last_posting(state, key);
   Int128 net = 0, gross = 0;
@@ -109,7 +110,7 @@ Ratio accruing_rate(const TreasuryState& state, const AccrualKey& key) {
   return {};
 }
 
-// An investor's unposted borrowing, as the amount that costs the same in a year.
+// An investor's borrowing on days not yet billed. `basis` is the amount that would cost the same if borrowed for a year.
 struct UnpostedDays {
   Money basis{};
   std::int64_t lapses_on = 0;

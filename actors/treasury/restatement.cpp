@@ -37,7 +37,8 @@ void add_missed_accruals(const TreasuryState& state, const CostPeriod& period, i
     record.holders->push_back({holder.investor, holder.subscription, {}, factor < 0 ? -holder.weight : holder.weight});
 }
 
-// Late news may cancel every accrual of a posting. On time, the broker's amount would have been shared by the daily balances.
+// Backdated changes may cancel all of a posting's accruals. The broker's amount is then allocated by the daily balances, as it
+// would have been if the changes had been booked on time.
 void share_if_nothing_accrued(const TreasuryState& state, FactRecord& record) {
   if (!record.accrued || !record.holders->empty() || !record.fact.broker_amount) return;
   record.accrued = false;
@@ -152,7 +153,7 @@ bool corrects_accruals(const TreasuryState& state, const accounting::DatedChange
          }) != 0;
 }
 
-// Whether it is a row of an estimate or a posting, whose cash counts from its booking.
+// Whether the change is a row of an accrual estimate or a posting. The cash of such a row counts from when it was booked.
 bool carries_accrued_days(const TreasuryState& state, const accounting::DatedChange& change) {
   if (change.cause != ChangeCause::cash_fact || (change.kind != FactKind::interest && change.kind != FactKind::borrow_fee))
     return false;
@@ -162,13 +163,13 @@ bool carries_accrued_days(const TreasuryState& state, const accounting::DatedCha
   });
 }
 
-// A simulated exchange on bars reports a fill at the close of the bar at whose open it is dated. That is no late news.
+// A bar-driven simulated exchange dates a fill at a bar's open but reports it at the close. Such a fill does not count as late.
 bool may_change_accruals(const TreasuryState& state, ChangeCause cause, Time at) {
   return state.facts.accrued.has_day_after(at) &&
          (cause != ChangeCause::fill || has_postings(state) || state.awaits_postings || state.instructions.live_clock);
 }
 
-// Such a payment has its fact's effective time, but moves cash only now.
+// A payment on its pay date carries the fact's earlier effective time, but is not late: the cash moves only now.
 bool is_paid_on_time(const TreasuryState& state, std::uint64_t fact, Time now) {
   const auto record = state.facts.records.find(fact);
   return record != state.facts.records.end() && !record->second.paid && !record->second.accrued &&
@@ -195,7 +196,7 @@ void restate_facts(DatedChanges& late, std::vector<PositionsConverted>& conversi
   }
 }
 
-// The one recomputation. Each step's differences are late changes for the next.
+// Restates facts, then accruals, then fees. Each step's differences are late changes for the next step.
 void recompute(const Booking* reversed, bool sets_back, TreasuryDraft& draft) {
   FeeNews news{{}, reversed ? reversed->at : draft.now(), {}, reversed};
   std::optional<InvestorLedgerUpdated> flow;
@@ -215,10 +216,11 @@ void recompute(const Booking* reversed, bool sets_back, TreasuryDraft& draft) {
   AccrualsRecorded days = late_days(draft.state(), balances, news.prices, draft.now());
   days.drops_future_days = sets_back && draft.base().facts.accrued.began;
   restate_accrued_days(std::move(days), draft);
-  take_late_changes(draft, late, conversions);  // it adds no conversion
+  take_late_changes(draft, late, conversions);  // adds no conversion, so the references in news.prices stay valid
 
   restate_delayed_positions(late, draft);
-  // A month's accruals are posted at its end, before its fees are assessed. Their correction counts there too.
+  // A month's accruals are posted at its end, before its fees are assessed. Their corrections are dated before that assessment
+  // too.
   for (accounting::DatedChange& change : late)
     if ((change.cause == ChangeCause::cash_fact && corrects_accruals(draft.base(), change)) ||
         carries_accrued_days(draft.base(), change) || carries_accrued_days(draft.state(), change))

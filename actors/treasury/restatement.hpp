@@ -1,7 +1,8 @@
-// Late equals on time: one recomputation follows every ledger change that took effect before something that is booked.
+// Restatement: a ledger change that is booked late must give the same result as if it had been booked on time.
 //
-// A late fill, a bust, an assigned drift, a late fact, a value date and a reversal are all such changes. The facts are allocated
-// again in the order of their dates, then the accruals and postings, and then the fees. Only the differences are booked.
+// Late changes include a late or busted fill, an assigned drift, a late corporate action, a backdated booking and a reversal. The
+// facts (dividends, charges and similar payments) are reallocated in date order, then the accruals and postings, and then the
+// fees. Only the differences are booked.
 #pragma once
 
 #include "actors/treasury/cost_shares.hpp"
@@ -13,17 +14,19 @@ namespace tally {
 bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at);
 
 // Restates the cash facts, accruals and fees that depend on the draft's late events. TreasuryDraft::review calls it. If the
-// events take back a booking, `reversed` names it, and must not refer into the draft's own state.
+// events reverse a booking, `reversed` points to it, and must not point into the draft's own state.
 void restate_dependents(TreasuryDraft& draft, const Booking* reversed = nullptr);
 
-// Reverses the interest and fees of the days that ended by a wrong clock, and sets the end of the present day.
+// Reverses the interest and fees of days that ended while the clock was wrongly ahead, and reschedules the end of the current
+// day.
 void take_back_future_days(TreasuryDraft& draft);
 
-// For days that rules 7 or earlier have accrued: corrects a posting for the changes that were booked after those days.
+// Corrects a posting for changes that were booked after its days had accrued. Only for days accrued under rules version 7 or
+// earlier.
 void restate_accruals(std::uint64_t number, const CostPeriod& period, TreasuryDraft& draft);
 
-// A fact that changes positions is not restated, because trades have built on it. An earlier one must therefore wait until it is
-// reversed.
+// Refuses a position-changing fact that is dated before a booked one. The later fact cannot be restated, because trades depend on
+// it, so it must be reversed first.
 std::optional<FactRefusal> check_no_later_conversion(const TreasuryState& state, const FactRecord& record);
 
 }  // namespace tally

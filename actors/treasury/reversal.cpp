@@ -22,7 +22,8 @@ std::string investors_text(const std::set<InvestorId>& investors) {
   return investors.size() == 1 ? std::string(investors.begin()->text()) : std::to_string(investors.size()) + " investors";
 }
 
-// For the days that rules 7 or earlier have accrued. The correction joins the newest accruals, in whole units.
+// Corrects interest accrued under rules version 7 or earlier. The correction is added to the latest accruals, in whole currency
+// units.
 void correct_interest(InvestorId investor, Money accrued, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
   const Money amount = accounting::nearest_unit(accrued, state.minimum_unit);
@@ -34,7 +35,8 @@ void correct_interest(InvestorId investor, Money accrued, TreasuryDraft& draft) 
   book_accruals_again(days.rbegin()->first + -1, draft);
 }
 
-// The interest on a reversed deposit has counted as a gain, so the fees are restated without it. Its days get equal shares.
+// The interest on a reversed deposit was counted as a gain, so the fees are restated without it. It is spread evenly over its
+// days.
 void redate_interest(InvestorId investor, const Booking& booking, TreasuryDraft& draft) {
   if (booking.interest == Money{}) return;
   std::vector<Time> day_ends;
@@ -60,7 +62,7 @@ std::optional<FactRefusal> reverse_fact(const ReverseBooking& command, TreasuryD
   return book_change(state, change, draft);
 }
 
-// Answers a retry and an incomplete command, and then returns false.
+// Returns false if the command is a retry or was denied.
 bool accepts_reversal(const TreasuryState& state, const ReverseBooking& command, TreasuryDraft& draft) {
   const Booking* booking = find_booking(state.bookings, {command.kind, command.number});
   const BookingId id = booking ? booking->id : BookingId{command.kind, command.number};
@@ -140,14 +142,14 @@ void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft
   const Booking booking = found->second;
   redate_interest(reversal.investor, booking, draft);
   restate_dependents(draft, &booking);
-  // All interest that the investor has accrued stems from an opening balance.
+  // If an opening balance is reversed, all of the investor's accrued interest came from it.
   const bool is_opening = booking.id.kind == BookingKind::opening && !draft.base().facts.accrued.began;
   correct_interest(reversal.investor, is_opening ? accrued_interest(draft.state(), reversal.investor) : booking.interest, draft);
   draft.may_cause_shortfall = true;
   draft.review();
 }
 
-// The shares of a drift are decided one by one. Payouts are reviewed when the fees of all have been restated.
+// A drift's shares are reversed one event at a time. Payouts are reviewed after the fees of the last share have been restated.
 void correct_after_reversal(const DriftResolved& reversal, TreasuryDraft& draft) {
   const Booking* booking = find_booking(draft.base().bookings, {BookingKind::drift, reversal.reverses});
   restate_dependents(draft, booking);
@@ -165,7 +167,7 @@ std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, Treasu
   BookingReversed reversed = reversal_of(state, command, booking, draft.now());
   if (id.kind == BookingKind::fact)
     if (auto refused = reverse_fact(command, draft)) return refused;
-  draft(std::move(reversed));  // statements date the rows that follow by it
+  draft(std::move(reversed));  // emitted first, because statements use it to date the following rows
   if (!booking.marks.empty()) emit_position_reversal(state, id.number, draft);
   if (id.kind == BookingKind::opening) emit_opening_reversal(state, booking, draft);
   if (is_flow(id.kind) || booking.drift) return std::nullopt;
@@ -188,7 +190,7 @@ void Treasury::decide(const State& state, const ReverseBooking& command, const M
   hold_booking(state, {command.key, command.by, title, {}, moment.now, id, command.reason}, draft);
 }
 
-// This command has always reversed a cash fact whatever followed it.
+// For backward compatibility, this command reverses a cash fact regardless of later bookings.
 void Treasury::decide(const State& state, const ReverseFact& command, const Moment& moment, Out<Events>& out) {
   const ReverseBooking reversal{command.key, command.by, BookingKind::fact, command.fact, command.reason};
   std::optional<FactRefusal> refused = check_fact_record(state, command.fact);

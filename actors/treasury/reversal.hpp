@@ -1,6 +1,6 @@
-// The treasury's decisions on reversals, and on bookings that wait for a second operator.
+// The treasury's decisions on reversals, and on bookings that wait for a second operator's approval.
 //
-// A reversal is complete or refused. It restores what the booking changed, and the fees and interest that accrued on it since.
+// A reversal is all-or-nothing. It undoes the booking's changes, and the fees and interest that have accrued on them since.
 #pragma once
 
 #include "actors/rule_changes.hpp"
@@ -11,14 +11,15 @@ namespace tally {
 
 std::set<InvestorId> investors_in(const Booking& booking);
 
-// "90,000.00 by ann", "split of SPY"
+// A short description, such as "90,000.00 by ann" or "split of SPY".
 std::string booking_title(const TreasuryState& state, BookingId id);
 
 std::string value_date_text(const TreasuryState& state, std::optional<Time> value_at);  // ", value date 2026-03-01", or empty
 
 BookingReversed reversal_of(const TreasuryState& state, const ReverseBooking& command, const Booking& booking, Time now);
 
-// Why the booking cannot be reversed now (reversal_checks.cpp). A sent withdrawal can be, if it is booked to somebody again.
+// Returns why the booking cannot be reversed now, if it cannot (reversal_checks.cpp). A withdrawal that was sent can be reversed
+// only if it is rebooked to an investor.
 std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id, InvestorId rebooked_to = {});
 
 // The part of that check which concerns a fact's record alone.
@@ -29,14 +30,14 @@ bool has_moved_positions(const FactRecord& record);
 std::optional<FactRefusal> check_opening_reversal(const TreasuryState& state, const Booking& opening);
 void emit_opening_reversal(const TreasuryState& state, const Booking& opening, TreasuryDraft& draft);
 
-// In the account's currency, since the last posting.
+// The interest accrued in the account's currency since the broker's last posting.
 Money accrued_interest(const TreasuryState& state, InvestorId investor);
 
 // Corrects facts, fees and interest once the investor or the reconciliation has booked a reversal.
 void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft& draft);
 void correct_after_reversal(const DriftResolved& reversal, TreasuryDraft& draft);
 
-// Returns true if it has answered the command, because the charge needs a second operator (held_bookings.cpp).
+// Returns true if the command has been handled here, because the charge needs a second operator's approval (held_bookings.cpp).
 bool hold_large_charge(const TreasuryState& state, const BookFact& command, TreasuryDraft& draft);
 void hold_booking(const TreasuryState& state, BookingHeld held, TreasuryDraft& draft);
 

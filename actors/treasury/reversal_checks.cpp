@@ -15,7 +15,7 @@
 namespace tally {
 namespace {
 
-// Those that still stand, newest first.
+// The later bookings that have not been reversed, newest first.
 std::vector<const Booking*> bookings_after(const TreasuryState& state, const Booking& booking) {
   std::vector<const Booking*> later;
   for (const auto& [serial, other] : std::views::reverse(state.bookings.kept)) {
@@ -29,7 +29,7 @@ const InvestorAccount& account_named(const TreasuryState& state, InvestorId inve
   return state.accounts[state.account_index.at(investor)];
 }
 
-// Without the transfer workflow, only the broker's balance shows it.
+// Without the transfer workflow, only the broker's balance shows whether the withdrawal was paid.
 bool has_left_broker(const TreasuryState& state, const Booking& withdrawal) {
   if (withdrawal.transfer != 0 || withdrawal.sent) return withdrawal.sent;
   return state.bookings.serials.at(withdrawal.id) <= state.bookings.compared &&
@@ -127,7 +127,7 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
 std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, const Booking& deposit) {
   const auto& [place, row] = *deposit.rows.begin();
   if (state.plans.followers.contains(row.investor))
-    return std::nullopt;  // the plan recalls idle cash, and a task names the sales
+    return std::nullopt;  // the plan recalls idle cash, and an operator task lists the sales needed
   const InvestorAccount& account = account_named(state, row.investor);
   Money free = unallotted_cash(state, account) + account.payable;
   if (lists_pending_transfers(state.rules)) free += deposit.overdraft;

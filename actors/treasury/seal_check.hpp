@@ -1,4 +1,5 @@
-// The state of reconciliation at a seal: when it prevents the seal, and what every statement must say about it.
+// The reconciliation check before a period's statements are sealed: whether sealing is refused, and what the statements must
+// disclose.
 #pragma once
 
 #include "actors/treasury/valuation.hpp"
@@ -7,7 +8,7 @@ namespace tally {
 
 std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealCheck& check);
 
-// The end of the seal's note. It is empty if the broker agrees with the books.
+// The disclosure that is appended to the seal's note. Empty if the broker agrees with the books.
 std::string seal_remark(const TreasuryState& state, const SealCheck& check, Time period_end);
 
 }  // namespace tally

@@ -17,7 +17,7 @@
 namespace tally {
 namespace {
 
-// The investors to whom an operator may assign a drift, ascending. If it has no holders, that is everybody.
+// The investors to whom an operator may assign a drift (reconciliation break), sorted. If nobody held its product, all investors.
 std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const UnassignedDrift& drift) {
   std::set<InvestorIndex> holders;
   if (const auto market = state.markets.find(drift.product); market != state.markets.end())
@@ -29,7 +29,7 @@ std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const Un
   return everybody;
 }
 
-// The price of another currency, if its rate is recorded or the account has a product that quotes it in its own.
+// The price of a foreign currency, from a recorded rate or from a product that quotes it in the account's currency.
 std::optional<Price> exchange_rate(const TreasuryState& state, const std::string& currency) {
   if (state.rates.contains(currency)) return rate_of(state, currency);
   for (const auto& [product, market] : state.markets)
@@ -53,7 +53,8 @@ std::optional<Money> expected_cost(const TreasuryState& state, const UnassignedD
   return drift.origin.cash ? std::optional(loss(*drift.origin.cash)) : std::nullopt;
 }
 
-// An operator may assign all of a cost to one bearer, so it is held back from each in full. Returns what they cannot cover.
+// An operator may assign the whole cost to one investor, so it is held back in full from each candidate. Returns the uncovered
+// rest.
 Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, Solvencies& all) {
   const Money cost = expected_cost(state, drift).value_or(Money{});
   if (cost == Money{} && drift.payable.empty()) return {};
@@ -72,7 +73,7 @@ Money bear_share(InvestorSolvency& investor, Money InvestorSolvency::*part, Mone
   return covered;
 }
 
-// Shares are rounded up. Returns what is left, because a share exceeded its investor's equity.
+// Shares are rounded up. Returns the amount left over because some shares exceeded their investors' available equity.
 Money share_by_weights(Money amount, const std::vector<Money>& weights, Money InvestorSolvency::*part, Solvencies& all) {
   const Money total = std::accumulate(weights.begin(), weights.end(), Money{});
   if (amount == Money{} || total == Money{}) return amount;
@@ -82,8 +83,8 @@ Money share_by_weights(Money amount, const std::vector<Money>& weights, Money In
   return left;
 }
 
-// The first weights leave out deposits and withdrawals since the shortfall began. Otherwise each withdrawal would shift a part of
-// the investor's share to the others, and the last to leave would bear it all.
+// The weights exclude deposits and withdrawals since the shortfall began. Otherwise each withdrawal would shift part of the
+// investor's share to the others, and the last investor to leave would bear it all.
 void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool counts_flows, Solvencies& all) {
   if (shortfall == Money{}) return;
   const auto guarantor = state.guarantor ? state.account_index.find(*state.guarantor) : state.account_index.end();
@@ -97,7 +98,8 @@ void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool count
   hold_back_pro_rata(shortfall, std::move(weights), &InvestorSolvency::shortfall_share, all);
 }
 
-// The posting will turn the amount into a shortfall. Until then it is no part of the shares, because a write-off books those.
+// The broker's posting will turn the amount into a shortfall. Until then it is kept out of `shortfall_share`, because a write-off
+// books that field.
 void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, Solvencies& all) {
   if (uncovered == Money{}) return;
   Solvencies after = all;
@@ -105,7 +107,7 @@ void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, S
   for (std::size_t i = 0; i < all.size(); ++i) all[i].available = after[i].available;
 }
 
-// These come last, so that they do not change the investor's share of a shortfall.
+// These holds are applied after the shortfall, so that they do not change the investor's share of it.
 void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& all) {
   const auto of = [&](InvestorId investor) -> InvestorSolvency& { return all[state.account_index.at(investor)]; };
   for (const auto& [investor, amount] : state.proof.doubted_income)
@@ -133,7 +135,7 @@ std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorInde
   return std::nullopt;
 }
 
-// A withdrawal changes a high-water mark for good, so it needs the right equity.
+// A withdrawal changes the high-water mark permanently, so the equity must be reliable.
 std::optional<PayoutHold> hold_by_fees(const TreasuryState& state, InvestorIndex investor, Time now) {
   const auto fees = state.fees.balances.find(state.accounts[investor].investor);
   const auto has_mark = [](const FeeLine& line) {
@@ -206,7 +208,8 @@ Solvencies solvency_of(const TreasuryState& state, Time now) {
   for (InvestorSolvency& investor : all) hold_back(investor, uncovered);
   Money shortfall;
   for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
-  hold_back_shortfall(state, shortfall, !state.insolvent.empty(), all);  // other flows concern only an uncovered reserve
+  // Without a shortfall, the flows apply only to an uncovered reserve.
+  hold_back_shortfall(state, shortfall, !state.insolvent.empty(), all);
   if (reserves_accrued_costs(state.rules)) hold_back_own_amounts(state, now, all);
   if (state.proof.doubt) {
     hold_back_accrued_fees(state, all);

@@ -1,9 +1,9 @@
-// The rules for how much each investor may withdraw. The treasury decides by them, and statements display them.
+// The rules for how much each investor may withdraw. The treasury enforces them, and statements display the results.
 //
 // Invariants
-//   covered   the amounts that all investors may withdraw add up to no more than the investors' total equity, less the known
-//             unassigned costs and the deposits that have not reached the broker
-//   no race   withdrawing one's own amount does not reduce the amount of anyone else
+// - The withdrawable amounts add up to at most the investors' total equity, minus the known unassigned costs and the deposits
+//   that have not reached the broker.
+// - An investor who withdraws their own amount does not reduce any other investor's amount.
 #pragma once
 
 #include "actors/treasury/valuation.hpp"

@@ -20,16 +20,16 @@
 
 namespace tally {
 
-// A position in TreasuryState::accounts. Allocating a fill needs no lookup by the investor's name.
+// An index into TreasuryState::accounts, so that allocating a fill needs no lookup by name.
 using InvestorIndex = std::uint32_t;
-using SubscriptionIndex = std::uint32_t;  // the same in TreasuryState::subscriptions
+using SubscriptionIndex = std::uint32_t;  // an index into TreasuryState::subscriptions
 
 struct InvestorAccount {
   InvestorId investor;
   Money cash;                                                 // free cash, buffer and the cash of all subscriptions
   boost::container::flat_map<ProductId, Quantity> positions;  // net over all subscriptions; zeros are left out
   std::vector<SubscriptionId> subscriptions;
-  Money buffer{};                                            // a part of `cash`
+  Money buffer{};                                            // rounding remainders; included in `cash`
   Money unpaid{};                                            // receivables less payables, those of the subscriptions included
   Money payable{};                                           // the payables that no subscription carries
   boost::container::flat_map<std::string, Money> foreign{};  // cash and receivables less payables, by currency
@@ -49,7 +49,7 @@ struct SubscriptionBook {
   Money receivable{};
   Money payable{};
   ForeignCash foreign{};        // its rate is not used
-  std::uint64_t rebalance = 0;  // the one that waits for its sale
+  std::uint64_t rebalance = 0;  // the number of the rebalance that awaits this subscription's sale, or 0
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionBook, (),
                       (subscription, investor, source, product, leverage_max, in_group, is_receiver, cash, receivable, payable,
@@ -77,13 +77,13 @@ BOOST_DESCRIBE_STRUCT(PriceJump, (), (from, to, at))
 
 struct HeldMarket {
   std::optional<Price> price;  // the newest mark or fill
-  Time marked_at;              // of the newest mark
+  Time marked_at;              // time of the newest mark
   Multiplier multiplier = 1;
   std::uint32_t open = 0;  // holders with a position
   boost::container::flat_map<SubscriptionId, ProductHolder> holders;
   ProductDefined terms{};  // its `product` is empty if the account has no such product
-  Time priced_at{};        // of `price`
-  Time confirmed_at{};     // when an operator last confirmed it
+  Time priced_at{};        // time of `price`
+  Time confirmed_at{};     // when an operator last confirmed the price
   std::optional<PriceJump> last_jump{};
   std::optional<Time> expiry_deadline{};
   bool ended = false;  // it has expired, or was delisted or taken over
@@ -95,7 +95,7 @@ BOOST_DESCRIBE_STRUCT(HeldMarket, (),
                       (price, marked_at, multiplier, open, holders, terms, priced_at, confirmed_at, last_jump, expiry_deadline,
                        ended, closure, rewards, rewards_booked))
 
-// Something that only a reconciliation requested afterwards can settle.
+// An uncertainty that can only be cleared by a reconciliation that is requested after it arose.
 struct BrokerDoubt {
   Time at;
   std::uint64_t request = 0;  // the first such reconciliation; 0: none yet
@@ -107,9 +107,10 @@ struct UnassignedDrift {
   ProductId product;
   Quantity quantity;
   Money amount;          // for a position drift without a price: the worst possible P&L of its trades, at most 0
-  std::string currency;  // of the amount; empty: the account's
+  std::string currency;  // currency of `amount`; empty for the account's currency
   DriftOrigin origin;
-  // If longs and shorts share it with opposite signs, one side pays more than the broker booked. This is what each would pay.
+  // The amount that each investor would pay. If longs and shorts share the drift with opposite signs, one side pays more than the
+  // broker booked.
   std::map<InvestorIndex, Money> payable;
   // A cash drift stores the sum of its costs on a product. Its income may belong to other holders, so it does not offset them.
   // A position drift stores the cash that is missing beyond the cost of all unassigned trades (cash_proof.hpp).
@@ -123,13 +124,13 @@ BOOST_DESCRIBE_STRUCT(UnassignedDrift, (),
 struct OpenPayout {
   PayoutRequested request;
   bool due = true;                    // false while the investor raises cash
-  RuleId hold;                        // why it waits; empty: it does not
+  RuleId hold;                        // why the payout is waiting; empty if it is not
   std::uint64_t requested_after = 0;  // the newest reconciliation that began before the withdrawal
 };
 BOOST_DESCRIBE_STRUCT(OpenPayout, (), (request, due, hold, requested_after))
 
 struct TreasuryState {
-  std::uint16_t rules = 1;  // of the last start
+  std::uint16_t rules = 1;  // the rules version at the last start
   std::string currency;
   Money minimum_unit = one_cent;
   std::optional<InvestorId> guarantor;
@@ -149,38 +150,38 @@ struct TreasuryState {
   std::map<std::string, ExchangeRate> rates;  // by currency
 
   std::map<std::uint64_t, UnassignedDrift> drifts;    // open position and cash drifts, by number
-  std::map<std::uint64_t, UnassignedDrift> replaced;  // the one that was superseded last, until its successor continues it
+  std::map<std::uint64_t, UnassignedDrift> replaced;  // the last superseded drift, until its successor inherits its data
   std::map<ProductId, BrokerDoubt> jumps;             // price moves that may be stock splits
   std::optional<BrokerDoubt> unverified;              // the books as a whole may differ from the broker's
-  std::set<EntityRef> stopped;                        // command_gate.hpp lists the commands that need not wait for them
+  std::set<EntityRef> stopped;                        // stopped entities, which block most commands (command_gate.hpp)
   bool balance_reported = false;                      // the broker reports its cash balance
-  CashCheck cash_check;                               // the last comparison with that balance
+  CashCheck cash_check;                               // the last reconciliation with that balance
 
-  std::set<InvestorIndex> flat_debtors;  // have no position, and negative or foreign cash
+  std::set<InvestorIndex> flat_debtors;  // investors with no position, and with negative or foreign cash
   std::set<InvestorIndex> insolvent;     // as recorded by ShortfallUpdated
   std::map<InvestorIndex, Money> flows;  // deposits less withdrawals since the oldest open shortfall or uncovered reserve began
   std::map<InvestorId, OpenPayout> payouts;
-  std::set<InvestorId> opening{};  // from BalancesImported until InvestorOpened
-  KeyFingerprints imports{};       // keys of ImportBalances, each with its content
+  std::set<InvestorId> opening{};  // investors being imported, from BalancesImported until InvestorOpened
+  KeyFingerprints imports{};       // idempotency keys of ImportBalances, with content digests
 
   bool allows_short = true;
   bool allows_credit = true;
   std::uint64_t permissions_applied = 0;
-  KeyFingerprints confirmed;  // keys of ConfirmPrice and ReleaseReserve, each with its content
+  KeyFingerprints confirmed;  // idempotency keys of ConfirmPrice and ReleaseReserve, with content digests
 
   FactRegister facts;
   FeeRegister fees;
   PeriodRegister periods;
-  std::uint64_t sequence = 0;    // of the last ledger event
-  std::optional<Time> day_end;   // the next one; none: nothing accrues daily
-  bool second_approval = false;  // a higher fee needs a second operator
+  std::uint64_t sequence = 0;    // sequence number of the last ledger event
+  std::optional<Time> day_end;   // the next end of day; empty if nothing accrues daily
+  bool second_approval = false;  // sensitive changes, such as a higher fee, need a second operator
   WaitingDays waiting{};
   BookingRegister bookings{};
   InstructionRegister instructions{};
   CashProof proof{};
   ReserveRegister reserves{};
   ShortfallRegister shortfalls{};
-  std::map<InvestorId, bool> leavers{};  // from their closing until they return; true: its payout has ended
+  std::map<InvestorId, bool> leavers{};  // investors who are closed or being closed; true once the payout has ended
   SupplementRegister supplements{};
   PlanRegister plans{};
 

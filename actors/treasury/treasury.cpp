@@ -1,4 +1,4 @@
-// The treasury's decisions on payouts and shortfalls. Its folds are in evolve.cpp.
+// The treasury's decisions on payouts and shortfalls (negative equity). Its state updates are in evolve.cpp.
 #include "actors/treasury/treasury.hpp"
 
 #include <algorithm>
@@ -51,7 +51,7 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
   const PayoutRequested& request = payout.request;
   if (request.deniable && !hold.doubt)
     return out(PayoutHeld{request.key, request.investor, hold.rule, hold.reason, PayoutHoldAction::deny});
-  // A fresh rate causes no entry of its own, so a deadline fetches it. Deadlines of the same time are one.
+  // A new FX rate creates no journal entry, so a deadline polls for it. Deadlines with the same time are merged.
   if (hold.rule == payout_rule::rate_stale) out.set_deadline("rates", Time{(moment.now.ns / rate_retry_ns + 1) * rate_retry_ns});
   const bool is_new = hold.rule != payout.hold;
   const bool queries = hold.doubt && hold.doubt->request == 0;
@@ -67,7 +67,7 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
                        moment.now});
 }
 
-// Brings the investor's accrued fees up to date. Returns false if the payout is denied, because they now take its cash.
+// Brings the investor's accrued fees up to date. Returns false if the payout is denied because the fees leave too little cash.
 bool accrue_fees_before(const TreasuryState& state, const PayoutRequested& request, TreasuryDraft& out) {
   if (state.fees.terms.empty()) return true;
   FeeAssessment fees(state, {FeeOccasion::valuation, out.now()});
@@ -123,7 +123,7 @@ void clear_payout(const TreasuryState& state, const OpenPayout& payout, const In
   out(std::move(cleared));
 }
 
-// A plan leaves little other free cash, so the other investors would finance this payout until the deposit arrives.
+// An investment plan leaves little free cash, so the other investors would finance this payout until the pending deposit arrives.
 bool spends_pending_deposit(const TreasuryState& state, InvestorIndex investor, const InvestorSolvency& solvency, Money payout) {
   const InvestorAccount& account = state.accounts[investor];
   return payout > Money{} && solvency.pending_deposits > Money{} && state.plans.followers.contains(account.investor) &&
@@ -131,9 +131,9 @@ bool spends_pending_deposit(const TreasuryState& state, InvestorIndex investor, 
 }
 
 enum class ReviewScope : std::uint8_t {
-  debtors,     // those whose equity is known without current prices, and those who are already insolvent
+  debtors,     // investors without positions who may be in debt, and those already insolvent
   everybody,   // the input brought current prices
-  reconciled,  // as `debtors`, and no query to the broker is unanswered
+  reconciled,  // like `debtors`, and no broker query is outstanding
 };
 
 void review_account(const TreasuryState& state, ReviewScope scope, const Moment& moment, TreasuryDraft& out) {
@@ -145,11 +145,11 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
     for (const InvestorIndex investor : state.flat_debtors)
       if (!state.insolvent.contains(investor)) review_equity(state, investor, moment, out);
   }
-  if (moment.since < moment.now) return;  // the input was queued, and so may later ones be. EntityResumed follows them
+  if (moment.since < moment.now) return;  // this input was queued and more may follow, so payouts wait for EntityResumed
 
   std::vector<InvestorSolvency> solvency;
   Money cleared;
-  bool pooled = false;  // if so, `state` no longer has the fractions right
+  bool pooled = false;  // after pooling, the fractional lots in `state` are out of date
   for (const auto& [investor, payout] : state.payouts) {
     if (!payout.due) continue;
     const InvestorIndex index = state.account_index.at(investor);
@@ -185,7 +185,7 @@ bool precedes_a_fact(const TreasuryState& state, ProductId product, Time filled_
   return listed != state.facts.by_product.end() && filled_at != Time{} && filled_at < listed->second.newest_booked;
 }
 
-// `at` is zero if the input does not say when it took effect.
+// `at` is zero if the input has no effective time.
 template <class Input>
 void review_after_change(const TreasuryState& state, const Input& input, ProductId product, Time at, const Moment& moment,
                          Out<Treasury::Events>& out) {
@@ -249,7 +249,7 @@ void Treasury::decide(const State& state, const ShardStarted& started, const Mom
   review_after_input(state, ReviewScope::debtors, moment, out);
 }
 
-// An investor's own watch reports that their equity crossed zero. The treasury's watch serves payouts and the close-out.
+// An investor's price watch fires when their equity crosses zero. The treasury's own watch drives payouts and the close-out.
 void Treasury::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {
   if (reached.target.kind == kind) return review_margins(state, moment, out);
   if (!reviews_investor_equity(moment.rules) || reached.target.kind != EntityKind::investor) return;

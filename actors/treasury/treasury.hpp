@@ -1,16 +1,16 @@
-// The account's treasury. An investor knows only their own books, so the treasury, which follows those of all investors and the
-// broker's reports, clears each payout. It also reports negative equity and passes the venue's permissions to the subscriptions.
-// For the same reason it allocates everything that moves money without a trade: dividends, splits, expiry, interest and fees.
+// The treasury entity. An investor entity knows only its own books, while the treasury tracks all investors and the broker's
+// reports. It therefore clears each payout, reports negative equity, and passes the venue's permissions to the subscriptions. It
+// also allocates fees and facts, which move money without a trade: dividends, splits, expiries and interest.
 //
 // Invariants
-//   mirror       its sums follow the ledger events, its own included. The investor entity makes a payout
-//   exact        the rows of a fact add up to the broker's amount and position. Any other difference becomes a drift
-//   once         a fact is booked once and completely, however often it is reported. None sends an order
-//   fees         the rows of a fee add up to zero, and its terms apply only from when they were set
-//   clearance    a payout is cleared only while no hold applies (solvency.hpp), at the newest prices
-//   progress     a payout that waits is reviewed after each input that can end its hold
-//   shortfall    an investor's equity below zero is recorded once, and so is its return to zero or above
-//   rules        it decides nothing under rules 5 and earlier
+// - Its balances mirror the ledger events, including its own. The investor entity, not the treasury, books a payout.
+// - The rows of a fact add up to the broker's amount and position. Any difference becomes a drift (reconciliation break).
+// - A fact is booked once and completely, however often it is reported. Booking a fact never sends an order.
+// - The rows of a fee add up to zero, and fee terms apply only from when they were set.
+// - A payout is cleared only while no hold applies (solvency.hpp), at the latest prices.
+// - A waiting payout is reviewed after each input that can end its hold.
+// - An investor's equity turning negative is recorded once, and so is its recovery.
+// - It makes no decisions under rules version 5 and earlier.
 #pragma once
 
 #include "actors/entity.hpp"
@@ -45,7 +45,8 @@ struct Treasury {
              BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue>;
   using State = TreasuryState;
 
-  // While a payout is open, every price of a held product. With the close-out, any move that could reach one of its levels.
+  // While a payout is open, watches every price change of a held product. If close-out is enabled, watches for any move that
+  // could reach a warning or close-out level.
   static void watches(const State&, PriceWatch& out);
 
   static void decide(const State&, const ShardStarted&, const Moment&, Out<Events>&);
@@ -94,7 +95,8 @@ struct Treasury {
   static void decide(const State&, const FollowPlan&, const Moment&, Out<Events>&);
   static void decide(const State&, const KeepCash&, const Moment&, Out<Events>&);
   static void decide(const State&, const RebalanceInvestors&, const Moment&, Out<Events>&);
-  static void decide(const State&, const ResizeEnded&, const Moment&, Out<Events>&) {}  // follow_up goes on after these two
+  // This input and the next only trigger follow_up().
+  static void decide(const State&, const ResizeEnded&, const Moment&, Out<Events>&) {}
   static void decide(const State&, const WithdrawalSettled&, const Moment&, Out<Events>&) {}
   static void follow_up(const State&, const Moment&, Out<Events>&);
   // periods.cpp

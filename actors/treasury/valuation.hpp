@@ -19,10 +19,10 @@ Money market_value(const HeldMarket& market, Quantity quantity);
 // Includes receivables and payables. In the account's currency.
 Money equity_of(const TreasuryState& state, InvestorIndex investor);
 
-// Without the buffer, and less the payables that no subscription carries.
+// The cash outside all subscriptions, excluding the rounding buffer and net of the payables that no subscription carries.
 Money unallotted_cash(const TreasuryState& state, const InvestorAccount& account);
 
-// The subscription in the form that actors/capital.hpp values.
+// The subscription's balances as a Stake, for the valuation functions in actors/capital.hpp.
 Stake stake_of(const TreasuryState& state, const SubscriptionBook& book);
 Price mark_of(const TreasuryState& state, const SubscriptionBook& book);
 
@@ -30,11 +30,12 @@ Price mark_of(const TreasuryState& state, const SubscriptionBook& book);
 std::vector<FactHolder> present_holders(const TreasuryState& state, ProductId product);
 void sort_holders(std::vector<FactHolder>& holders);
 
-// The balances that earn or cost interest, as weights: cash less the market value of short positions. A margined position counts
-// as at the broker, which takes no notional. In a foreign currency each subscription is a holder, and otherwise each investor.
+// The balances that earn or cost interest, as weights: cash minus the market value of short positions. The notional of a margined
+// position is added back, because the broker does not debit it. There is one holder per subscription for a foreign currency, and
+// otherwise one per investor.
 std::vector<FactHolder> interest_balances(const TreasuryState& state, const std::string& currency);
 
-// A currency that the investor has something in, and whose rate is missing or stale.
+// A currency in which the investor has cash or positions, and whose rate is missing or stale.
 std::optional<std::string> stale_currency(const TreasuryState& state, InvestorIndex investor, Time now);
 
 // Whether a held product's price is too old for fees, and no operator has confirmed it since.

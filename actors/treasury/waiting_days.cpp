@@ -7,7 +7,7 @@
 namespace tally {
 namespace {
 
-void take_out(TreasuryState& books, const LaterChange& change) {
+void undo_later_change(TreasuryState& books, const LaterChange& change) {
   if (change.subscription.empty()) {
     const InvestorIndex investor = books.account_index.at(change.investor);
     books.accounts[investor].unpaid -= change.unpaid;
@@ -44,7 +44,7 @@ TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecor
   TreasuryState books = state;
   books.waiting = {};
   for (const LaterChange& change : state.waiting.changes)
-    if (change.at >= close.day_end) take_out(books, change);
+    if (change.at >= close.day_end) undo_later_change(books, change);
   for (const ClosingMark& mark : close.marks) take_closing_mark(books, mark, close.day_end);
   for (auto& [product, market] : books.markets)
     if (market.priced_at > close.day_end) market.priced_at = {};  // it has no closing mark, so no fee is charged on its price

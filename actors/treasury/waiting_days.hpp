@@ -32,7 +32,8 @@ BOOST_DESCRIBE_STRUCT(LaterChange, (), (at, investor, subscription, product, cur
 struct WaitingDays {
   std::set<Time> ends{};
   std::vector<LaterChange> changes{};
-  // Investors who have since withdrawn capital or rolled a contract. That cannot be taken out, so their fees use current marks.
+  // Investors who have since withdrawn capital or rolled a contract. Those changes cannot be undone for the valuation, so their
+  // fees use current marks.
   std::set<InvestorId> revalued{};
 
   bool overflowed() const { return changes.size() >= later_changes_max; }

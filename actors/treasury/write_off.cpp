@@ -13,7 +13,7 @@
 namespace tally {
 namespace {
 
-// The shares that are held back cover all shortfalls together.
+// The held-back shares cover all investors' shortfalls together, so they are scaled to this debtor's shortfall.
 WriteOff write_off_of(const TreasuryState& state, InvestorId debtor, Time now) {
   const std::vector<InvestorSolvency> solvency = solvency_of(state, now);
   const Money shortfall = solvency[state.account_index.at(debtor)].shortfall();
@@ -59,7 +59,7 @@ std::optional<FactRefusal> plan_write_off(const TreasuryState& state, const Writ
   return valuation_doubt(state, index->second, now);
 }
 
-// The money has been lost since the shortfall began, so the bearers' fees are restated from then.
+// The loss dates from the start of the shortfall, so the fees of the investors who bear it are restated from then.
 void book_write_off(const WriteOffShortfall& command, const WriteOff& plan, TreasuryDraft& draft) {
   const Money amount = command.undo ? -plan.amount : plan.amount;
   std::vector<CashRow> rows{{command.investor, {}, {}, amount}};
@@ -108,7 +108,7 @@ void Treasury::decide(const State& state, const WriteOffShortfall& command, cons
   hold_booking(state, std::move(held), draft);
 }
 
-// The credit is no gain, so it raises the debtor's high-water mark.
+// The credit is not a trading gain, so it raises the debtor's high-water mark.
 void Treasury::evolve(State& state, const ShortfallWrittenOff& written) {
   ShortfallRegister& shortfalls = state.shortfalls;
   const bool undo = written.amount < Money{};
@@ -125,7 +125,7 @@ void Treasury::evolve(State& state, const ShortfallWrittenOff& written) {
 
 void record_write_off(TreasuryState& state, const CashAttributed& cash) {
   const auto last = state.shortfalls.last_write_offs.find(state.shortfalls.debtor);
-  if (last == state.shortfalls.last_write_offs.end()) return;  // it is a reversal
+  if (last == state.shortfalls.last_write_offs.end()) return;  // the write-off is being undone
   for (const CashRow& row : cash.rows)
     if (row.investor != last->first) last->second.shares[row.investor] = -row.amount();
 }

@@ -1,4 +1,5 @@
-// The write-off of a shortfall. Each investor bears the share that was held back from them, so the guarantor comes first.
+// The write-off of a shortfall (an investor's negative equity). Each other investor bears the share that was held back from them,
+// so the guarantor pays first.
 #pragma once
 
 #include "actors/treasury/draft.hpp"
