@@ -1,4 +1,5 @@
-// The validation of amounts and of a subscription's settings, which an investor's commands and the treasury's plans share.
+// Validation of amounts and subscription settings, shared by investor commands and the treasury's plans. Each judge_ function
+// validates one input, and returns an empty Denial if the input is valid.
 #pragma once
 
 #include "actors/entity.hpp"

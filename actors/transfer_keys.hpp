@@ -14,7 +14,7 @@ inline IdempotencyKey deposit_key_of(std::uint64_t transfer, bool is_reversal) {
   return IdempotencyKey(std::string(deposit_key_prefix) + std::to_string(transfer) + (is_reversal ? ":reversal" : ""));
 }
 
-// Zero for any other key.
+// Returns the transfer number in a deposit key, or zero for any other key.
 inline std::uint64_t transfer_of_deposit_key(const IdempotencyKey& key) {
   const std::string_view text = key.text();
   std::uint64_t transfer = 0;

@@ -30,13 +30,13 @@ Money pending_total(const std::vector<PendingTransfer>& transfers, PendingKind k
   return total;
 }
 
-// A depth-first search for the lacking transfers, which add up to the distance below the high end.
+// Searches depth-first for a subset of lacking transfers whose sum is the gap between high_end() and `excess`.
 TransferMatch match_transfers(std::vector<PendingTransfer> transfers, Money excess, Money tolerance) {
   std::ranges::stable_sort(transfers, std::greater{}, &PendingTransfer::amount);
   std::vector<Money> sum_from(transfers.size() + 1);
   for (std::size_t i = transfers.size(); i-- > 0;) sum_from[i] = sum_from[i + 1] + transfers[i].amount;
 
-  Money distance = high_end(transfers) - excess;  // less the transfers in `lacking`
+  Money distance = high_end(transfers) - excess;  // the gap that remains after subtracting the transfers in `lacking`
   Money closest = distance;
   std::vector<std::size_t> lacking, best;
   std::size_t matches = abs(distance) < tolerance ? 1 : 0, next = 0;

@@ -1,4 +1,5 @@
-// The search for the whole pending transfers that explain a balance. The reconciliation and the treasury share it.
+// A subset-sum search for the pending transfers that explain the difference between the broker's balance and the books. Each
+// transfer counts in full or not at all. Used by reconciliation and the treasury.
 #pragma once
 
 #include "messages/cash_range.hpp"
@@ -7,7 +8,7 @@ namespace tally {
 
 Money pending_total(const std::vector<PendingTransfer>& transfers, PendingKind kind);
 
-// The ends of the expected balance, relative to the books.
+// The lower and upper bounds of the expected broker balance, relative to the books.
 inline Money low_end(const std::vector<PendingTransfer>& transfers) { return -pending_total(transfers, PendingKind::deposit); }
 inline Money high_end(const std::vector<PendingTransfer>& transfers) {
   return pending_total(transfers, PendingKind::payout) + pending_total(transfers, PendingKind::announcement);
@@ -15,12 +16,12 @@ inline Money high_end(const std::vector<PendingTransfer>& transfers) {
 
 struct TransferMatch {
   BalanceMatch match = BalanceMatch::none;
-  Money residual;                          // `excess` less the closest combination
+  Money residual;                          // `excess` minus the closest combination
   std::vector<PendingTransfer> transfers;  // the largest first, with `moved` as in that combination
 };
 
-// `excess` is the balance less the books. A combination explains it if it differs by less than `tolerance`. The search is
-// bounded. If it cannot rule out a second combination, the result is `several`.
+// `excess` is the broker's balance minus the books. A combination of transfers matches if it is less than `tolerance` away from
+// `excess`. The search is bounded. If it cannot rule out a second match, the result is `several`.
 TransferMatch match_transfers(std::vector<PendingTransfer> transfers, Money excess, Money tolerance);
 
 }  // namespace tally

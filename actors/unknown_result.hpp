@@ -1,7 +1,8 @@
-// The mark of a cash drift that stands for the unknown P&L of trades outside the books.
+// Identifies a cash drift (reconciliation break) that represents the unknown P&L of trades that are not in the books.
 //
-// Its origin has a `cash` of zero, which no other cash drift in the account's currency has. A drift that replaces it keeps the
-// mark, and only an operator ends it. The treasury keeps the traded quantity in UnassignedDrift::quantity.
+// Such a drift is tagged by an `origin.cash` of zero, which no other cash drift in the account's currency has. A drift that
+// replaces it keeps the tag, and only an operator can resolve it. The treasury keeps the traded quantity in
+// UnassignedDrift::quantity.
 #pragma once
 
 #include "actors/rule_changes.hpp"

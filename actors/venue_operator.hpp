@@ -1,4 +1,4 @@
-// The operator's name in a command that the node makes from a venue's report.
+// The operator name on commands that the node generates from a venue's reports.
 #pragma once
 
 #include "messages/ids.hpp"

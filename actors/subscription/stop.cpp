@@ -1,5 +1,5 @@
-// The alert for a price beyond the stop distance of a subscription's open position. It closes nothing.
-// The source may be about to exit at the same price, so the node decides whether that needs a warning (stop_distance_watch.hpp).
+// The alert that is raised when the price crosses the stop distance of a subscription's open position. The position stays open.
+// The source may be about to exit at the same price, so the node decides whether a warning is needed (stop_distance_watch.hpp).
 #include <algorithm>
 
 #include "actors/rule_changes.hpp"
@@ -26,19 +26,19 @@ std::optional<Money> loss_at_stop_distance(const Subscription::State& state) {
 namespace wishes {
 namespace {
 
-// The position's signed market value at the stop distance, which only raises an alert; none if there is no stop ratio.
-std::optional<Money> worth_at_stop(const State& state) {
+// The position's signed market value at the stop distance. Empty if there is no stop distance to watch, or the alert was raised.
+std::optional<Money> market_value_at_stop(const State& state) {
   const auto loss = state.stop_alerted ? std::nullopt : loss_at_stop_distance(state);
   return loss ? std::optional(cost_basis(state.lots, state.multiplier) - *loss) : std::nullopt;
 }
 
-Money worth(const State& state) { return notional(state.price, state.position, state.multiplier); }
+Money marked_position_value(const State& state) { return notional(state.price, state.position, state.multiplier); }
 
 }  // namespace
 
 void warn_of_crossed_stop(const State& state, const Moment& moment, Outlet& out) {
-  const auto stop = worth_at_stop(state);
-  if (!stop || worth(state) > *stop) return;
+  const auto stop = market_value_at_stop(state);
+  if (!stop || marked_position_value(state) > *stop) return;
   const Severity severity = notes_crossed_stop_distance(moment.rules) ? Severity::info : Severity::warning;
   out(AlertTriggered{rules::stop_loss_crossed, severity, std::string(moment.self.text()),
                      rules::stop_loss_crossed_text(moment.rules, state.price), moment.now});
@@ -50,19 +50,20 @@ using namespace wishes;
 
 void Subscription::watches(const State& state, PriceWatch& out) {
   const std::optional<Money> limit = value_at_loss_limit(state);
-  const bool flat_below_limit = limit > Money{};  // its bound holds at no price, so the host reports it at once
+  const bool flat_below_limit = limit > Money{};  // no price satisfies this bound, so the host reports a breach at once
   const Money foreign = state.foreign ? state.foreign->net() : Money{};
   if (state.position == Quantity{} && outstanding(state) == Quantity{} && foreign == Money{} && !flat_below_limit) return;
   Watched& watched = out.held.emplace_back(Watched{state.product, state.position, state.multiplier, state.price});
-  // The stop distance is in the product's currency. If equity matters too, that bound is converted at the last rate.
+  // The stop distance is in the product's currency. If a loss limit or a withdrawal also watches the equity, the stop's bound is
+  // converted to the account's currency at the last rate.
   const bool converts = state.foreign && state.foreign->rate > Price{} && (limit || state.withdrawal);
   if (converts) {
     watched.rate = state.foreign->rate;
     watched.foreign_cash = foreign;
   }
   const auto bound = [&](Money value) { return converts ? converted(state, foreign + value) : value; };
-  if (const auto stop = worth_at_stop(state)) out.worth_least = bound(*stop) + Money::from_units(1);
-  if (state.withdrawal) out.worth_least = out.worth_most = bound(worth(state));
+  if (const auto stop = market_value_at_stop(state)) out.worth_least = bound(*stop) + Money::from_units(1);
+  if (state.withdrawal) out.worth_least = out.worth_most = bound(marked_position_value(state));
   if (limit) out.worth_least = std::max(out.worth_least, limit);
 }
 

@@ -1,4 +1,4 @@
-// The reason for which a fill or a cross reduced a subscription's position, as lists of trades show it.
+// The exit reason shown in trade lists: why a fill or an internal cross reduced a subscription's position.
 #pragma once
 
 #include <unordered_map>
@@ -19,7 +19,7 @@ inline std::string_view exit_reason_of(const IntentCreated& intent) {
   return intent.reason == IntentReason::operator_command ? "operator" : "signal";
 }
 
-// Remembers each subscription's latest exit that no signal caused.
+// Remembers each subscription's latest exit that was not caused by a signal.
 class ExitReasons {
  public:
   void take(const IntentCreated& intent) {

@@ -1,4 +1,4 @@
-// How the stream of ledger changes, with its splits, deliveries and reversals, changes the tables.
+// Applies ledger changes to the account tables: trades, stock splits, share deliveries and reversals.
 #include "actors/tables/account_tables.hpp"
 #include "actors/tables/income_lines.hpp"
 #include "market/lots/conversion.hpp"
@@ -8,7 +8,7 @@ namespace {
 
 bool is_table_trade(const LedgerChange& change) { return !change.row && !change.converted && !change.reversal; }
 
-// An exchange of currencies is cash, and opens no lot.
+// A currency exchange only moves cash, so it opens no lot.
 bool may_change_lots(const LedgerChange& change) {
   if (change.row) return changes_trading_pnl(line_of_row(change.kind, {}));
   return change.base_currency.empty() && change.cause != ChangeCause::cash_drift && change.cause != ChangeCause::transfer;
@@ -58,7 +58,7 @@ void AccountTables::take_ledger_changes(const Message& event) {
   if (!priced.empty()) see_first(priced, last.price, last.at);
 }
 
-// Replaces a subscription's lots in the sums of its strategy.
+// Updates a strategy's totals by replacing one subscription's old lots with its current lots.
 void AccountTables::restate(const BookKey& key, const Lots& before, const LedgerChange& change, Time at) {
   const Lots& after = ledger_.lots(change.product, change.subscription);
   if (before == after && change.realized == Money{}) return;
@@ -82,7 +82,7 @@ void AccountTables::restate(const BookKey& key, const Lots& before, const Ledger
   for (const Lot& lot : after) add(lot, lot.quantity);
 }
 
-// Trades that still wait for their turn were booked before a fact, so each fact takes them first.
+// Queued trades were booked before this payment or corporate action, so they are applied first.
 void AccountTables::take(const CashAttributed& event) {
   if (changes_trading_pnl(line_of_row(event.kind, {}))) take_waiting(at_);
 }

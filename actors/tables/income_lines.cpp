@@ -8,7 +8,7 @@
 namespace tally {
 namespace {
 
-// By LineKind. Closed statements are sealed with these labels.
+// Indexed by LineKind. These labels are part of the sealed content of closed statements.
 constexpr LineTitle line_titles[] = {
     {LineSection::flows, "Deposits", "Deposits"},
     {LineSection::flows, "Withdrawals", "Withdrawals"},

@@ -1,4 +1,5 @@
-// The lines of a statement. Each kind of income and cost has its own, so income never appears as a negative fee.
+// The line items of an investor's statement. Each kind of income and cost has its own line, so income never appears as a negative
+// fee.
 #pragma once
 
 #include <string_view>
@@ -11,7 +12,7 @@ namespace tally {
 enum class LineSection : std::uint8_t { flows, trading, income, costs, fees, other };
 BOOST_DESCRIBE_ENUM(LineSection, flows, trading, income, costs, fees, other)
 
-// In the order in which they are printed.
+// Declared in print order.
 enum class LineKind : std::uint8_t {
   deposits,
   withdrawals,
@@ -36,7 +37,7 @@ enum class LineKind : std::uint8_t {
   performance_fee,
   adjustments,
   rounding,
-  // These two change the cost basis or the realized P&L. They are listed as cash activity, and are no lines of their own.
+  // These two change the cost basis or the realized P&L. They are listed under cash activity and have no separate line.
   return_of_capital,
   settlement_adjustment,
   write_offs  // appended, because caches store these numbers
@@ -49,7 +50,7 @@ BOOST_DESCRIBE_ENUM(LineKind, deposits, withdrawals, realized_pnl, unrealized_pn
 struct LineTitle {
   LineSection section;
   std::string_view label;
-  std::string_view ledger_account;  // its last level in the ledger export
+  std::string_view ledger_account;  // the last component of the account name in the ledger export
 };
 const LineTitle& title_of(LineKind line);
 std::string_view key_of(LineKind line);
@@ -63,7 +64,7 @@ LineKind line_of_row(FactKind kind, const CashRow& row);
 // The realized P&L of a row whose line changes trading P&L. The rest of its amount reduces the cost basis of `lots`.
 Money trading_pnl_of(Lots& lots, const CashAttributed& event, const CashRow& row, Multiplier multiplier);
 
-// Calls visit(line, amount) for the parts of the row's change of equity that are not zero. Withheld tax is a part of its own.
+// Calls visit(line, amount) for each non-zero component of the row's equity change. Withholding tax is a separate component.
 template <class Visit>
 void for_each_line(FactKind kind, const CashRow& row, Visit visit) {
   const LineKind line = line_of_row(kind, row);

@@ -31,7 +31,7 @@ void add_holder_row(ConvertedRow& sum, const ConvertedRow& row) {
 
 bool is_trading_fact(FactKind kind) { return changes_trading_pnl(line_of_row(kind, {})); }
 
-// The event with one row per investor, so that a trade between two of their own subscriptions realizes nothing.
+// Returns the event with its rows summed per investor, so that a trade between one investor's subscriptions realizes no P&L.
 template <class... WithRows>
 std::optional<Message> summed_by_investor(const Message& event) {
   if (const auto* cash = std::get_if<CashAttributed>(&event); cash && !is_trading_fact(cash->kind)) return std::nullopt;
@@ -55,7 +55,7 @@ std::optional<Message> summed_by_investor(const Message& event) {
 
 void LotLedger::fold(const Message& event, const Visit& visit) {
   if (const auto* product = std::get_if<ProductDefined>(&event)) multipliers_[product->product] = multiplier_of(*product);
-  // A name belongs to the investor who added it first.
+  // A subscription name belongs to the first investor who used it.
   if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) owners_.try_emplace(added->subscription, added->investor);
   const std::optional<Message> summed = matching_ == LotMatching::tax
                                             ? summed_by_investor<FillSplit, InternalNettingSettled, FillCorrected, CashAttributed,
@@ -140,7 +140,7 @@ void LotLedger::trade(LedgerChange& change) {
     change.realized = take(held, fill);
   else if (held.empty())
     change.realized = -cost;
-  else if (cost != Money{})  // a part of the order's minimum commission has moved
+  else if (cost != Money{})  // part of the order's minimum commission was reallocated
     set_cost_basis(held.back(), cost_basis(held.back(), fill.multiplier) + cost, fill.multiplier);
   change.basis = cost + change.realized;
 }

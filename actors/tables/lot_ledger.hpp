@@ -12,8 +12,10 @@
 
 namespace tally {
 
-// tax: fees are part of costs and proceeds, and all subscriptions of an investor share their lots.
-// round_trips: as `subscription`, but a trade lists its matches, as it does for `tax`.
+// How trades are matched with lots.
+// - subscription: each subscription has its own lots.
+// - tax: fees are part of costs and proceeds, and all subscriptions of an investor share their lots.
+// - round_trips: like `subscription`, but each trade also lists the lots that it closed, as with `tax`.
 enum class LotMatching : std::uint8_t { subscription, tax, round_trips };
 
 class LotLedger {
@@ -32,14 +34,14 @@ class LotLedger {
 
   explicit LotLedger(LotMatching matching, Visit visit = {}) : matching_(matching), visit_(std::move(visit)) {}
 
-  // Takes every event of the account in order. The lots include a change when it is visited.
+  // Call with every event of the account, in order. Each change is applied to the lots before it is visited.
   void fold(const Message& event) { fold(event, visit_); }
   void fold(const Message& event, const Visit& visit);
 
   Multiplier multiplier(ProductId product) const;
   const Lots& lots(ProductId product, SubscriptionId subscription) const;
 
-  // For a cache.
+  // Snapshot and restore, for caching.
   State state() const;
   void restore(const State& state);
 

@@ -1,4 +1,4 @@
-// The booked splits of each product, for readers that combine the account's positions with the venue's unadjusted bars.
+// The booked stock splits of each product. They are needed to combine the account's positions with the venue's unadjusted bars.
 #pragma once
 
 #include <map>
@@ -26,7 +26,7 @@ inline void note_split(std::map<ProductId, SplitHistory>& splits, const Position
     splits[event.product].push_back({event.effective_at, event.new_shares, event.old_shares});
 }
 
-// A price that the venue quoted at `at`, per share of today.
+// Adjusts a price that the venue quoted at `at` for all later splits.
 inline Price split_adjusted(const std::map<ProductId, SplitHistory>& splits, ProductId product, Price price, Time at) {
   if (const auto history = splits.find(product); history != splits.end())
     for (const BookedSplit& split : history->second)
@@ -34,7 +34,7 @@ inline Price split_adjusted(const std::map<ProductId, SplitHistory>& splits, Pro
   return price;
 }
 
-// The event's product after the event, from a price that was remembered at `at`.
+// Adjusts a price of the event's product, observed at `at`, for the corporate action.
 inline Price price_after_conversion(const PositionsConverted& event, Price price, Time at) {
   if (at > event.effective_at) return price;
   if (event.kind == FactKind::split) return price_after_split(price, event.new_shares, event.old_shares);

@@ -5,7 +5,7 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t combined_withdrawals_max = 12;  // with more, any amount up to their sum counts as explained
+constexpr std::size_t combined_withdrawals_max = 12;  // above this count, any amount up to their sum counts as explained
 
 Money sum_in_transit(const std::map<std::uint64_t, Money>& amounts) {
   Money sum;

@@ -1,4 +1,5 @@
-// The transfers of bookings that nobody has announced or requested, and the posting of transfers by the broker's balance.
+// Creates transfers for deposits and withdrawals that were booked without an announcement or request. Confirms (posts) transfers
+// once the broker's balance shows them.
 #include "actors/rule_changes.hpp"
 #include "actors/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
@@ -19,7 +20,8 @@ void open_booked_transfer(const PendingTransfer& booked, TransferStatus status, 
   steps.record(transfer);
 }
 
-// A withdrawal that is recorded after its payment completes the transfer that waits for it. Returns true if it takes that over.
+// Handles a withdrawal that is recorded after it was paid. If an open transfer has the same key, marks it as sent and returns
+// true. Otherwise cancels a request for the same amount, if any, and returns false.
 bool complete_waiting_transfer(const TransfersState& state, const PendingTransfer& paid, TransferSteps& steps) {
   if (const Transfer* waiting = state.open_under(paid.investor, paid.key, TransferKind::withdrawal)) {
     steps.close(*waiting, TransferStatus::sent, "recorded after its payment");
@@ -36,7 +38,7 @@ bool complete_waiting_transfer(const TransfersState& state, const PendingTransfe
 
 }  // namespace
 
-// An ordinary withdrawal gets its transfer with WithdrawalSettled.
+// Handles deposits and backdated withdrawals. The transfer of an ordinary withdrawal is created on WithdrawalSettled.
 void Transfers::decide(const State& state, const InvestorLedgerUpdated& moved, const Moment& moment, Out<Events>& out) {
   if (!lists_pending_transfers(moment.rules) || moved.reverses) return;
   const bool is_deposit = moved.reason == LedgerReason::deposit;
@@ -49,7 +51,7 @@ void Transfers::decide(const State& state, const InvestorLedgerUpdated& moved, c
   if (state.has_balance) open_booked_transfer(booked, TransferStatus::sent, steps);
 }
 
-// A pending transfer has no number if it was booked before the upgrade to rules 9, or before the broker's first balance.
+// A pending transfer has no number if it was booked before the upgrade to rules version 9, or before the broker's first balance.
 void Transfers::decide(const State& state, const ReconciliationCompleted& completed, const Moment& moment, Out<Events>& out) {
   if (!completed.range) return;
   const auto transfer_of = [&](const PendingTransfer& pending) {

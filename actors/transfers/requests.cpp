@@ -11,7 +11,7 @@
 namespace tally {
 namespace {
 
-// Empty if the withdrawal needs no second operator.
+// Returns why the withdrawal needs a second operator's approval, or an empty string if it needs none.
 std::string withdrawal_approval_reason(const TransfersState& state, const Transfer& transfer) {
   if (state.policy.control() != TransferControl::second_approval) return "";
   const Money limit = *state.policy.approval_above;
@@ -47,8 +47,8 @@ void request_withdrawal(const TransfersState& state, const ApprovalRequested& re
   steps.submit(std::move(transfer));
 }
 
-// Tells a retry from another command under the same key. The shares of a drift are left out, because the queue computes them
-// again.
+// The command's content as text, which distinguishes a retry from a different command with the same key. The allocation of a
+// drift (reconciliation break) is omitted, because the command queue recomputes it.
 std::string guarded_change_content(const GuardedCommand& command) {
   if (command.fees) {
     std::string text = "fees";
@@ -88,7 +88,8 @@ bool closes_its_investor(const TransfersState& state, InvestorId investor, const
   return closing != state.closings.end() && closing->second.first == key;
 }
 
-// The withdrawal is under way already. Those that are left out here become a transfer when they are paid.
+// Creates a transfer for a withdrawal that is already in progress. Withdrawals skipped here get their transfer when they are
+// paid.
 void track_open_withdrawal(const TransfersState& state, const WithdrawFunds& withdrawal, TransferSteps& steps) {
   if (state.policy.enabled || is_loss_limit_withdrawal(withdrawal.key) || is_supplementary_payout(withdrawal.key) ||
       closes_its_investor(state, withdrawal.investor, withdrawal.key) ||
@@ -124,8 +125,8 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
     TransferSteps(state, moment, out).close(*transfer, TransferStatus::failed, held.reason);
 }
 
-// A loss limit or a closing withdraws without a request. Its money is collected at once, and needs any approval before it is
-// sent.
+// A loss limit or the closure of an investor's account withdraws money without a request. The money is collected at once. If
+// approval is required, it must be given before the money is sent.
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
   const bool lists_all = lists_pending_transfers(moment.rules);
   if (lists_all && state.last_dated == std::pair{settled.investor, settled.key}) return;
@@ -134,7 +135,7 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   const bool closes_investor = closes_its_investor(state, settled.investor, settled.key);
   const bool was_left =
       requested && tracks_delayed_withdrawals(moment.rules) && is_left_unattended(*requested->command.withdrawal);
-  // A closing may end days after its command.
+  // Closing an investor's account may finish days after the command.
   const bool unattended =
       tracks_unattended_withdrawals(moment.rules) && (requested ? was_left || is_own_withdrawal(*requested->command.withdrawal)
                                                                 : closes_investor || is_loss_limit_withdrawal(settled.key));
@@ -159,7 +160,7 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
               "is collected and can be sent");
 }
 
-// An investor who did not know the policy yet could not enforce it.
+// Caps the leverage of a new investor, which had not received the transfer policy yet and so could not enforce it.
 void Transfers::decide(const State& state, const SubscriptionUpdated& updated, const Moment& moment, Out<Events>& out) {
   if (state.policy.control() != TransferControl::second_approval || !state.uninformed.contains(updated.investor) ||
       updated.terms.leverage_max <= Ratio::whole(1))
@@ -181,7 +182,7 @@ void Transfers::decide(const State& state, const DeadlineReached& deadline, cons
   steps.alert(Code::APPROVAL_EXPIRED, Severity::warning, found->second, "has expired without approval");
 }
 
-// The treasury answers retries, and bounds the number of these requests.
+// No retry or capacity check is needed: the treasury handles retries and limits the number of these requests.
 void Transfers::decide(const State& state, const BookingHeld& held, const Moment& moment, Out<Events>& out) {
   TransferSteps steps(state, moment, out);
   Transfer transfer = steps.create(held.reverses ? TransferKind::reversal : TransferKind::charge, {});

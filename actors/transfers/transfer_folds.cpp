@@ -1,4 +1,4 @@
-// The folds of the transfers entity. Its decisions are in transfers.cpp.
+// The state updates (`evolve`) of the transfers entity. Its decisions are in transfers.cpp.
 #include <algorithm>
 
 #include "actors/transfer_keys.hpp"
@@ -36,7 +36,8 @@ bool may_be_same_payment(const RecentDeposit& deposit, const Transfer& announced
          (deposit.transfers >= announced.number || deposit.is_recent(announced.requested_at));
 }
 
-// A recorded deposit stands for only one announcement. Rules 8 drop the newest, although that may belong to a later announcement.
+// Forgets the recorded deposit that matches a cancelled announcement, because a deposit can match only one announcement. Rules
+// version 8 uses `recorded` and drops the newest match, although that may belong to a later announcement.
 void drop_recorded_twin(TransfersState& state, const Transfer& cancelled) {
   if (const RecentDeposit* deposit = state.recorded_as(cancelled)) {
     RecentDeposits& deposits = state.recorded.at(cancelled.investor);

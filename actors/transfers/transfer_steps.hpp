@@ -12,8 +12,8 @@ class TransferSteps {
   TransferSteps(const TransfersState& state, const Moment& moment, Out<Transfers::Events>& out)
       : state_(state), moment_(moment), out_(out), step_(state.steps), automatic_(state.automatic) {}
 
-  // Names the command that causes the next step. Returns false if it is a retry, or is denied for its key or its missing
-  // operator.
+  // Sets the command that causes the next step. Returns false if the command is a retry, or is denied because it reuses a key or
+  // names no operator.
   bool begin(InvestorId scope, const IdempotencyKey& key, OperatorId by, const std::string& content, bool needs_operator = true);
   void deny(Code rule, std::string reason);
   // Denies the command and returns false if the account or the investor has too many open transfers.
@@ -22,9 +22,9 @@ class TransferSteps {
   Transfer create(TransferKind kind, InvestorId investor, bool is_automatic = false);
   void record(const Transfer& transfer);
   void close(Transfer transfer, TransferStatus status, std::string note);
-  // Records it as requested if it has an approval reason. Otherwise it is released at once.
+  // Records the transfer as requested if it needs approval. Otherwise releases it at once.
   void submit(Transfer transfer);
-  // Records it as approved, and passes its command to the entity that executes it.
+  // Records the transfer as approved, and passes its command to the entity that executes it.
   void release(Transfer transfer);
   void alert(Code rule, Severity severity, const Transfer& transfer, const std::string& text);
 

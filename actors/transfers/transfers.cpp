@@ -31,7 +31,7 @@ bool accepts_amount(Money amount, Money unit, TransferSteps& steps) {
   return false;
 }
 
-// Transfers end under the policy that they began with.
+// The workflows cannot be turned off while transfers are open, because a transfer must finish under the policy it started with.
 bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, TransferSteps& steps) {
   const auto moves_money = [](const auto& open) {
     return open.second.kind <= TransferKind::withdrawal && (!open.second.is_automatic() || open.second.awaits_approval());
@@ -120,7 +120,7 @@ void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, const
   steps.record(transfer);
 }
 
-// Books an announced deposit, or takes a confirmed one back.
+// Books an announced deposit, or reverses a confirmed deposit.
 void advance_deposit(const TransfersState& state, Transfer transfer, const AdvanceTransfer& command, const Moment& moment,
                      TransferSteps& steps, Out<Transfers::Events>& out) {
   const bool reverses = command.action == TransferAction::reverse;
@@ -132,17 +132,18 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
   const RecentDeposit* recorded = state.recorded_as(transfer);
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
-  if (!recorded) recorded = state.recorded_as(transfer);  // by the amount that arrived
-  const bool asks = denies_duplicate_deposits(moment.rules);
-  if (asks && !reverses && !is_another_payment(command.key) &&
+  if (!recorded) recorded = state.recorded_as(transfer);  // try again with the amount that actually arrived
+  const bool denies_duplicates = denies_duplicate_deposits(moment.rules);
+  if (denies_duplicates && !reverses && !is_another_payment(command.key) &&
       (may_be_recorded(state, *state.find(transfer.number)) || may_be_recorded(state, transfer)))
     return steps.deny(Code::DEPOSIT_DUPLICATE,
                       "a deposit of about " + recorded_money_text(transfer.amount) + " by " +
                           std::string(transfer.investor.text()) +
                           " is recorded already. If it is the same payment, run `tally transfer cancel " +
                           std::to_string(transfer.number) + "`. If it is another one, repeat the command with --another");
-  const bool may_be_duplicate = recorded && !reverses && !asks && warns_of_duplicate_deposits(moment.rules);
-  // Under a policy, operators confirm what they see at the broker, and may record an equal payment beside it.
+  const bool may_be_duplicate = recorded && !reverses && !denies_duplicates && warns_of_duplicate_deposits(moment.rules);
+  // With a policy enabled, operators confirm what they see at the broker, so an equal payment may be genuine and only gets a
+  // warning.
   if (may_be_duplicate && !state.policy.enabled)
     return steps.deny(Code::DEPOSIT_DUPLICATE,
                       "a deposit of " + recorded_money_text(recorded->amount) + " by " + std::string(transfer.investor.text()) +
@@ -191,7 +192,7 @@ void Transfers::decide(const State& state, const AnnounceDeposit& command, const
   TransferSteps steps(state, moment, out);
   if (!steps.begin(command.investor, command.key, command.by, "deposit " + command.amount.text() + ' ' + command.reference))
     return;
-  // nobody else knows of it
+  // An investor's own announcement is tracked even without a policy, because no operator would know of it otherwise.
   const bool is_own = tracks_announced_deposits(moment.rules) && command.by.text() == command.investor.text();
   if (!state.policy.enabled && !is_own)
     return steps.deny(Code::TRANSFERS_OFF,
@@ -220,7 +221,7 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
   Transfer transfer = *known;
   transfer.note = command.note;
   if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps, out);
-  // The balance may have been faster than the operator, whose step is then only recorded.
+  // Reconciliation may already have confirmed the transfer from the broker's balance. The operator's step is then only recorded.
   const bool is_matched = state.matched.contains(transfer.number) && transfer.status == TransferStatus::confirmed;
   if ((is_matched || (transfer.is_recorded_deposit() && transfer.is_open())) && command.action != TransferAction::reverse) {
     if (command.action == TransferAction::confirm) transfer.status = TransferStatus::confirmed;
@@ -231,7 +232,7 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
     return advance_withdrawal(std::move(transfer), command, moment, steps);
   if (lists_pending_transfers(moment.rules) && transfer.kind == TransferKind::withdrawal &&
       transfer.status == TransferStatus::sent)
-    return steps.close(transfer, TransferStatus::collected, command.note);  // the bank has refused it, so it is still owed
+    return steps.close(transfer, TransferStatus::collected, command.note);  // the bank refused the payment, so it is still owed
   if (transfer.kind == TransferKind::deposit && command.action != TransferAction::send)
     return advance_deposit(state, std::move(transfer), command, moment, steps, out);
   steps.deny(Code::TRANSFER_STATE, "'" + action + "' does not apply to " + transfer_text(transfer));

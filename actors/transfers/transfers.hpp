@@ -1,12 +1,12 @@
-// The account's list of deposits, withdrawals and changes that wait for an operator.
+// The transfers entity: it tracks the account's deposits, withdrawals and changes that await an operator's approval.
 //
 // Invariants
-//   off          without an enabled policy it tracks an investor's own requests and unattended withdrawals. If the broker
-//                reports its cash, it tracks every deposit and payout (postings.cpp)
-//   no money     it moves none. The investor entity books deposits and withdrawals, and validates them again first
-//   two people   a request that needs approval is passed on only if another operator approves it before it expires
-//   payable      a collected withdrawal stays open until an operator confirms it, or the broker's balance posts it
-//   a retry      (same key, same content) emits nothing, however late it comes
+// - Without an enabled policy, it tracks investors' own requests and withdrawals that no operator attends. If the broker reports
+//   its cash balance, it tracks every deposit and payout (postings.cpp).
+// - It moves no money. The investor entity validates deposits and withdrawals again, and books them.
+// - A request that needs approval is executed only if a second operator approves it before it expires.
+// - A collected withdrawal (debited, but not yet paid) stays open until an operator or the broker's balance confirms it.
+// - A retry (same key, same content) emits no event, however late it arrives.
 #pragma once
 
 #include <map>
@@ -26,34 +26,36 @@ struct RecentWithdrawal {
 BOOST_DESCRIBE_STRUCT(RecentWithdrawal, (), (amount, at))
 
 struct TransferHistory {
-  std::map<std::uint64_t, RecentWithdrawal> recent;  // by transfer; older than 24 hours only until the next request
-  std::vector<std::string> payees;                   // approved ones, the newest last
+  std::map<std::uint64_t, RecentWithdrawal> recent;  // by transfer number; each request evicts entries older than 24 hours
+  std::vector<std::string> payees;                   // approved payees, newest last
 };
 BOOST_DESCRIBE_STRUCT(TransferHistory, (), (recent, payees))
 
 struct TransfersState {
   TransferPolicy policy;
   std::set<InvestorId> investors;
-  std::set<InvestorId> uninformed;  // have not received the policy, which is enabled
+  std::set<InvestorId> uninformed;  // investors that have not yet received the enabled policy
   std::map<InvestorId, TransferHistory> histories;
   std::map<std::uint64_t, Transfer> open;
-  std::map<std::uint64_t, Transfer> closed;  // the newest ones
+  std::map<std::uint64_t, Transfer> closed;  // only the most recent are kept
   std::uint64_t transfers = 0;
   std::uint64_t steps = 0;
   std::uint64_t policies_applied = 0;
-  KeyFingerprints answered;
-  std::map<InvestorId, std::pair<IdempotencyKey, OperatorId>> closings{};  // the newest of each investor, and its requester
-  std::map<InvestorId, RecentDeposits> recorded{};                         // without an announcement
-  std::uint64_t automatic = 0;                                             // how many transfers have such a number
-  bool has_balance = false;                                                // the broker's balance has been compared
-  std::set<std::uint64_t> matched{};                                       // those of `closed` that the balance has posted
-  IdempotencyKey import_key{};                                             // of the newest opening balances
+  KeyFingerprints answered;  // deduplication index of idempotency keys
+  // Each investor's latest account closure and its requester.
+  std::map<InvestorId, std::pair<IdempotencyKey, OperatorId>> closings{};
+  std::map<InvestorId, RecentDeposits> recorded{};     // deposits that were booked without an announcement
+  std::uint64_t automatic = 0;                         // the count of automatically created transfers
+  bool has_balance = false;                            // the broker's balance has been reconciled at least once
+  std::set<std::uint64_t> matched{};                   // closed transfers that the broker's balance confirmed
+  IdempotencyKey import_key{};                         // key of the latest import of opening balances
   std::pair<InvestorId, IdempotencyKey> last_dated{};  // the newest withdrawal that was recorded after its payment
-  std::map<InvestorId, RecentDeposits> unannounced{};  // replaces `recorded` from rules 9 on
+  std::map<InvestorId, RecentDeposits> unannounced{};  // replaces `recorded` since rules version 9
 
   const Transfer* find(std::uint64_t number) const;
   const Transfer* open_under(InvestorId investor, const IdempotencyKey& key, TransferKind kind) const;
-  const RecentDeposit* recorded_as(const Transfer& announced) const;  // the same payment under rules 8, or null
+  // The recorded deposit that matches the announcement under rules version 8, or null.
+  const RecentDeposit* recorded_as(const Transfer& announced) const;
 };
 BOOST_DESCRIBE_STRUCT(TransfersState, (),
                       (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered,
@@ -66,7 +68,7 @@ struct Transfers {
   static constexpr std::size_t open_max = 20'000;
   static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested
   static constexpr std::size_t closed_max = 4'096;
-  static constexpr std::size_t recent_max = 256;  // of one investor; further requests need approval
+  static constexpr std::size_t recent_max = 256;  // requests per investor in 24 hours; further requests need approval
   static constexpr std::size_t payees_max = 16;
   static constexpr std::int64_t expiry_ms_max = 30 * (ns_per_day / ns_per_ms);
 
@@ -115,10 +117,11 @@ struct Transfers {
 // Whether a recorded deposit may be the announced payment.
 bool may_be_recorded(const TransfersState& state, const Transfer& announced);
 
-// The key of a step. The keys that start a transfer count within its investor, all others within the account.
+// Fingerprints a step's idempotency key. A key that starts a transfer is scoped to its investor, and any other key to the
+// account.
 std::uint64_t transfer_key_fingerprint(InvestorId scope, const IdempotencyKey& key);
 
-// "a withdrawal of 5,000.00 by ann to DE02 1203", for alerts and listings.
+// Describes a transfer for alerts and listings, such as "a withdrawal of 5,000.00 by ann to DE02 1203".
 std::string transfer_text(const Transfer& transfer);
 
 }  // namespace tally
