@@ -48,9 +48,9 @@ export class MockAlpaca implements MockBroker {
   readonly hardToBorrow = new Set<string>();
   /** The method, path and query of the newest requests. */
   readonly requests: string[] = [];
-  /** The regulatory fees that have left the cash, but are no activity yet. They accrue only if this is set. */
+  /** Regulatory fees that were debited from cash but are not yet posted as an activity. Fees accrue only if this is set. */
   accruedFees?: string;
-  /** Alpaca does not document whether a stop holds its shares. */
+  /** Whether an open stop order reserves its shares. Alpaca does not document this. */
   stopsHoldShares = true;
   tradingHost = "/paper-api.alpaca.markets";
   private readonly shortSales = new Set<string>();

@@ -1,4 +1,5 @@
-// The mock's control methods: those of the conformance command, and those that post what Alpaca posts after hours.
+// The mock's control methods: the standard ones for the conformance tests, and others that simulate Alpaca's after-hours
+// postings.
 import { divide, multiply, negate, round, subtract } from "../../kit/decimal.js";
 import { MockServer } from "../../kit/mock_server.js";
 import { newYorkDate } from "../src/calendar.js";
@@ -72,7 +73,7 @@ export function createMock() {
       if (amount !== "0") post({ activityType: "FEE", activitySubType: "REG", netAmount: negate(amount) });
     },
 
-    /** Replaces an order with one whose client id has the suffix R. With `remainder`, it does not count the earlier fills. */
+    /** Replaces an order, appending R to its client id. With `remainder`, the replacement excludes the earlier fills. */
     replace({ client_id, remainder }: { client_id: string; remainder?: boolean }) {
       const { account, streams } = server.broker;
       const old: ChainedOrder | undefined = account.orders.find((order) => order.client_id === client_id);

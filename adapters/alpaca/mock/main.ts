@@ -1,3 +1,4 @@
+// Entry point of the Alpaca mock, which is controlled by JSON lines on standard input.
 import { serveLines } from "../../kit/lines.js";
 import { createMock } from "./controls.js";
 

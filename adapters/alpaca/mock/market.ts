@@ -39,9 +39,9 @@ export class MockMarket {
   open = true;
   /** When the market opens or closes next. */
   nextChange = Date.now() + dayMs / 4;
-  /** Makes the last two days trading days without a night, so that a test of live bars can run at any time. */
+  /** Keeps the market open around the clock for the last two days, so that a test of live bars can run at any time. */
   alwaysInSession = true;
-  /** The times of bars that lack their close. */
+  /** The times of bars that are returned without a close price. */
   readonly incompleteBars = new Set<number>();
   readonly latest = { price: 100, tradeAgeMs: 0, bid: 99.99, ask: 100.03 };
   readonly actions = { cashDividends: [], forwardSplits: [], reverseSplits: [] } as Required<

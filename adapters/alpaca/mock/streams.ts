@@ -38,7 +38,7 @@ export class MockStreams {
     for (const socket of this.listeners) sendJson(socket, "trade_updates", { event, order, timestamp: new Date(), ...more });
   }
 
-  /** Returns the number of connections that received it. */
+  /** Broadcasts a bar, and returns the number of connections that received it. */
   bar(bar: streaming.RawBar): number {
     const receivers = [...this.subscribers].filter(([, symbols]) => symbols.includes(bar.S));
     for (const [socket] of receivers) socket.send(encode([bar]));

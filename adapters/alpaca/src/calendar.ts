@@ -24,7 +24,7 @@ export function newYorkTime(date: string, clock = "00:00"): number {
   return wall - offsetMs(wall - offsetMs(wall));
 }
 
-/** Every symbol needs the same days, and the calendar counts toward the rate limit of orders. */
+/** Caches the calendar, because every symbol needs the same days and the request shares its rate limit with orders. */
 const lastFetched = new WeakMap<Client, { first: string; last: string; days: Session[] }>();
 
 /** The regular sessions of at least the days from `from` to `to`, with holidays and early closes. */

@@ -1,4 +1,4 @@
-// The announcements of cash dividends, from their ex-dates on. The account matches each with its later posting.
+// Cash dividend announcements, reported from their ex-date on. The host matches each with Alpaca's later posting.
 import type { marketData } from "@alpacahq/alpaca-trade-api";
 import { plain } from "../../kit/decimal.js";
 import { type Fact, isoTime } from "../../kit/protocol.js";
@@ -12,7 +12,7 @@ interface Reported {
   processedAt: number;
 }
 
-/** Alpaca may list a dividend twice, or under a new id, so its ex-date and its place on that day identify it. */
+/** Alpaca may list a dividend twice, or under a new id, so it is keyed by its ex-date and its rank among that day's rates. */
 function byAnnouncement(dividends: marketData.CashDividend[], now: number): Map<string, Reported> {
   const found = new Map<string, Reported>();
   const rates = new Map<string, number[]>();
@@ -32,7 +32,7 @@ function byAnnouncement(dividends: marketData.CashDividend[], now: number): Map<
 }
 
 export class DividendAnnouncements {
-  /** A cancelled dividend only disappears from Alpaca's list, so each is remembered until after its pay date. */
+  /** Alpaca silently drops a cancelled dividend from its list. To detect that, each is remembered until after its pay date. */
   private readonly reported = new Map<string, Reported>();
 
   /** `listed` has all dividends that Alpaca processes from `since` on. */

@@ -19,7 +19,7 @@ const transferWords = /\b(wires?|ach|swift|deposits?|withdrawals?|transfers?|fun
 
 /** An activity may be posted this long after its date, and a corporate action may be dated this far from its activity. */
 const slackMs = 7 * dayMs;
-/** From an ex-date to its pay date. */
+/** The longest time from an ex-date to its pay date. */
 const payDelayMaxMs = 120 * dayMs;
 const rememberedMax = 10_000;
 /** Translating an activity can take requests of its own. */
@@ -59,7 +59,7 @@ function toSplitFact({ id, symbol, exDate, newRate, oldRate }: marketData.Forwar
 }
 
 export class Facts {
-  /** By activity id. It only saves requests. */
+  /** A cache by activity id, which saves requests. */
   private readonly translated = new Map<string, Fact[]>();
   private readonly announcements = new DividendAnnouncements();
   private refusalLogged = false;
@@ -91,7 +91,7 @@ export class Facts {
     return { rows: [...facts.values()] };
   }
 
-  /** Returns nothing if the activity cannot be translated yet. */
+  /** Returns undefined if the activity cannot be translated yet. */
   private async translate(activity: Activity, activities: Activity[]): Promise<Fact[] | undefined> {
     const type: string = required(activity.activityType, "activity_type");
     const symbol = this.symbols.find((symbol) => symbol === activity.symbol);
@@ -176,11 +176,11 @@ export class Facts {
     return [...(await this.announcedSplits(pages, since, now)), ...this.announcements.facts(listed, since, now)];
   }
 
-  /** An account without a position gets no activity for a split, but its strategies would take the new price for a crash. */
+  /** An account without a position gets no activity for a split, but its strategies would mistake the new price for a crash. */
   private async announcedSplits(pages: marketData.CorporateActions[], since: number, now: number): Promise<Fact[]> {
     const announced = pages.flatMap(splitsIn);
     const effective = announced.map(toSplitFact).filter(({ time }) => since <= Date.parse(time) && Date.parse(time) <= now);
-    // Alpaca adjusts a position at some time before the open. Until then, only the activity shows that it has.
+    // Alpaca adjusts a position at some time before the open. Until the open, a held symbol's split waits for its activity.
     const isEarly = (fact: Fact) => now < newYorkTime(fact.time.slice(0, 10), "09:30");
     const held = effective.some(isEarly) ? await this.client.query((trading) => trading.positions.getAllOpenPositions()) : [];
     return effective.filter((fact) => !(isEarly(fact) && held.some(({ symbol }) => symbol === fact.symbol)));

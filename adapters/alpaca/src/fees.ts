@@ -15,7 +15,7 @@ export interface FeeShare {
   amount: string;
 }
 
-/** One share for each order. The shares add up to `amount`, or there are none if no fill bears the fee. */
+/** Returns one share per order. The shares add up to `amount`. The list is empty if the fee applies to no fill. */
 export function allocateFee(amount: string, fills: Fill[], base: (fill: Fill) => string): FeeShare[] {
   const orders = new Map<string, { fill: Fill; weight: string }>();
   for (const fill of new Map(fills.map((fill) => [fill.id, fill])).values()) {

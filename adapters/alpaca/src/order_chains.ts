@@ -9,7 +9,7 @@ import { toOrder } from "./orders.js";
 const linksMax = 50;
 const rememberedMax = 10_000;
 
-/** Alpaca does not document whether a replacement counts the earlier fills as its own, so its quantities decide. */
+/** Alpaca does not document whether a replacement includes the earlier fills, so this is inferred from its quantities. */
 const startsAtZero = (next: Order, previous: Order): boolean =>
   compare(next.filled_quantity, previous.filled_quantity) < 0 ||
   compare(next.quantity, subtract(previous.quantity, previous.filled_quantity)) === 0;
@@ -36,7 +36,7 @@ export class OrderChains {
   }
 
   notePlaced(order_id: string, symbol: string, isStop: boolean): void {
-    if (this.originals.has(order_id)) return; // the stream was faster than the response
+    if (this.originals.has(order_id)) return; // the stream reported the order before the response arrived
     remember(this.originals, order_id, order_id);
     remember(this.open, order_id, { order_id, symbol, isStop });
   }

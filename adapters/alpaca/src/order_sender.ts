@@ -1,4 +1,4 @@
-// New orders. In a stock that is hard to borrow, Alpaca takes only day orders, even from an account that is long.
+// Submits new orders. For a hard-to-borrow stock, Alpaca accepts only day orders, even from an account that is long.
 import type { trading } from "@alpacahq/alpaca-trade-api";
 import { AdapterError, type NewOrder, OrderRefused } from "../../kit/protocol.js";
 import { type Client, isRefusal, required } from "./client.js";
