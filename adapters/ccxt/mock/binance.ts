@@ -1,4 +1,5 @@
-// Binance's spot and USD-M REST APIs, after binance/binance-spot-api-docs and the types of Binance's USD-M connector.
+// A mock of Binance's spot and USD-M REST APIs, based on binance/binance-spot-api-docs and the types of Binance's USD-M
+// connector.
 import { createHmac } from "node:crypto";
 import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import { type MockFill, type MockOrder, type MockOrderTerms, triggersAt } from "../../kit/mock_account.js";
@@ -29,7 +30,7 @@ const intervals: Record<string, number> = { "1s": 1000, "1m": 60_000, "15m": 900
 
 const spotStopsMax = 5;
 
-/** One MockOrder stands for an algo order and, from its first fill on, for the successor too. */
+/** One MockOrder represents both an algo (conditional) order and, from its first fill on, the regular order that it triggers. */
 const hasTriggered = (order: MockOrder): boolean => sign(order.filled_quantity) > 0;
 
 function refuse(code: number, msg: string, status = 400): never {
@@ -289,7 +290,7 @@ export class MockBinance extends MockExchange {
     return order.status === "open" ? "NEW" : order.status.toUpperCase();
   }
 
-  /** Its id equals that of an earlier ordinary order, because the two kinds are numbered separately. */
+  /** The algo id deliberately collides with an earlier regular order's id, because Binance numbers the two kinds separately. */
   private algoOrder(order: MockOrder) {
     return {
       algoId: Number(order.order_id) - 1,
@@ -311,7 +312,7 @@ export class MockBinance extends MockExchange {
     return this.account.fills.some((fill) => fill.liquidation && fill.order_id === order.order_id);
   }
 
-  /** On spot, a cancel replaces the order's client id with its own. */
+  /** On spot, a cancelled order takes the client id of the cancel request. */
   private clientId(order: MockOrder): string {
     if (this.isAlgo(order) && !this.conditions.successorKeepsId) return `triggered${order.order_id}`;
     if (!order.client_id) return `${this.isForced(order) ? "autoclose-" : "web_"}${order.order_id}`;

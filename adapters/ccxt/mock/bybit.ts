@@ -1,4 +1,4 @@
-// Bybit's V5 REST API for a unified trading account, after bybit-exchange/docs.
+// A mock of Bybit's V5 REST API for a unified trading account, based on bybit-exchange/docs.
 import { createHmac } from "node:crypto";
 import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";

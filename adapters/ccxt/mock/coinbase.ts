@@ -1,4 +1,4 @@
-// Coinbase's Advanced Trade REST API for spot trading, after docs.cdp.coinbase.com.
+// A mock of Coinbase's Advanced Trade REST API for spot trading, based on docs.cdp.coinbase.com.
 import { generateKeyPairSync, verify } from "node:crypto";
 import { multiply, subtract } from "../../kit/decimal.js";
 import type { MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
@@ -169,7 +169,7 @@ export class MockCoinbase extends MockExchange {
     return { accounts, ...paging };
   }
 
-  /** For a client id that it knows, Coinbase returns the first order. */
+  /** For a duplicate client id, Coinbase returns the original order. */
   private place({ body, checksClientId }: MockRequest) {
     const { client_order_id, product_id, side, order_configuration } = JSON.parse(body);
     const [kind = "", sizes = {}] = Object.entries<Params>(order_configuration)[0] ?? [];

@@ -1,4 +1,4 @@
-// The part of a mock exchange that does not depend on its API: markets, prices, margin and the checks of a new order.
+// The base class of the mock exchanges. It holds the API-independent parts: markets, prices, margin and order validation.
 import { abs, add, compare, divide, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import { MockAccount, type MockOrderTerms } from "../../kit/mock_account.js";
 import type { MockBroker, MockRequest, MockResponse, MockStart, RefusalKind } from "../../kit/mock_broker.js";
@@ -7,7 +7,7 @@ import { RateLimits } from "./rate_limits.js";
 
 export interface Listing {
   symbol: string;
-  /** The exchange's name, such as BTCUSDT. */
+  /** The exchange's name for the market, such as BTCUSDT. */
   id: string;
   base: string;
   quote: string;
@@ -18,7 +18,7 @@ export interface Payment {
   kind: "funding" | "clearance";
   symbol: string;
   time: number;
-  /** The change of the wallet. */
+  /** The signed change in the wallet balance. */
   amount: string;
   rate: string;
 }
@@ -35,8 +35,9 @@ export interface Conditions {
   feesInBnb: boolean;
   /** Binance spot lists STOP_LOSS among a symbol's order types. */
   stopMarkets: boolean;
-  /** Binance does not document these two: a triggered algo order passes on its client id, and stays in the list of open ones. */
+  /** A triggered Binance algo order passes its client id to the resulting order. The real behaviour is undocumented. */
   successorKeepsId: boolean;
+  /** A triggered Binance algo order stays in the list of open algo orders. The real behaviour is undocumented. */
   listsTriggered: boolean;
   /** Binance's algo orders are missing from every response, or stay in the status TRIGGERING. */
   algoFault?: "missing" | "triggering";
@@ -61,14 +62,17 @@ export const leverage = "10";
 export const maintenanceRate = "0.005";
 /** The limits of a market order. */
 export const orderLimits = { valueMin: "5", valueMax: "1000000", quantityMax: "120" };
-/** The default offset of a clock that reports whole seconds. With their error, it stays within the tolerance of conformance. */
+/**
+ * The default clock offset of an exchange that reports its time in whole seconds. The offset plus the rounding error stays within
+ * the tolerance of the conformance test.
+ */
 export const wholeSecondOffsetMs = -900;
-/** One candle in this many opens above its high. */
+/** Every Nth candle is deliberately invalid, with an open above its high. */
 const flawedCandleEvery = 97;
 
 export type Objection = RefusalKind | "too_small" | "too_large";
 
-/** An error response, thrown from the depth of a request. */
+/** An error response that can be thrown from anywhere in a request handler. */
 export class Refusal extends Error {
   constructor(readonly response: MockResponse) {
     super("refused");
@@ -158,7 +162,7 @@ export abstract class MockExchange implements MockBroker {
     this.pay("funding", symbol, truncate(amount, 8), rate);
   }
 
-  /** Closes the position with an order of the exchange's own. */
+  /** Closes the position with a liquidation order placed by the exchange. */
   liquidate(symbol: string, price: string): void {
     const { quantity } = this.account.position(symbol);
     const order = this.account.place({
@@ -190,7 +194,7 @@ export abstract class MockExchange implements MockBroker {
     return this.listings.find((listing) => listing.symbol === symbol) as Listing;
   }
 
-  /** A part of what a spot order receives, or of a perpetual's notional. It is not rounded. */
+  /** Returns the unrounded fee. A spot order pays it in the asset received, and a perpetual pays it on the notional. */
   protected fee(order: MockOrderTerms, quantity: string, price: string): Amount {
     const { base, quote } = this.listing(order.symbol);
     if (!this.perpetual && order.side === "buy") return { currency: base, amount: multiply(quantity, this.feeRate) };
@@ -230,7 +234,7 @@ export abstract class MockExchange implements MockBroker {
     return lacks(quote, size.value, fee.currency === quote ? fee.amount : "0");
   }
 
-  /** The part of a spot balance that open limit orders and sales hold. */
+  /** Returns the part of a spot balance that is reserved for open limit buys and open sells. */
   protected locked(asset: string): string {
     const holds = this.account.orders.map((order) => {
       if (this.perpetual || order.status !== "open") return "0";
@@ -260,7 +264,9 @@ export abstract class MockExchange implements MockBroker {
     return this.perpetual ? add(...this.listings.map(({ symbol }) => this.exposure(symbol)[field])) : "0";
   }
 
-  /** The open times of the oldest or newest `limit` candles in a range. The last candle of all is still open. */
+  /**
+   * Returns the open times of the oldest or newest `limit` candles in a range, which may include the current, unfinished candle.
+   */
   protected candleTimes(ms: number, from: number, to: number, limit: number, keep: "oldest" | "newest"): number[] {
     const first = Math.ceil(Math.max(from, listedAt) / ms);
     const last = Math.floor(Math.min(to, this.now()) / ms);

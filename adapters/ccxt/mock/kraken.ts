@@ -1,4 +1,4 @@
-// Kraken's spot REST API, after krakenfx/api-specs and docs.kraken.com.
+// A mock of Kraken's spot REST API, based on krakenfx/api-specs and docs.kraken.com.
 import { createHash, createHmac } from "node:crypto";
 import { divide, multiply, truncate } from "../../kit/decimal.js";
 import type { MockOrder, MockOrderTerms } from "../../kit/mock_account.js";

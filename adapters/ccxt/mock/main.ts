@@ -1,4 +1,4 @@
-// The mock exchanges as a program for `tally broker conformance`.
+// The entry point that runs a mock exchange for `tally broker conformance`.
 import { serveLines } from "../../kit/lines.js";
 import { createMock } from "./server.js";
 

@@ -1,4 +1,4 @@
-// OKX's V5 REST API for spot trading, after okx.com/docs-v5.
+// A mock of OKX's V5 REST API for spot trading, based on okx.com/docs-v5.
 import { createHmac } from "node:crypto";
 import { negate, sign, subtract } from "../../kit/decimal.js";
 import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
@@ -16,7 +16,7 @@ import {
   Refusal,
 } from "./exchange.js";
 
-/** "1D" would open at midnight in Hong Kong. */
+/** Daily bars must be requested as "1Dutc", because OKX's "1D" bars open at midnight Hong Kong time. */
 const intervals: Record<string, number> = { "1m": 60_000, "15m": 900_000, "1H": 3_600_000, "1Dutc": dayMs };
 const recentCandlesMax = 1440;
 const rowsMax = 100;
@@ -25,7 +25,7 @@ function refuse(code: string, msg: string, status = 200): never {
   throw new Refusal({ status, body: { code, msg, data: [] } });
 }
 
-/** The failure of one order has a code of its own. */
+/** OKX reports an order's failure in a per-order code, `sCode`. */
 const orderFailure = (sCode: string, sMsg: string) => ({
   body: { code: "1", msg: "All operations failed", data: [{ ordId: "", sCode, sMsg }] },
 });
@@ -153,7 +153,8 @@ export class MockOkx extends MockExchange {
     const wellFormed = market || (["limit", "ioc", "fok"].includes(ordType) && typeof px === "string");
     if (!wellFormed || typeof sz !== "string" || params.tdMode !== "cash" || !/^[A-Za-z0-9]{1,32}$/.test(clOrdId))
       throw new Refusal(orderFailure("51000", "Parameter error"));
-    // The real exchange would read the size as an amount of money, or might reduce it.
+    // Without tgtCcy, the real exchange would read a buy's size as an amount of money. Without banAmend, it might reduce the
+    // size.
     if (market && ((side === "buy" && params.tgtCcy !== "base_ccy") || !params.banAmend))
       throw new Refusal(orderFailure("51000", "The mock takes only market orders of an exact size"));
     const terms: MockOrderTerms = {

@@ -1,4 +1,4 @@
-// The mock of the exchange that the adapter's settings name, with control methods beyond those of the conformance command.
+// Creates the mock of the exchange in the adapter's settings. It adds control methods to those that the conformance test uses.
 import { MockServer } from "../../kit/mock_server.js";
 import { AdapterError, type Side } from "../../kit/protocol.js";
 import { MockBinance } from "./binance.js";

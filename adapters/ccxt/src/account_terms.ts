@@ -1,11 +1,11 @@
-// The account's fee rates and the expiry of its key. Trading goes on without them, so a failed query keeps the previous values.
+// The account's fee rates and its API key's expiry. Trading does not need them, so a failed query keeps the previous values.
 import { compare, isDecimal, plain, sign } from "../../kit/decimal.js";
 import { errorText } from "../../kit/lines.js";
 import { type Check, isoTime } from "../../kit/protocol.js";
 import type { Dialect } from "./dialect.js";
 import type { Transport } from "./transport.js";
 
-/** A higher rate must be a percentage or a placeholder. */
+/** Rates at or above this fraction are ignored, because they can only be percentages or placeholders. */
 const feeRateMax = "0.1";
 
 export class AccountTerms {
@@ -20,7 +20,7 @@ export class AccountTerms {
     private readonly transport: Transport,
   ) {}
 
-  /** If each symbol needs a request of its own, the symbols take turns. */
+  /** Refreshes up to `feeSymbolsMax` symbols per call, round-robin, because some exchanges need one request per symbol. */
   refreshFees(symbols: string[]): Promise<void> {
     if (this.feeQueue.length === 0) this.feeQueue = [...symbols];
     const due = this.feeQueue.splice(0, this.dialect.feeSymbolsMax);

@@ -1,4 +1,4 @@
-// The protocol's methods on a ccxt exchange.
+// Implements the adapter protocol (docs/reference/adapter-protocol.md) on a ccxt exchange.
 import type * as ccxt from "ccxt";
 import { pollBars } from "../../kit/bar_poller.js";
 import { divide, isMultiple, multiply, plain, round, sign, truncate } from "../../kit/decimal.js";
@@ -29,7 +29,7 @@ import { optional, required, toOrder } from "./translate.js";
 import type { Transport } from "./transport.js";
 
 const marketsAgeMsMax = 60_000;
-/** The limit of an order that stands in for a market order, relative to the ask or the bid. */
+/** The limit price of an order that emulates a market order, as a multiple of the ask or the bid. */
 const marketableLimitRatio = { buy: "1.01", sell: "0.99" };
 const hedgeModeText = "the account is in hedge mode. Switch it to one-way mode at the exchange";
 
@@ -60,7 +60,7 @@ export class CcxtAdapter implements Adapter {
       order_types: dialect.orderTypes(),
       time_in_force: dialect.timeInForce(),
       ...dialect.guarantees,
-      // An untested exchange has no guarantees, and may order its nonces too.
+      // An untested exchange has no guarantees and may require increasing nonces, so a standby node needs its own key there too.
       standby_check: dialect.guarantees.late_orders && !dialect.orderedNonces ? "always" : "own_key",
       clock: !!this.exchange.has.fetchTime,
       quotes: !!(this.exchange.has.fetchTicker || this.exchange.has.fetchOHLCV),
@@ -103,7 +103,7 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(send, { urgent: true, order });
   }
 
-  /** Never by client id: Binance replaces it with the cancel's own, and the order could then not be found. */
+  /** Regular orders are cancelled by order id. Binance overwrites the client id on a cancel, so it could not find the order. */
   async cancel(reference: OrderReference): Promise<void> {
     const { symbol, order_id } = reference;
     const stops = this.dialect.separateStops;
@@ -234,7 +234,7 @@ export class CcxtAdapter implements Adapter {
     await this.terms.refreshKey();
   }
 
-  /** Always reloads, because ccxt keeps the failure of an earlier attempt. A failed reload leaves the old markets in use. */
+  /** Always forces a reload, because ccxt caches an earlier failure. A failed reload leaves the old markets in use. */
   private async loadMarkets(): Promise<void> {
     const { exchange } = this;
     const previous = exchange.marketsLoading;
@@ -300,7 +300,7 @@ export class CcxtAdapter implements Adapter {
       if (price && !isMultiple(price, tick)) refuse(`price ${price} is not a multiple of the tick size, ${tick}`);
   }
 
-  /** An amount of money could buy more than the order's quantity. This order never does. */
+  /** Emulates a market order with an IOC limit order. Unlike an order for an amount of money, it cannot exceed the quantity. */
   private async marketableLimit(order: NewOrder): Promise<NewOrder> {
     const { bid, ask, price } = await fetchQuote(this.dialect, order.symbol);
     const { tick } = this.dialect.rules(this.requireMarket(order.symbol));
@@ -313,7 +313,8 @@ export class CcxtAdapter implements Adapter {
   }
 
   private async lookUp({ symbol, client_id, order_id }: OrderReference, since: number): Promise<Order | null> {
-    if (client_id) this.dialect.clientIds.toExchange(client_id); // so that the lists recognize it
+    // Registers the id's hash, so that it is recognized in order lists.
+    if (client_id) this.dialect.clientIds.toExchange(client_id);
     const found = order_id
       ? await this.dialect.orderById(symbol, order_id, since)
       : await this.dialect.orderByClientId(symbol, required(client_id, "client id"), since);

@@ -28,7 +28,7 @@ export class Balances {
     return parts.every(isDecimal) ? add(...parts.map(plain)) : uninterpretable(`the balance of ${asset}`);
   }
 
-  /** It omits unreadable balances, so that an asset which the account does not trade cannot stop it. */
+  /** Lists the assets with a non-zero balance. Skips unreadable balances, so that an untraded asset cannot block trading. */
   heldAssets(): string[] {
     return [...this.parts].flatMap(([asset, parts]) => (parts.every(isDecimal) && sign(this.total(asset)) !== 0 ? [asset] : []));
   }

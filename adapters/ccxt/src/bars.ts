@@ -5,7 +5,7 @@ import { AdapterError, type Bar, type HistoryPage, type HistoryRequest, isoTime 
 import type { Dialect } from "./dialect.js";
 import type { Transport } from "./transport.js";
 
-/** Without a later candle as proof, a candle counts as closed this long after its end. It covers a clock that is ahead. */
+/** If no later candle exists yet, a candle counts as closed this long after its end. The delay allows for a fast clock. */
 const closeDelayMs = 5000;
 const pollDelayMs = 250;
 

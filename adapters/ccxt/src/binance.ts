@@ -1,4 +1,4 @@
-// Binance spot and USD-M perpetuals.
+// The ccxt overrides for Binance spot and USD-M perpetuals.
 import type * as ccxt from "ccxt";
 import { add, plain } from "../../kit/decimal.js";
 import type { Check, Fact, Fill, NewOrder, OrderType } from "../../kit/protocol.js";
@@ -22,7 +22,7 @@ function toClearanceFee(fact: Fact): Fact {
 
 export class BinanceDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
-  /** Binance counts by the minute. A burst lets thirty pairs be queried without a pause. */
+  /** Binance's rate limit is per minute. This burst is enough to query thirty pairs without a pause. */
   override readonly burstMs = this.perpetual ? 30_000 : 12_000;
   override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001", protective_stops: true } as const;
   override readonly lateErrors = /"code":\s*-(1021|5028)\b/;
@@ -35,7 +35,7 @@ export class BinanceDialect extends Dialect {
   private readonly forced = new Map<string, boolean>();
 
   override configure(): void {
-    // On spot, ccxt's pace alone would use the whole limit. On USD-M it uses half.
+    // On spot, ccxt's default request rate would use the whole rate limit, leaving no room for bursts. On USD-M it uses half.
     if (!this.perpetual) this.exchange.rateLimit = 60;
     this.exchange.has.fetchCurrencies = false;
     Object.assign(this.exchange.options, { fetchMargins: false, fetchMarkets: { types: [this.perpetual ? "linear" : "spot"] } });
@@ -56,7 +56,10 @@ export class BinanceDialect extends Dialect {
     return { ...super.rules(market), ...(exempt && { max_notional: undefined }), ...(!takesStops && { stop_lot: "0" }) };
   }
 
-  /** ccxt's spot endpoint omits taxes, and the test networks do not have it. The discount for BNB ends with that balance. */
+  /**
+   * Queries spot commissions directly, because the endpoint that ccxt uses omits taxes and is missing on the testnets. The BNB
+   * discount is ignored, because it ends when the BNB balance runs out.
+   */
   override feeRates(symbols: string[]): Promise<FeeRate[]> {
     if (this.perpetual) return super.feeRates(symbols);
     return eachSymbol(symbols, async (symbol) => {
@@ -126,7 +129,10 @@ export class BinanceDialect extends Dialect {
     return halvedIfFull(range, trades.map(toFill), rowsMax);
   }
 
-  /** A request by time covers one day at most. One without times returns the newest trades, which usually cover the range. */
+  /**
+   * A request with a time range covers one day at most. For a longer range, first request the newest trades without a range,
+   * which is usually enough.
+   */
   private async spotTrades(range: Range): Promise<Slice<Fill>> {
     const [day, ...older] = newestWindow(range, dayMs);
     if (older.length === 0 || range.token) {

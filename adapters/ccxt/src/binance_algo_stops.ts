@@ -1,5 +1,5 @@
-// Protective stops in Binance's USD-M perpetuals. They are algo orders, which have their own endpoints and ids. At its trigger, an
-// algo order creates an ordinary order, its successor, which gets the fills.
+// Protective stops for Binance's USD-M perpetuals. They are algo orders, which have their own endpoints and ids. When an algo
+// order triggers, it creates a regular order (its successor), which receives the fills.
 import type * as ccxt from "ccxt";
 import { plain } from "../../kit/decimal.js";
 import { errorText } from "../../kit/lines.js";
@@ -25,15 +25,15 @@ interface AlgoOrder {
   actualOrderId?: string;
 }
 
-/** An algo order and an ordinary one may have the same number. */
+/** Marks algo ids, which may collide with regular order ids. */
 const idPrefix = "algo-";
 const protectiveId = /^T9[A-Z2-7]{23}$/;
 const untriggered: Record<string, OrderStatus> = { NEW: "open", CANCELED: "canceled", EXPIRED: "expired", REJECTED: "rejected" };
-/** Between these ages, the lookup omits exactly those orders that have ended without a fill. Later it omits all. */
+/** In this age range, Binance's lookup omits only orders that ended without a fill. Beyond it, the lookup omits all orders. */
 const forgetsUnfilled = { fromMs: 3 * dayMs, untilMs: 89 * dayMs };
 const rememberedMax = 1000;
 
-/** An algo id is unique only within its symbol, which these endpoints do not take. */
+/** Selects by client id, because an algo id is unique only per symbol and these endpoints take no symbol. */
 const selector = ({ client_id }: OrderReference) => ({ clientAlgoId: required(client_id, "client id") });
 
 export class BinanceAlgoStops implements SeparateStops {
@@ -46,7 +46,7 @@ export class BinanceAlgoStops implements SeparateStops {
     return order_id ? order_id.startsWith(idPrefix) : protective === true;
   }
 
-  /** It triggers by the last price, which the bars show too. */
+  /** The stop triggers on the last traded price, which is also the price that the bars show. */
   async place(stop: NewOrder): Promise<string> {
     const placed = await this.binance.fapiPrivatePostAlgoOrder({
       algoType: "CONDITIONAL",
@@ -93,7 +93,7 @@ export class BinanceAlgoStops implements SeparateStops {
     return (await this.binance.fapiPrivateGetAlgoOrder(selector(stop)).catch(unlessNotFound)) as AlgoOrder | undefined;
   }
 
-  /** A host without this endpoint has no algo orders, and must still serve an account that uses none. */
+  /** A Binance server without this endpoint has no algo orders. Treat it as an empty list, so accounts without stops work. */
   private async list(symbol: string): Promise<AlgoOrder[]> {
     try {
       return (await this.binance.fapiPrivateGetOpenAlgoOrders({ symbol: this.binance.market(symbol).id })) as AlgoOrder[];

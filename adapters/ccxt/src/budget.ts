@@ -1,9 +1,9 @@
-// One rate limit of an exchange, as a token bucket. A request's cost is the time in which the exchange restores it.
+// One rate limit of an exchange, as a token bucket. A request's cost is the time that the exchange takes to refill its tokens.
 import { AdapterError } from "../../kit/protocol.js";
 
-/** Half of the host's default timeout. */
+/** The longest that a query waits for tokens. It is half of the host's default request timeout. */
 const waitMsMax = 15_000;
-/** The longest wait that orders and cancels cause for the query that confirms them. */
+/** The maximum delay that orders and cancels can impose on the next query, which is needed to confirm them. */
 const debtMsMax = 2000;
 
 export class RequestBudget {
@@ -30,7 +30,7 @@ export class RequestBudget {
     if (waitMs > 0) await RequestBudget.sleep(waitMs);
   }
 
-  /** Counts a request that does not wait, so that the next queries make room for it. */
+  /** Charges an urgent request without delaying it. Later queries wait instead. */
   charge(costMs: number): void {
     const now = this.now();
     const spentUntil = Math.max(this.spentUntil, now - this.burstMs) + costMs;
@@ -41,7 +41,7 @@ export class RequestBudget {
     this.pausedUntil = Math.max(this.pausedUntil, Date.now() + durationMs);
   }
 
-  /** Follows a clock that was set back. */
+  /** Returns the current time. If the clock was set back, the stored times are shifted by the same amount. */
   private now(): number {
     const now = Date.now();
     const setBackMs = Math.max(this.spentAt - now, 0);

@@ -1,4 +1,4 @@
-// Bybit spot and linear perpetuals, in a unified trading account.
+// The ccxt overrides for Bybit spot and linear perpetuals, in a unified trading account.
 import type * as ccxt from "ccxt";
 import { add, negate, plain, subtract } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
@@ -35,7 +35,7 @@ function toExecution(trade: ccxt.Trade): Fill {
 
 export class BybitDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
-  /** A query endpoint allows 50 requests a second, and ccxt's pace is 10. */
+  /** A query endpoint allows 50 requests a second, and ccxt's default rate is 10. The difference is available for bursts. */
   override readonly burstMs = 3500;
   override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001" } as const;
   override readonly lateErrors = /"retCode":\s*10002\b/;
@@ -71,7 +71,7 @@ export class BybitDialect extends Dialect {
       throw new AdapterError("unsupported", "this is a classic Bybit account. Upgrade it to a unified trading account");
   }
 
-  /** A spot stop needs another cancel request before it triggers than afterwards, so a cancel could miss it. */
+  /** Spot stops are not supported. They need different cancel requests before and after triggering, so a cancel could miss. */
   override orderTypes(): OrderType[] {
     return this.perpetual ? ["market", "limit", "stop", "stop_limit"] : super.orderTypes();
   }
@@ -87,7 +87,7 @@ export class BybitDialect extends Dialect {
     return { ...rules, max_quantity: optional(maxMktOrderQty ?? maxMarketOrderQty) ?? rules.max_quantity };
   }
 
-  /** Demo trading has neither this endpoint nor the next. */
+  /** Demo trading has no endpoint for fee rates, nor for the key information that `keyExpiry` needs. */
   override async feeRates(symbols: string[]): Promise<FeeRate[]> {
     return this.exchange.options.enableDemoTrading ? [] : super.feeRates(symbols);
   }
@@ -151,7 +151,7 @@ export class BybitDialect extends Dialect {
     return { totals, margin: { equity, available: subtract(equity, used), maintenance: plain(own.totalPositionMM) } };
   }
 
-  /** USDC perpetuals pay their P&L into the wallet every session, up to `sessionAvgPrice`. */
+  /** USDC perpetuals settle their P&L into the wallet every session, so `sessionAvgPrice` is the effective entry price. */
   override async positions(symbols: string[]): Promise<Position[]> {
     const positions = await eachSymbol(symbols, (symbol) => this.exchange.fetchPositions([symbol]));
     return positions.map((row) => ({ ...toPosition(row), entry_price: optional(row.info.sessionAvgPrice || row.entryPrice) }));

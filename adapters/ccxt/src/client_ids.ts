@@ -1,14 +1,16 @@
-// Client order ids at exchanges that take them only in a form of their own.
+// Translates client order ids for exchanges that require a special format.
 //
-// Such an exchange gets a hash of the host's id. The host names each of its open orders after a restart, so the adapter can
-// translate them back without a store.
+// Such an exchange gets a hash of the host's id. After a restart, the host queries each of its open orders by id. That rebuilds
+// the reverse mapping, so the adapter needs no persistent storage.
 import { createHash } from "node:crypto";
 
 const rememberedMax = 10_000;
 
 const integer = (bits: number) => (hex: string) => String(BigInt.asUintN(bits, BigInt(`0x${hex}`)) | 1n);
 
-/** Each takes 32 hexadecimal digits. ccxt converts an integer id to a double, which has 53 bits. */
+/**
+ * Id formatters by exchange. The input is 32 hex digits. Integers have at most 53 bits, because ccxt converts them to doubles.
+ */
 const forms: Record<string, (hex: string) => string> = {
   backpack: integer(31),
   bullish: integer(53),
@@ -18,7 +20,7 @@ const forms: Record<string, (hex: string) => string> = {
   ndax: integer(53),
 };
 
-/** These classes drop ccxt's unified parameter, but pass on the exchange's own. */
+/** The ccxt classes of these exchanges drop the unified `clientOrderId` parameter, but forward the exchange's native one. */
 const parameters: Record<string, string> = { cryptocom: "client_oid" };
 
 export class ClientIds {
@@ -40,7 +42,9 @@ export class ClientIds {
     return written;
   }
 
-  /** Returns nothing for a hash that this process has not made, because it may still be one of ours. */
+  /**
+   * Returns undefined for an unknown hash. It must not be reported as a foreign id, since an earlier process may have sent it.
+   */
   fromExchange(id: string): string | undefined {
     return this.form ? this.originals.get(id) : id;
   }

@@ -18,12 +18,12 @@ export class ExchangeClock {
     return Date.now() + this.offsetMs;
   }
 
-  /** The exchange's time when the first of the two clocks reaches this time. */
+  /** Returns the exchange's time at the moment when either clock (local or exchange) first reaches `time`. */
   earliest(time: string): number {
     return Date.parse(time) + Math.min(this.offsetMs, 0);
   }
 
-  /** Returns the exchange's time. The offset becomes the smallest that explains it, so a slow response adds no error. */
+  /** Fetches the exchange's time, and sets the smallest offset that is consistent with it, so that latency adds no error. */
   async read(): Promise<number> {
     const before = Date.now();
     const time = required(await this.exchange.fetchTime(), "time");
@@ -32,14 +32,14 @@ export class ExchangeClock {
     return time;
   }
 
-  /** Empty if the clocks agree. */
+  /** Returns a message about the clock difference, or "" if the clocks agree. */
   advice(): string {
     if (Math.abs(this.offsetMs) < noticeableMs) return "";
     const difference = `${Math.round(Math.abs(this.offsetMs) / 1000)} s ${this.offsetMs > 0 ? "behind" : "ahead of"}`;
     return `this machine's clock is ${difference} the exchange's. Synchronize it with NTP`;
   }
 
-  /** Fails while no order could be sent, so that the status shows it before an exit is due. */
+  /** Throws while the local clock lags too much to send orders, so that the status shows the problem before an exit is due. */
   async requireUsable(): Promise<void> {
     if (this.offsetMs >= this.lagMsMax) await this.read();
     if (this.offsetMs >= this.lagMsMax)

@@ -1,4 +1,4 @@
-// Coinbase spot, through the Advanced Trade API.
+// The ccxt overrides for Coinbase spot, through the Advanced Trade API.
 import type * as ccxt from "ccxt";
 import { add, multiply } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
@@ -10,7 +10,7 @@ import { required, toFill } from "./translate.js";
 
 const limit = 100;
 const accountsPerPage = 250;
-/** Covers an exchange's clock that is behind ours. */
+/** A margin in case the exchange's clock is behind the local clock. */
 const clockMarginMs = 120_000;
 const limitConfigurations: Partial<Record<TimeInForce, string>> = {
   gtc: "limit_limit_gtc",

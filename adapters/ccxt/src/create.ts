@@ -31,7 +31,7 @@ const spotDialects = new Map<string, typeof Dialect>([
 // ccxt signs with this global, which Node.js 18 lacks.
 if (!("crypto" in globalThis)) Object.assign(globalThis, { crypto: webcrypto });
 
-/** The part of the order window that an order needs to reach the exchange. */
+/** The assumed network latency of an order. It is deducted from the time until the order's deadline. */
 const transitMs = 500;
 
 const ccxtEntry = import.meta.resolve("ccxt");
@@ -81,7 +81,7 @@ function applyCredentials(exchange: Exchange, setup: Setup): void {
   for (const name of required) Object.assign(exchange, { [name]: setup.credentials[name] });
 }
 
-/** Returns whether the symbols are perpetuals. Exchanges keep those in another wallet than spot, so they cannot be mixed. */
+/** Returns whether the symbols are perpetuals. Exchanges use separate wallets for spot and perpetuals, so a mix is refused. */
 function arePerpetuals({ symbols, currency }: Setup): boolean {
   const refuse = (message: string): never => {
     throw new AdapterError("unsupported", message);
@@ -100,7 +100,7 @@ function arePerpetuals({ symbols, currency }: Setup): boolean {
   return perpetuals.length > 0;
 }
 
-/** Refuses an untested exchange that cannot be traded safely. The dialect is unusable afterwards. */
+/** Probes an untested exchange, and throws if it cannot be traded safely. The probe leaves `disposable` unusable. */
 async function vet(disposable: Dialect): Promise<OrderForm> {
   const { exchange, perpetual } = disposable;
   const refuse = (missing: string): never => {

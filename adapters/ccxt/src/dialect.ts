@@ -1,5 +1,5 @@
-// An exchange as ccxt's unified API describes it. This class serves untested exchanges. Its subclasses correct it where a tested
-// exchange's documentation differs from the unified API.
+// Dialect holds the exchange-specific behaviour. The base class uses ccxt's unified API and serves untested exchanges. Subclasses
+// override it wherever a tested exchange's documentation differs from the unified API.
 import type * as ccxt from "ccxt";
 import { plain } from "../../kit/decimal.js";
 import {
@@ -25,7 +25,7 @@ import { dayMs, halvedIfFull, type Listing } from "./paging.js";
 import { lowest, optional, toFill, toFunding, toPosition } from "./translate.js";
 
 export interface Wallet {
-  /** By asset, without unrealized P&L. */
+  /** The total of each asset, without unrealized P&L. */
   totals: Balances;
   margin?: Margin;
 }
@@ -33,11 +33,11 @@ export interface Wallet {
 export type FeeRate = [symbol: string, taker: unknown];
 
 export interface OrderForm {
-  /** The exchange's class puts this before each client id. */
+  /** The prefix that the exchange's ccxt class adds to each client id. */
   clientIdPrefix: string;
   /** A market buy would be sized in money, so an IOC limit order takes its place. */
   buysAtLimit: boolean;
-  /** A market sell needs a price, so the same applies to it. */
+  /** A market sell would need a price, so an IOC limit order takes its place. */
   sellsAtLimit?: boolean;
 }
 
@@ -47,7 +47,7 @@ export interface SeparateStops {
   place(stop: NewOrder): Promise<string>;
   cancel(stop: OrderReference): Promise<void>;
   lookUp(query: OrderQuery): Promise<Order | null>;
-  /** Those that have not triggered. */
+  /** Lists the stops that have not triggered. */
   resting(symbol: string): Promise<Order[]>;
 }
 
@@ -58,7 +58,7 @@ interface Features {
   marketBuyRequiresPrice?: boolean;
 }
 
-/** These classes take IOC as an order type, and do not list it among their features. */
+/** The ccxt classes of these exchanges take IOC as an order type, and do not list it among their features. */
 const iocOrderTypes: Record<string, string> = { bittrade: "ioc" };
 
 export class Dialect {
@@ -66,9 +66,9 @@ export class Dialect {
   /** The optional capabilities that the exchange's documentation supports. */
   readonly guarantees: Pick<Capabilities, "late_orders" | "balance_rounding" | "protective_stops"> = {};
   readonly separateStops?: SeparateStops;
-  /** The part of the rate limit that queries may use at once. */
+  /** The burst capacity for queries, in milliseconds of rate limit (see RequestBudget). */
   readonly burstMs: number = 2000;
-  /** The same for public requests, if they have a rate limit of their own. */
+  /** The burst capacity for public requests, if they have a separate rate limit. */
   readonly publicBurstMs?: number;
   /** The pause after a rate limit error that does not specify one. */
   readonly retryAfterMs?: number;
@@ -85,9 +85,9 @@ export class Dialect {
   readonly tooLargeErrors?: RegExp;
   /** Refusals during a trading halt. */
   readonly haltErrors?: RegExp;
-  /** The silence that the exchange demands after HTTP status 403. */
+  /** After HTTP status 403, the exchange requires that no request be sent for this long. */
   readonly ban?: { durationMs: number; text: string };
-  /** Domains by the setting `region`. */
+  /** The API domain for each value of the `region` setting. */
   readonly regions: Record<string, string> = {};
   /** The number of symbols that one call of `feeRates` can serve within the rate limit. */
   readonly feeSymbolsMax: number = 4;
@@ -129,7 +129,10 @@ export class Dialect {
     return ["gtc", ...(["ioc", "fok"] as const).filter((name) => supported[name.toUpperCase()])];
   }
 
-  /** The request alone may not show it: Bitget reads the same field as a quantity in a sell, and as money in a buy. */
+  /**
+   * Whether a market buy is sized in money. The request alone may not show this: Bitget reads the same field as a quantity in a
+   * sell, and as money in a buy.
+   */
   marketBuyTakesCost(): boolean {
     return !this.perpetual && this.features("createOrder").marketBuyRequiresPrice === true;
   }
@@ -143,7 +146,7 @@ export class Dialect {
     return (await this.exchange.createOrder(order.symbol, type, order.side, quantity, limit, params)).id;
   }
 
-  /** The client id as the host wrote it. */
+  /** Returns the host's original client id for an order. */
   clientIdOf({ clientOrderId }: ccxt.Order): string | undefined {
     const prefix = this.form.clientIdPrefix;
     const id = clientOrderId?.startsWith(prefix) ? clientOrderId.slice(prefix.length) : clientOrderId;
@@ -173,13 +176,13 @@ export class Dialect {
     };
   }
 
-  /** The account's own rates, as fractions of the notional. */
+  /** Fetches the account's taker fee rates, as fractions of the notional. */
   async feeRates(symbols: string[]): Promise<FeeRate[]> {
     if (!this.exchange.has.fetchTradingFee) return [];
     return eachSymbol(symbols, async (symbol) => [[symbol, (await this.exchange.fetchTradingFee(symbol)).taker]]);
   }
 
-  /** Returns nothing if the key does not expire, or if the exchange does not report it. */
+  /** Returns undefined if the key does not expire, or if the exchange does not report the expiry. */
   async keyExpiry(): Promise<number | undefined> {
     return undefined;
   }
@@ -192,12 +195,12 @@ export class Dialect {
     return Object.fromEntries(await eachSymbol(symbols, async (symbol) => [[symbol, await exchange.fetchLeverage(symbol)]]));
   }
 
-  /** Returns nothing only if the order certainly does not exist. */
+  /** Returns undefined only if the order certainly does not exist. */
   async orderById(symbol: string, id: string, _since: number): Promise<ccxt.Order | undefined> {
     return this.exchange.fetchOrder(id, symbol);
   }
 
-  /** Returns nothing only if the order certainly does not exist. */
+  /** Returns undefined only if the order certainly does not exist. */
   async orderByClientId(symbol: string, clientId: string, since: number): Promise<ccxt.Order | undefined> {
     const { exchange } = this;
     const lists = ["fetchOpenOrders", "fetchClosedOrders", "fetchCanceledOrders", "fetchOrders"] as const;
@@ -230,7 +233,7 @@ export class Dialect {
     };
   }
 
-  /** Called for perpetuals only. The listing may include other symbols. */
+  /** Lists funding payments. Called for perpetuals only. The listing may include other symbols. */
   facts(symbols: string[]): Listing<Fact> {
     const limit = 100;
     return {
@@ -253,7 +256,7 @@ export class Dialect {
     return (await this.exchange.fetchPositions(symbols)).map(toPosition);
   }
 
-  /** Whether the account keeps separate long and short positions. Returns nothing if that is unknown. */
+  /** Whether the account keeps separate long and short positions (hedge mode), or undefined if that is unknown. */
   async hedged(symbols: string[]): Promise<boolean | undefined> {
     if (!this.exchange.has.fetchPositionMode) return undefined;
     return ((await this.exchange.fetchPositionMode(symbols[0])) as { hedged?: boolean }).hedged;

@@ -1,4 +1,4 @@
-// Tests for ccxt's error classes. They go by name, because importing the classes would load every exchange.
+// Type checks for ccxt's errors. They compare class names, because importing the classes would load every exchange.
 
 /** Whether the error is of one of these ccxt classes. */
 export function isError(error: unknown, ...names: string[]): boolean {

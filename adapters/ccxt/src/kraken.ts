@@ -1,4 +1,4 @@
-// Kraken spot.
+// The ccxt overrides for Kraken spot.
 import type * as ccxt from "ccxt";
 import { machineTime } from "../../kit/broker_clock.js";
 import { divide } from "../../kit/decimal.js";
@@ -13,7 +13,7 @@ const tradesPerPage = 50;
 export class KrakenDialect extends Dialect {
   override readonly clientIdLengthMax = 18;
   override readonly guarantees = { late_orders: "deadline" } as const;
-  /** The lowest tier's counter holds 15 calls, and frees one every three seconds. */
+  /** At the lowest tier, the rate limit allows a burst of 15 calls and refills one call every three seconds. */
   override readonly burstMs = 42_000;
   override readonly publicBurstMs = 5000;
   override readonly orderedNonces = true;
@@ -25,7 +25,7 @@ export class KrakenDialect extends Dialect {
   override readonly feeSymbolsMax = Infinity;
   private readonly kraken = this.exchange as ccxt.kraken;
 
-  /** A nonce only has to grow, also from one process to the next, so it does not follow the measured offset. */
+  /** Nonces must keep increasing, even across restarts, so they ignore the measured offset of the exchange's clock. */
   override configure(): void {
     this.exchange.nonce = () => Math.max(Date.now(), machineTime());
   }
@@ -38,7 +38,7 @@ export class KrakenDialect extends Dialect {
     return ["gtc", "ioc"];
   }
 
-  /** A trade states its fee in the quote currency, even if it was paid in the base asset. `fciq` makes the two agree. */
+  /** A trade reports its fee in the quote currency, even if paid in the base asset. `fciq` makes Kraken charge it as reported. */
   override orderParams(order: NewOrder) {
     return { ...super.orderParams(order), oflags: "fciq", ...(order.stop_price && { stopLossPrice: order.stop_price }) };
   }
@@ -52,7 +52,7 @@ export class KrakenDialect extends Dialect {
     return { ...rules, tick: optional(market.info.tick_size) ?? rules.tick };
   }
 
-  /** Kraken states percentages. */
+  /** Kraken reports fee rates in percent. */
   override async feeRates(symbols: string[]): Promise<FeeRate[]> {
     const pair = symbols.map((symbol) => this.exchange.market(symbol).id).join();
     const fees: Record<string, { fee: string }> = (await this.kraken.privatePostTradeVolume({ pair })).result.fees;

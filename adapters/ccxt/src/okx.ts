@@ -1,4 +1,4 @@
-// OKX spot, without margin.
+// The ccxt overrides for OKX spot, without margin.
 import type * as ccxt from "ccxt";
 import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Check, type Fill, type NewOrder } from "../../kit/protocol.js";
@@ -14,7 +14,7 @@ const cashAccountModes = ["1", "2"];
 
 export class OkxDialect extends Dialect {
   override readonly guarantees = { late_orders: "deadline" } as const;
-  /** OKX counts requests in windows of two seconds, and ccxt's pace leaves a tenth of each unused. */
+  /** OKX counts requests in windows of two seconds. ccxt's default rate leaves a tenth of each window for bursts. */
   override readonly burstMs = 200;
   override readonly retryAfterMs = 2000;
   override readonly uncertainErrors = /"(code|sCode)":\s*"(50004|50013|50026|51016|51149)"/;
@@ -29,7 +29,7 @@ export class OkxDialect extends Dialect {
     this.exchange.options.fetchMarkets = { types: ["spot"] };
   }
 
-  /** Demo trading has the live host, and is selected by a header. */
+  /** Demo trading uses the live host name, and is selected by a header. */
   override selectEnvironment(environment: "testnet" | "demo"): boolean {
     if (environment === "demo") this.exchange.setSandboxMode(true);
     return environment === "demo";
@@ -50,7 +50,7 @@ export class OkxDialect extends Dialect {
     return { headers: { expTime: String(deadline) } };
   }
 
-  /** On spot, both limits of a market order are values in dollars. Against another currency, only a refusal reveals them. */
+  /** On spot, both market order limits are in dollars. For other quote currencies, the limit is unknown until a rejection. */
   override rules(market: ccxt.MarketInterface) {
     const inDollars = market.quote?.startsWith("USD");
     return { ...super.rules(market), max_notional: inDollars ? lowest(market.info.maxMktSz, market.info.maxMktAmt) : undefined };

@@ -1,6 +1,6 @@
-// Learns how an exchange's ccxt class writes an order, by building a buy and a sell that are never sent.
+// Detects how an exchange's ccxt class encodes an order, by building a buy and a sell that are never sent.
 //
-// The probe takes over an exchange object of its own. That object has placeholder keys, and neither signs nor connects.
+// The probe patches a throwaway exchange object, which has placeholder keys and neither signs nor connects.
 import type { Exchange, Order } from "ccxt";
 import { errorText } from "../../kit/lines.js";
 import { isoTime, type NewOrder } from "../../kit/protocol.js";
@@ -11,7 +11,7 @@ const clientId = "LTPROBEORDER0001";
 const quantity = "7319";
 const price = "4283";
 
-/** Placeholders for the options that a class fetches at its login. */
+/** Placeholders for the options that a ccxt class normally fetches at login. */
 const loginOptions: Record<string, object> = {
   bullish: { tradingAccountId: "1" },
   grvt: { userMainAccountId: "1", accountId: "1" },
@@ -106,7 +106,7 @@ function parsedField(exchange: Exchange, [name, value]: Fields[number]): Order |
   }
 }
 
-/** ccxt passes on any parameter that a class ignores. So a field with ccxt's own name counts only if the class also reads it. */
+/** ccxt forwards any parameter that a class ignores. So a unified field name counts as supported only if the class parses it. */
 function isUnderstood(exchange: Exchange, field: Fields[number]): boolean {
   const [name] = field;
   return (name !== "clientOrderId" && name !== "timeInForce") || parsedField(exchange, field)?.[name] !== undefined;
@@ -135,7 +135,7 @@ export async function probeOrders(dialect: Dialect): Promise<OrderForm> {
     return (await buildIoc("sell")) ?? Promise.reject(error);
   });
   const form = { clientIdPrefix: clientIdPrefix(sell, id), sellsAtLimit };
-  // In any other field, the number would be an amount of money.
+  // A buy must carry the quantity in the same field as a sell. Any other field would be an amount of money.
   const isExact = (buy?: Fields) =>
     buy && fieldWith(buy, quantity) === fieldWith(sell, quantity) && clientIdPrefix(buy, id) === form.clientIdPrefix;
   if (!dialect.marketBuyTakesCost() && (await build({}).then(isExact, () => false))) return { ...form, buysAtLimit: false };

@@ -1,11 +1,11 @@
-// Long lists, one request at a time. A cursor holds the ranges that are still to be fetched, so the adapter stores nothing.
+// Pagination of long lists, with one request per page. The cursor holds the ranges still to fetch, so the adapter is stateless.
 // Times are milliseconds, and ranges include both ends.
 import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Page } from "../../kit/protocol.js";
 
 export const dayMs = 86_400_000;
 
-/** Covers an exchange's clock that is ahead of ours. */
+/** A margin in case the exchange's clock is ahead of the local clock. */
 const clockMarginMs = 60_000;
 
 export interface Range {
@@ -33,7 +33,7 @@ export interface Listing<Row> {
   fetch(range: Range): Promise<Slice<Row>>;
 }
 
-/** Cuts off the end of a range that is too long. Only the oldest window is short, so none begins in the future. */
+/** Splits a range into its newest `spanMs` and the rest. Splitting from the end ensures that no window begins in the future. */
 export function newestWindow(range: Range, spanMs: number): [Range, ...Range[]] {
   const from = range.to - spanMs + 1;
   if (from <= range.from) return [range];
@@ -43,7 +43,7 @@ export function newestWindow(range: Range, spanMs: number): [Range, ...Range[]] 
   ];
 }
 
-/** One page of everything from `since` until the time of the first page. */
+/** Fetches one page. The whole listing runs from `since` to the time at which its first page was requested. */
 export async function listPage<Row>(listing: Listing<Row>, since: number, cursor?: string, now = Date.now()): Promise<Page<Row>> {
   const { keys = [""], spanMs = Infinity, retentionMs = Infinity } = listing;
   const whole = { from: Math.max(since, now - retentionMs), to: now + clockMarginMs };
@@ -57,7 +57,10 @@ export async function listPage<Row>(listing: Listing<Row>, since: number, cursor
 
 export const listAll = <Row>(listing: Listing<Row>, since: number) => allPages((cursor) => listPage(listing, since, cursor));
 
-/** For an endpoint without a cursor. Halving works whether a full response has the oldest or the newest rows. */
+/**
+ * Paginates an endpoint without a cursor by halving the range after a full response. This works whether the exchange returns the
+ * oldest or the newest rows.
+ */
 export function halvedIfFull<Row>(range: Range, rows: Row[], limit: number): Slice<Row> {
   if (rows.length < limit) return { rows };
   if (range.from === range.to)
@@ -65,7 +68,7 @@ export function halvedIfFull<Row>(range: Range, rows: Row[], limit: number): Sli
   return { rows: [], rest: newestWindow(range, Math.ceil((range.to - range.from) / 2)) };
 }
 
-/** For an endpoint with a cursor. */
+/** Paginates an endpoint that has its own cursor, by repeating the range with `token`. */
 export const continuedAt = <Row>(range: Range, rows: Row[], token: string | undefined): Slice<Row> => ({
   rows,
   rest: token ? [{ ...range, token }] : [],

@@ -7,7 +7,7 @@ import { optional } from "./translate.js";
 const minuteMs = 60_000;
 const candlesMax = 10;
 
-/** The last price, moved into the current spread. If the ticker has no price, it is the close of the newest minute candle. */
+/** Returns the last price, clamped to the current spread. If the ticker has no price, uses the newest one-minute close. */
 export async function fetchQuote(dialect: Dialect, symbol: string): Promise<Quote> {
   const { exchange } = dialect;
   const requested = Date.now();

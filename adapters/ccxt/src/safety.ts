@@ -1,4 +1,4 @@
-// The features without which an exchange is refused for trading. order_probe.ts checks those that ccxt has no flag for.
+// The features that an exchange needs for safe trading. order_probe.ts checks those that ccxt has no flag for.
 import type { Exchange } from "ccxt";
 
 const tickSizeMode = 4;

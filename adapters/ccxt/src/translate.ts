@@ -1,4 +1,4 @@
-// ccxt's structures as the protocol's objects. ccxt types its numbers as `number`, but they are strings here (see create.ts).
+// Converts ccxt's structures to protocol objects. ccxt types its numbers as `number`, but they are strings here (see create.ts).
 import type * as ccxt from "ccxt";
 import { compare, negate, plain, sign } from "../../kit/decimal.js";
 import { type Fact, type Fill, isoTime, type Order, type OrderStatus, type Position, type Side } from "../../kit/protocol.js";
@@ -38,7 +38,7 @@ export function toOrder(order: ccxt.Order, client_id: string | undefined): Order
     quantity,
     filled_quantity,
     status: statusOf(order, compare(filled_quantity, quantity) >= 0),
-    // The second is Coinbase's.
+    // `pending_cancel` is specific to Coinbase.
     ...((order.status === "canceling" || order.info?.pending_cancel === true) && { cancel_pending: true }),
   };
 }

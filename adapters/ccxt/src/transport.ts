@@ -1,5 +1,5 @@
-// Every HTTP request of ccxt passes through here. The transport paces queries, signs by the exchange's clock, enforces an order's
-// deadline, and decides whether a failed request may have been executed.
+// The layer through which every HTTP request of ccxt passes. It throttles queries, signs with the exchange's time, enforces order
+// deadlines, and decides whether a failed request may have been executed.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { errorText } from "../../kit/lines.js";
 import { AdapterError, type NewOrder, OrderRefused } from "../../kit/protocol.js";
@@ -8,14 +8,14 @@ import type { Dialect } from "./dialect.js";
 import { isError } from "./errors.js";
 
 interface Call {
-  /** Orders and cancels are not paced, so that queries never hold them back. Their cost delays the queries. */
+  /** Orders and cancels are not throttled, so that queries never hold them up. Their cost delays the queries instead. */
   urgent?: boolean;
   order?: NewOrder;
-  /** A request has left. For an order, the queries that precede it do not count. */
+  /** A request has been sent. For an order, the queries that precede it do not count. */
   sent?: boolean;
   /** The newest request was a query on behalf of an order, such as for a price or an account id. */
   sideQuery?: boolean;
-  /** The order was held back, because its deadline had passed by one of the two clocks. */
+  /** The order was not sent, because its deadline had passed on the local clock or the exchange's. */
   expired?: boolean;
   /** The exchange refused the signature, which a wrong timestamp can cause. */
   unauthorized?: boolean;
@@ -25,7 +25,7 @@ interface Call {
 
 const receiveWindowMsMax = 60_000;
 const retryAfterMsDefault = 5_000;
-/** A smaller change of the offset may be noise, because some clocks have whole seconds. */
+/** A smaller change of the clock offset may be noise, because some exchanges report whole seconds. */
 const clockStepMsMin = 1000;
 const nonceAttemptsMax = 4;
 const neverConnected = /\b(ECONNREFUSED|ENOTFOUND|EAI_AGAIN)\b|connect ENETUNREACH/;
@@ -34,7 +34,10 @@ const marketClosed = /market is closed|EService:Market in/i;
 const lacksFunds = /insufficient[ _](fund|balance|margin)|(balance|margin) (is )?insufficient/i;
 const refusals = ["InvalidOrder", "InsufficientFunds", "BadRequest", "AuthenticationError", "InvalidNonce", "OperationRejected"];
 
-/** Another process with the same key, such as `tally broker check`, can overtake a query. Orders are never repeated. */
+/**
+ * Retries a query after a nonce error, which another process with the same key (such as `tally broker check`) can cause. Orders
+ * are never retried.
+ */
 async function retryNonce(query: () => Promise<unknown>): Promise<unknown> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -86,7 +89,7 @@ export class Transport {
     };
   }
 
-  /** Runs ccxt calls, and turns their failure into an AdapterError. An order that has left is never repeated. */
+  /** Runs ccxt calls, and turns their failure into an AdapterError. An order that has been sent is never retried. */
   async run<Result>(work: () => Promise<Result>, options: Pick<Call, "urgent" | "order"> = {}): Promise<Result> {
     const { clock, lateErrors } = this.dialect;
     const call: Call = { ...options };
@@ -118,7 +121,7 @@ export class Transport {
       if (error instanceof AdapterError) throw error;
       call.unauthorized = !this.dialect.orderedNonces && isError(error, "AuthenticationError", "InvalidNonce");
       const failure = this.classify(error, call);
-      // Exchanges ban a client that goes on after a 429. A limit on orders is a separate one.
+      // Exchanges ban a client that continues after a 429. Orders have a separate rate limit, so theirs does not pause queries.
       if (failure.retryAfterMs && !call.urgent) call.budget?.pause(failure.retryAfterMs);
       throw failure;
     }
@@ -138,7 +141,7 @@ export class Transport {
       call.sent ||= !call.sideQuery;
       return request();
     }
-    // If the host relies on the exchange to enforce the deadline, it must hold by both clocks.
+    // If the host relies on the exchange to enforce the deadline, the deadline must hold on both machines' clocks.
     const { clock, guarantees } = this.dialect;
     const { deadline } = call.order;
     const end = guarantees.late_orders === "deadline" ? clock.earliest(deadline) : Date.parse(deadline) + clock.offsetMs;
@@ -152,8 +155,8 @@ export class Transport {
     const { recvWindow } = options;
     const fields = this.dialect.deadlineFields(now + windowMs);
     call.sent = true;
-    // ccxt signs the request before it first yields, so no other request sees these values. Its clock is stopped, because a
-    // later timestamp would move the end of the window beyond the deadline.
+    // ccxt signs the request before it first yields, so no other request sees these values. Freeze ccxt's clock, because a later
+    // timestamp would move the end of the receive window beyond the deadline.
     Object.assign(exchange, { headers: { ...headers, ...fields.headers }, milliseconds: () => now });
     options.recvWindow = windowMs;
     try {

@@ -1,3 +1,4 @@
+// Tests of historical bars, live bars and quotes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -56,7 +57,7 @@ for (const [exchange, symbol] of markets.filter(([exchange]) => exchange !== "kr
     assert.deepEqual([times[0], times.length], [Date.parse("2024-01-01T00:00:00Z"), 48]);
   });
 
-test("a quote lies within the spread, and comes from the candles if the ticker has no price", async () => {
+test("a quote is within the spread, and comes from the candles if the ticker has no price", async () => {
   const { mock, adapter } = await connect("binance", spot);
   for (const [body, price] of [
     [{ lastPrice: "5", bidPrice: "7", askPrice: "8" }, "7"],
@@ -77,7 +78,7 @@ test("live bars continue after an outage", { timeout: 60_000 }, async () => {
   assert.ok(Number(second) > Number(first));
 });
 
-test("an unknown interval or symbol is refused with the alternatives", async () => {
+test("the error for an unknown interval or symbol lists the alternatives", async () => {
   const { adapter } = await start("bybit", spot, forHistory);
   const request = { symbol: spot, interval: "1h", from: ago(hourMs), to: ago(0) };
   await fails(adapter.history({ ...request, interval: "7m" }), "unsupported", /no 7m bars.*15m/);

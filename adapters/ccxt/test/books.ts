@@ -1,3 +1,4 @@
+// Tests of balances, positions, fills, fees and funding.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allFacts, allFills } from "../../kit/pages.js";
@@ -36,7 +37,7 @@ test("binance: a fee in BNB is reported in BNB", async () => {
   has((await allFills(adapter, { since: ago(hourMs) }))[0], { fees: [{ amount: "0.002", currency: "BNB" }] });
 });
 
-test("kraken: a sale pays the fee that its trade states, in a pair with legacy asset names", async () => {
+test("kraken: a sell is charged the fee that its trade reports, in a pair with legacy asset names", async () => {
   const { mock, adapter, trade } = await connect("kraken", "BTC/USD", { currency: "USD" });
   mock.credit({ currency: "BTC", amount: "1" });
   mock.credit({ currency: "USD.F", amount: "10" });

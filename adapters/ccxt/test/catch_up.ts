@@ -1,4 +1,5 @@
-// A reconnect at ccxt's own pace, against mocks that enforce rate limits. The clock advances only while the adapter waits.
+// Tests a reconnect at ccxt's default request rate, against mocks that enforce rate limits. The clock advances only while the
+// adapter waits.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allPages } from "../../kit/pages.js";
@@ -42,7 +43,7 @@ for (const [exchange, first] of markets)
     context.diagnostic(`waited ${(Date.now() - Date.parse(since) - 5 * dayMs) / 1000} s`);
   });
 
-test("the mock's rate limit stops an adapter that does not pace its queries", async () => {
+test("the mock's rate limit stops an adapter that does not throttle its queries", async () => {
   const { mock, adapter } = await start("kraken", spot);
   await adapter.connect({});
   mock.configure({ rateLimits: true });

@@ -1,4 +1,4 @@
-// Wrong clocks, refusals, bans and malformed responses.
+// Tests of clock errors, rejections, IP bans and malformed responses.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allFills } from "../../kit/pages.js";
@@ -8,7 +8,7 @@ import { createAdapter } from "../src/create.js";
 import { ago, connect, fails, has, hourMs, markets, perpetual, setupOf, spot } from "./rig.js";
 
 for (const [exchange, symbol] of markets) {
-  test(`${exchange} ${symbol}: requests follow a step of the clock, and no deadline is extended`, async () => {
+  test(`${exchange} ${symbol}: requests adapt to a clock jump, and no deadline is extended`, async () => {
     const { mock, adapter, place, trade } = await connect(exchange, symbol);
     const since = ago(2000);
     mock.configure({ clockOffsetMs: -hourMs });
@@ -33,7 +33,7 @@ for (const [exchange, symbol] of markets) {
     assert.equal(mock.books().orders.length, 2);
   });
 
-  test(`${exchange} ${symbol}: a refusal has a typed cause, and a halt is temporary`, async () => {
+  test(`${exchange} ${symbol}: a rejection has a reason code, and a trading halt is a temporary error`, async () => {
     const { mock, adapter, place } = await connect(exchange, symbol);
     has(adapter.capabilities, { grace_ms: "60000" });
     mock.credit({ currency: "USDT", amount: "-999900" });
@@ -79,7 +79,7 @@ for (const [exchange, symbol, path, wrap, row] of [
     }
   });
 
-test("coinbase: a balance counts on any page and with any spot type, and an unreadable one of another asset is ignored", async () => {
+test("coinbase: balances of all pages and spot types count, and an unreadable untraded asset is ignored", async () => {
   const { mock, adapter } = await connect("coinbase", spot);
   const row = { currency: "USDT", available_balance: { value: "1" }, hold: { value: "2" } };
   const accounts = [{ ...row, type: "FIAT" }, { ...row, type: "ACCOUNT_TYPE_VAULT" }, { currency: "AIRDROP" }];
@@ -94,7 +94,7 @@ test("okx: a fee and a balance keep all their decimals", async () => {
   has((await adapter.account()).positions[0], { quantity: "0.00192641166" });
 });
 
-test("fee rates are fetched in turns, and a failure keeps the known ones", async (context) => {
+test("fee rates are refreshed round-robin, and a failure keeps the known rates", async (context) => {
   const clock = stopClock(context, Date.now());
   const { mock, adapter } = await connect("okx", spot, { symbols: [..."ABCDE"].map((coin) => `${coin}/USDT`) });
   for (const [known, down] of [
@@ -108,7 +108,7 @@ test("fee rates are fetched in turns, and a failure keeps the known ones", async
   }
 });
 
-test("a candle without a price is skipped, and a contradictory one is left to the host", async () => {
+test("a candle without a price is skipped, and one with inconsistent prices is passed to the host", async () => {
   const { mock, adapter } = await connect("binance", spot);
   const from = "2025-01-01T00:00:00Z";
   const body = ["9", null, "NaN", "4"].map((open, row) => [Date.parse(from) + row * hourMs, open, "5", "3", "4", ""]);
@@ -120,7 +120,7 @@ test("a candle without a price is skipped, and a contradictory one is left to th
   );
 });
 
-test("bybit: no request leaves for ten minutes after a 403", async (context) => {
+test("bybit: no request is sent for ten minutes after a 403", async (context) => {
   const clock = stopClock(context, Date.now());
   const { mock, adapter, place } = await connect("bybit", spot);
   const order = await place();
@@ -136,7 +136,7 @@ test("bybit: no request leaves for ten minutes after a 403", async (context) => 
   await adapter.instruments();
 });
 
-test("bybit: the key's expiry is reported, also if it is set after the login", async (context) => {
+test("bybit: the key's expiry is reported, even if it is set after the login", async (context) => {
   const clock = stopClock(context, Date.now());
   const { mock, adapter } = await connect("bybit", spot);
   has(await adapter.account(), { key_expires: undefined });

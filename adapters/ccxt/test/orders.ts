@@ -1,3 +1,4 @@
+// Tests of placing, cancelling and looking up orders, and of rate limits.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
@@ -32,7 +33,7 @@ for (const [exchange, symbol] of markets) {
     assert.equal((await adapter.openOrders()).length, orders.length);
   });
 
-  test(`${name}: an order that cannot be sent as it is never leaves`, async () => {
+  test(`${name}: an order that cannot be sent unchanged is refused locally`, async () => {
     const { mock, place } = await connect(exchange, symbol);
     await fails(place({ quantity: "0.040000001" }), "rejected", /lot size/);
     await fails(place({ type: "limit", limit_price: "40000.05" }), "rejected", /tick size/);
@@ -42,7 +43,7 @@ for (const [exchange, symbol] of markets) {
     assert.deepEqual(mock.books().orders, []);
   });
 
-  test(`${name}: a late order is harmless in the way that the adapter declares`, async () => {
+  test(`${name}: the declared late_orders guarantee makes a late order harmless`, async () => {
     const { mock, adapter, place } = await connect(exchange, symbol);
     mock.configure({ clockOffsetMs: 0 });
     await adapter.time();
@@ -60,7 +61,7 @@ for (const [exchange, symbol] of markets) {
     assert.equal(mock.books().orders.length, 1);
   });
 
-  test(`${name}: only a certain refusal is reported as one`, async () => {
+  test(`${name}: an order is reported as rejected only if that is certain`, async () => {
     const { mock, adapter, place } = await connect(exchange, symbol);
     const faults = { reject: "rejected", rate_limit: "rate_limited", lose_request: "unknown", lose_response: "unknown" } as const;
     for (const kind of Object.keys(faults) as (keyof typeof faults)[]) {

@@ -1,4 +1,5 @@
-// The adapter and a mock exchange in one process. Run these tests through tests/system/python/ccxt_test.py, which isolates the network.
+// A test fixture with the adapter and a mock exchange in one process. Run the tests through tests/system/python/ccxt_test.py,
+// which isolates the network.
 import assert from "node:assert/strict";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -46,7 +47,7 @@ export function newOrder(terms: Partial<NewOrder> & Pick<NewOrder, "client_id" |
 export async function start(exchange: string, symbol: string, changes: Partial<Setup> = {}, mockTerms: Partial<MockStart> = {}) {
   const mock = createMock();
   const setup = setupOf({ symbols: [symbol], ...changes });
-  // These tests are not paced. Those of catch_up.ts turn on each exchange's own limits.
+  // The tests do not throttle requests, so the rate limit is off. catch_up.ts turns on each exchange's own limits.
   const started = await mock.start({
     symbols: setup.symbols,
     currency: setup.currency,

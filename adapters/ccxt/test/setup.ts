@@ -1,3 +1,4 @@
+// Tests of the settings, the connection checks and the shared helpers in adapters/kit.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { add, divide, isMultiple, plain, truncate } from "../../kit/decimal.js";
@@ -99,13 +100,13 @@ test("orders are still sent after a reload of the markets has failed", async (co
   await place();
 });
 
-test("an old Node.js is named", () => {
+test("an outdated Node.js is refused, and the error gives the required version", () => {
   for (const version of ["16.20.2", "18.9.0", "19.9.0", "20.5.1"])
     assert.throws(() => requireNodeVersion(version), /is too old.*18\.19/);
   for (const version of ["18.19.0", "18.100.1", "20.6.0", "22.0.0"]) requireNodeVersion(version);
 });
 
-test("decimals are exact and plain", () => {
+test("decimal arithmetic is exact and never uses exponent notation", () => {
   assert.deepEqual(["1e-8", "-0.10", "1.5E+3", "-0", ".5"].map(plain), ["0.00000001", "-0.1", "1500", "0", "0.5"]);
   assert.equal(add("0.1", "0.2", "12345678901234567890"), "12345678901234567890.3");
   assert.equal(truncate(divide("-2", "3"), 4), "-0.6666");
@@ -113,7 +114,7 @@ test("decimals are exact and plain", () => {
   for (const text of ["", ".", "NaN", "1,5", undefined]) assert.throws(() => plain(text), /expected a decimal number/);
 });
 
-test("a list ends at a cursor that returns, or at its limit of pages", async () => {
+test("pagination fails on a repeated cursor or at the page limit", async () => {
   let requests = 0;
   const cycle = (length: number) => async () => ({ rows: [], next: String(++requests % length) });
   await fails(allPages(cycle(2)), "unknown", /repeats/);

@@ -31,7 +31,7 @@ for (const symbol of [spot, perpetual])
     await fails(place({ ...terms, quantity: "0.001", stop_price: "40000" }), "rejected", /trigger/);
   });
 
-test("a spot stop locks its coins, and a symbol takes only a few", async () => {
+test("a spot stop locks its coins, and the number of stops per symbol is limited", async () => {
   const { place } = await protect(spot);
   await fails(place({ side: "sell", quantity: "0.03" }), "rejected", /insufficient/);
   for (let stops = 1; stops < 5; stops++) await place({ ...terms, quantity: "0.001" });

@@ -1,4 +1,5 @@
-// Large exchanges that have no mock. Their ccxt classes build and sign each order. Markets, prices and responses are stubs.
+// Tests of large exchanges that have no mock. The real ccxt classes build and sign orders. Markets, prices and responses are
+// stubs.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Exchange } from "ccxt";
@@ -109,7 +110,7 @@ test("gate: an order is found although its client id has a prefix there", async 
   has((await adapter.openOrders())[0], { client_id: "ORDER1" });
 });
 
-test("gate: a buy whose price cannot be fetched is not in doubt, and a sell needs no price", async (context) => {
+test("gate: a buy fails definitively if its price cannot be fetched, and a sell needs no price", async (context) => {
   const { place, sent, responses, ticker } = await connect(context, "gate", { id: "1" });
   ticker.mock.restore();
   responses.query = () => Promise.reject(new Error("timed out"));
