@@ -9,7 +9,7 @@ command -v npm > /dev/null || skip "npm is not installed"
 printf 'v18.19.0\n%s\n' "$(node --version)" | sort -VC || skip "Node.js $(node --version) is older than 18.19"
 mkdir -p "$1/adapters/$2"
 cd "$1/adapters"
-# Tests that run in parallel share the kit's copy.
+# Take a lock, because parallel tests share one copy of adapters/kit.
 exec 9> lock
 flock 9
 sources=$(cd "$here" && find kit "$2" \( -name node_modules -o -name dist \) -prune -o -type f -exec sha256sum {} + | sort)

@@ -34,7 +34,7 @@ tar -C "$here" --exclude=node_modules --exclude=dist -cf - kit "$name" | tar -C 
   npm run --silent --no-update-notifier build >&2 || fail "it does not compile. Report this with the messages above."
   rm -rf node_modules/typescript
 )
-# A service may have another PATH, so the Node.js that was checked here comes first.
+# A service may have a different PATH, so the launcher prefers the Node.js that was checked here.
 quoted_node=$(printf '%s' "$node" | sed "s/'/'\\\\''/g")
 cat > "$staging/new/run" <<END
 #!/bin/sh

@@ -20,9 +20,12 @@ interface Subscription {
 
 const dayMs = 86_400_000;
 const retryMsMax = 60_000;
-/** Timers stand still while a laptop sleeps, so a long one would end hours late. A rehearsal shortens this interval. */
+/**
+ * How often to check for due polls. One long timer would fire hours late after a laptop sleeps. Tests with a shifted clock
+ * shorten this interval.
+ */
 export const clockCheck = { intervalMs: 250 };
-/** More would queue up in the rate limit ahead of the host's queries. */
+/** More parallel requests would queue in the rate limiter ahead of the host's queries. */
 const parallelRequests = 4;
 /** The host fills a longer gap from history. */
 const barsPerPollMax = 3;

@@ -1,8 +1,8 @@
-// A bar from a broker's row. One flawed row never fails its page.
+// Converts a broker's OHLCV row to a bar. An invalid row is skipped, so that it does not fail the whole page.
 import { isDecimal, plain } from "./decimal.js";
 import { type Bar, isoTime } from "./protocol.js";
 
-/** Returns nothing if the row lacks its time or a price. The host repairs prices that contradict each other. */
+/** Returns undefined if the row lacks its time or a price. The host repairs inconsistent prices. */
 export function readBar(symbol: string, time: number, [open, high, low, close, volume]: unknown[]): Bar | undefined {
   const dated = Number.isFinite(time);
   if (!(dated && isDecimal(open) && isDecimal(high) && isDecimal(low) && isDecimal(close))) {

@@ -1,4 +1,4 @@
-// Makes Date.now() follow the broker's clock if the machine's is wrong. The host does the same, so both judge a deadline alike.
+// Makes Date.now() follow the broker's clock if the machine's is wrong. The host does the same, so both agree on deadlines.
 const toleranceMs = 1000;
 const roundTripMsMax = 5000;
 

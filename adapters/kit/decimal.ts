@@ -22,7 +22,7 @@ function toText(units: bigint): string {
   return `${units < 0n ? "-" : ""}${size / one}${fraction ? `.${fraction}` : ""}`;
 }
 
-/** Plain notation without trailing zeros: "1e-8" becomes "0.00000001". Throws if the value is missing or no number. */
+/** Formats without an exponent or trailing zeros: "1e-8" becomes "0.00000001". Throws if the value is missing or not a number. */
 export const plain = (value: string | number | undefined): string => toText(toUnits(value ?? "nothing"));
 export const add = (...terms: string[]): string => toText(terms.reduce((sum, term) => sum + toUnits(term), 0n));
 export const subtract = (a: string, b: string): string => toText(toUnits(a) - toUnits(b));
@@ -40,7 +40,7 @@ export function truncate(value: string, places: number): string {
   return toText(units - (units % 10n ** BigInt(decimals - places)));
 }
 
-/** Rounds to the nearest multiple of `step`, and a half away from zero. */
+/** Rounds to the nearest multiple of `step`. Ties round away from zero. */
 export function round(value: string, step: string): string {
   const [units, stepUnits] = [toUnits(value), toUnits(step)];
   const shifted = units + (units < 0n ? -stepUnits : stepUnits) / 2n;

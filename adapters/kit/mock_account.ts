@@ -34,7 +34,7 @@ export class MockAccount {
   listLagMs = 0;
   /** The time for which an accepted cancel stays pending. The order can still fill. */
   cancelLagMs = 0;
-  /** The cancel requests for an order whose cancel was pending. */
+  /** The number of cancel requests for orders that already had a cancel pending. */
   repeatedCancels = 0;
   private ordersPlaced = 0;
   private readonly balances = new Map<string, string>();
@@ -94,7 +94,7 @@ export class MockAccount {
     return true;
   }
 
-  /** A client's cancel. Returns false if the order has ended, or a cancel is pending already. */
+  /** Handles a client's cancel request. Returns false if the order has ended, or a cancel is already pending. */
   requestCancel(order: MockOrder, onEnd = () => {}): boolean {
     if (order.status !== "open") return false;
     if (order.cancel_pending) {
@@ -144,7 +144,7 @@ export class MockAccount {
     }
   }
 
-  /** The list of fills of a broker without a stream, oldest first: without late fills, and with duplicates twice. */
+  /** Lists the fills for a broker without a stream, oldest first. Late fills are omitted, and duplicates appear twice. */
   listedFills(): MockFill[] {
     return this.fills.flatMap((fill) => (fill.late ? [] : fill.duplicate ? [fill, fill] : [fill]));
   }

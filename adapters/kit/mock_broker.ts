@@ -12,9 +12,9 @@ export interface MockStart {
   settings: Record<string, string>;
   list_lag_ms?: string;
   cancel_lag_ms?: string;
-  /** Of the rate limit. "0" turns the limit off. */
+  /** The length of the rate limit's window. "0" turns the limit off. */
   rate_window_ms?: string;
-  /** Some orders meet a trading halt, or are processed after a timeout. */
+  /** Injects faults: some orders hit a trading halt, and some are processed after their request has timed out. */
   mishaps?: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface MockBroker {
   readonly account: MockAccount;
   /** The real broker never executes a client id twice. */
   readonly uniqueIds?: boolean;
-  /** The terms at which a market order fills. Each part is worse than the last by `slippage`. */
+  /** The terms at which a market order fills. Each partial fill's price is worse than the previous one by `slippage`. */
   execution(): { price: string; lot: string; slippage: string };
   /** The result of `start`, for a server at this URL. */
   describe(url: string): { settings: object; credentials: Record<string, string>; price: string; quantity: string };

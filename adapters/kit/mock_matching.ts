@@ -1,11 +1,11 @@
-// The mishaps of a real broker in a fixed cycle, and a market in which a mock's market orders may fill by themselves.
+// Order matching for mock brokers. It injects faults ("mishaps") in a fixed cycle, and can fill market orders automatically.
 import { setTimeout as sleep } from "node:timers/promises";
 import { add, divide, round, sign, subtract } from "./decimal.js";
 import type { MockOrder } from "./mock_account.js";
 import type { MockBroker, MockRequest, MockResponse } from "./mock_broker.js";
 
-// The mishaps come first, so that a short run meets them all. A cycle executes an odd number of orders, so they hit entries and
-// exits in turn.
+// The faults come early in the cycle, so that a short run sees them all. A cycle executes an odd number of orders, so the faults
+// hit entries and exits alternately.
 const cycle: ("late" | "halt" | "none")[] = ["none", "late", "halt", ...Array(23).fill("none")];
 const lateMs = 400;
 const fillPauseMs = 15;

@@ -1,11 +1,11 @@
-// A mock broker's limit on all its requests, counted in fixed windows.
+// A mock broker's rate limit across all endpoints, counted in fixed windows.
 
 export interface Allowance {
   remaining: number;
   resetsInMs: number;
 }
 
-/** Alpaca's allowance for a minute. Tests poll many times faster than an account does, so the default window is a second. */
+/** Alpaca's limit per minute. Tests poll many times faster than a real account, so the default window is one second. */
 export const requestsPerWindow = 200;
 
 export class MockRateLimit {
@@ -14,7 +14,7 @@ export class MockRateLimit {
   private used = 0;
   private endsAt = 0;
 
-  /** With a window of 0, it only counts. */
+  /** With a window of 0, requests are counted but not limited. */
   constructor(private readonly windowMs = 1000) {}
 
   /** `remaining` is negative if the request must be refused. */

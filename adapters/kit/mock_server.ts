@@ -39,7 +39,7 @@ export class MockServer<Broker extends MockBroker> {
         const { account } = this.broker;
         account.cancel(account.byClientId(params.client_id), params.status ?? "expired");
       },
-      /** From now on, market orders fill by themselves. Returns the counts so far, and the first symbol's position. */
+      /** Turns on automatic fills of market orders. Returns the fault and fill counts, and the first symbol's position. */
       match: () => {
         this.matching ??= new MockMatching(this.broker);
         this.matching.fillsOrders = true;
@@ -52,7 +52,7 @@ export class MockServer<Broker extends MockBroker> {
         };
       },
       credit: (params: { currency: string; amount: string }) => this.broker.account.credit(params.currency, params.amount),
-      /** Counts `spend` requests of another client, and returns the counts so far. */
+      /** Simulates `spend` requests from another client, and returns the request counts so far. */
       traffic: ({ spend }: { spend?: number }) => {
         if (spend) this.rateLimit.spend(spend);
         const { total, refused } = this.rateLimit;
@@ -91,7 +91,7 @@ export class MockServer<Broker extends MockBroker> {
         response.destroy();
       });
     });
-    // A connection that closes while the client reuses it would be a fault that no test asked for.
+    // Never close idle connections. A close that races with the client's reuse would be an unintended fault.
     server.keepAliveTimeout = 0;
     server.on("connection", (socket) => socket.unref());
     this.started.attach?.(server);
@@ -112,7 +112,7 @@ export class MockServer<Broker extends MockBroker> {
     outgoing.end(JSON.stringify(response.body));
   }
 
-  /** Returns nothing if the connection is to be closed. */
+  /** Returns undefined to drop the connection without a response. */
   private respond(request: MockRequest): MockResponse | undefined {
     if (this.down) return { status: 503, body: "Service Unavailable" };
     if (this.broker.isLimited?.(request) ?? true) request.allowance = this.rateLimit.spend();

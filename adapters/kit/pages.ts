@@ -1,4 +1,4 @@
-// Complete lists from pages.
+// Functions that collect all pages of a paginated list.
 import { type Adapter, AdapterError, type FillQuery, type ListQuery, type Page } from "./protocol.js";
 
 /** Follows a cursor to the last page. A list that does not end is an error, and never a partial result. */

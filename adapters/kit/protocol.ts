@@ -81,7 +81,7 @@ export interface OrderReference {
   protective?: boolean;
 }
 
-/** The query for a protective stop has its side and quantity. */
+/** `side` and `quantity` are set in the query for a protective stop. */
 export type OrderQuery = OrderReference & { since: string; side?: Side; quantity?: string };
 
 export interface Order {
@@ -205,6 +205,7 @@ export interface Page<Row> {
   next?: string;
 }
 
+/** A corporate action, or a payment that is not a trade. */
 export interface Fact {
   id: string;
   kind: "funding" | "dividend" | "withholding_tax" | "borrow_fee" | "cash_in_lieu" | "fee" | "interest" | "split" | "other";

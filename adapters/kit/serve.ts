@@ -5,7 +5,7 @@ import { allFacts, allFills } from "./pages.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "./protocol.js";
 
 const nodeVersionMin = "18.19.0";
-/** These releases precede 18.19, and lack `import.meta.resolve`. */
+/** These versions were released before 18.19 despite their higher numbers, and lack `import.meta.resolve`. */
 const withoutResolve = /^(19|20\.[0-5])\./;
 
 export function requireNodeVersion(version: string): void {

@@ -1,5 +1,5 @@
-// Makes an adapter follow the clock of a rehearsal: `node --import shifted_clock.js`. Only tests load this file.
-// The file that TALLY_CLOCK_FILE names is described in actors/host/live/shifted_clock.hpp. Request timeouts stay in real time.
+// Makes an adapter follow a test's shifted clock: `node --import shifted_clock.js`. Only tests load this file.
+// actors/host/live/shifted_clock.hpp describes the format of TALLY_CLOCK_FILE. Request timeouts stay in real time.
 import { openSync, readSync } from "node:fs";
 import { clockCheck } from "./bar_poller.js";
 

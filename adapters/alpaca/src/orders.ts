@@ -1,4 +1,4 @@
-// Orders and fills in the protocol's terms.
+// Converts orders and fills between Alpaca's API and the adapter protocol.
 import type { trading } from "@alpacahq/alpaca-trade-api";
 import { compare, plain } from "../../kit/decimal.js";
 import type { Fill, NewOrder, Order, OrderStatus, Page } from "../../kit/protocol.js";
@@ -18,7 +18,7 @@ const endings: Partial<Record<trading.OrderStatus, OrderStatus>> = {
 };
 
 export function toOrderRequest(order: NewOrder): trading.CreateOrderRequest {
-  // A stock that is hard to borrow takes only day orders, but a crypto pair takes none.
+  // Alpaca accepts only day orders for a hard-to-borrow stock, but no day orders for a crypto pair.
   const isForDay = order.type === "market" && order.time_in_force === "gtc" && !order.symbol.includes("/");
   return {
     clientOrderId: order.client_id,
@@ -37,7 +37,7 @@ export function toOrder(order: trading.Order): Order {
   const filled = plain(order.filledQty ?? "0");
   const status = required(order.status, "status");
   const complete = order.qty && compare(filled, order.qty) >= 0;
-  // If the host sent it as GTC, it sends the rest again at the next open.
+  // If the host requested the order as GTC, it resubmits the unfilled quantity at the next open.
   const missedSession = status === "expired" && order.type === "market" && order.timeInForce === "day";
   return {
     order_id: required(order.id, "id"),
@@ -69,14 +69,14 @@ export function toFill(activity: Activity): Fill {
   };
 }
 
-/** Oldest first. */
+/** Fetches one page of account activities, oldest first. */
 export async function activityPage(client: Client, filter: trading.GetAccountActivitiesRequest): Promise<Page<Activity>> {
   const request = { ...filter, direction: "asc", pageSize: activitiesPerPage } as const;
   const rows = await client.query((trading) => trading.accountActivities.getAccountActivities(request));
   return { rows, next: rows.length < activitiesPerPage ? undefined : rows.at(-1)?.id };
 }
 
-/** The fills in all symbols from `from` on, and before `to`. */
+/** Fetches one page of the fills in the time range [from, to), for all symbols. */
 export async function fillPage(
   client: Client,
   { from, to }: { from: number; to?: number },

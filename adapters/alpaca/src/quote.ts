@@ -7,7 +7,9 @@ const tradeAgeMsMax = 10_000;
 /** One exchange's quote can be far wider than the market's, and its midpoint is then meaningless. */
 const relativeSpreadMax = 0.01;
 
-/** The last trade. On the IEX feed that can be minutes old, so the midpoint of a newer, narrow quote replaces it. */
+/**
+ * Returns the last trade's price. On the IEX feed that can be minutes old, so the midpoint of a newer, narrow quote replaces it.
+ */
 export async function quote(client: Client, symbol: string): Promise<Quote> {
   const request = { symbol, feed: client.options.feed };
   const { trade } = await client.send((sdk) => sdk.marketData.stocks.stockLatestTradeSingle(request));

@@ -1,11 +1,12 @@
-// Alpaca's limit on requests to the trading API. Exits, stops and cancels are always sent, and everything else leaves room for them.
+// Tracks the rate limit of Alpaca's trading API. Exits, stops and cancels are always sent. Other requests are refused before they
+// use up the quota that is reserved for those.
 import { errors } from "@alpacahq/alpaca-trade-api";
 import { AdapterError } from "../../kit/protocol.js";
 
 const windowMs = 60_000;
 /** Half of the usual limit, so that a large account can still be queried. */
 const reserveMax = 100;
-/** The requests that each kind leaves in addition to the reserve. An entry needs no query, so it goes first. */
+/** The quota that each kind of request leaves unused on top of the reserve. An entry needs no query, so it has priority. */
 const margins = { entry: 10, query: 20 };
 
 export type RequestKind = "exit" | keyof typeof margins;

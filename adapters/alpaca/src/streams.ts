@@ -21,7 +21,7 @@ export class Streams {
     private readonly emit: Emit,
   ) {}
 
-  /** May be called again. That reopens a stream which Alpaca has refused. */
+  /** Connects the streams. A repeated call reopens any stream that Alpaca has refused. */
   start(barInterval?: string): void {
     const length = barInterval === undefined ? undefined : intervalMs(barInterval);
     this.updates ??= this.orderStream();
@@ -40,7 +40,7 @@ export class Streams {
     return { url, maxReconnectAttempts: streaming.UNLIMITED_RECONNECT_ATTEMPTS, maxReconnectMs: 30_000 };
   }
 
-  // Fills are taken from the account activities alone, so that each has one id. An update makes the host fetch them.
+  // Fills come only from the account activities, so that each has a single id. An order update prompts the host to fetch them.
   private orderStream(): streaming.TradingStream {
     const stream = this.client.sdk.trading.stream(this.optionsFor("/stream"));
     stream.onError((error) => console.error(`order stream: ${error}`));
@@ -74,7 +74,7 @@ export class Streams {
     if (bar) this.emit("bar", { symbol, ...bar });
   }
 
-  // Alpaca streams only minute bars. A longer one is fetched when it has closed, and so equals the downloaded one.
+  // Alpaca streams only minute bars. Longer bars are polled after they close, so they match the historical bars.
   private barSource(interval: string): BarSource {
     const lengthMs = intervalMs(interval);
     const recentBars = async (symbol: string, wanted: number) => {

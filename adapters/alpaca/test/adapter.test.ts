@@ -1,4 +1,4 @@
-// The adapter and Alpaca's SDK against the mock. tests/system/python/alpaca_test.py runs this in a network namespace.
+// Tests the adapter and Alpaca's SDK against the mock. tests/system/python/alpaca_test.py runs this in a network namespace.
 import assert from "node:assert/strict";
 import { networkInterfaces } from "node:os";
 import { after, test } from "node:test";
@@ -15,10 +15,10 @@ import { wholeRatio } from "../src/facts.js";
 import { toOrderRequest } from "../src/orders.js";
 
 assert.deepEqual(Object.keys(networkInterfaces()), ["lo"], "run this test in a network namespace that has only loopback");
-// The streams reconnect for ever.
+// The streams never stop reconnecting, so the process must exit explicitly.
 after(() => void setTimeout(() => process.exit(), 100));
 
-/** These tests are not paced, so they have a rate limit only on request. */
+/** Starts a mock and an adapter. The tests do not throttle requests, so the mock's rate limit is off by default. */
 async function start(changes: Partial<Setup> = {}, symbols = ["AAPL", "MSFT"], terms: Partial<MockStart> = {}) {
   const { server, controls: mock } = createMock();
   const { settings, credentials } = await mock.start({ symbols, currency: "USD", settings: {}, rate_window_ms: "0", ...terms });
@@ -65,7 +65,7 @@ async function download(adapter: Adapter, interval: string, first: string, to: s
 
 const since = isoTime(Date.now() - dayMs);
 
-test("a bad setup is refused with its remedy", async () => {
+test("an invalid setup is refused, and the error explains the fix", async () => {
   await assert.rejects(start({ credentials: {} }), { code: "unsupported", message: /`keyId` and `secret`/ });
   await assert.rejects(start({ currency: "EUR" }), /currency: USD/);
   await assert.rejects(start({ settings: { paper: "false" } }), /simulated: true/);
@@ -80,7 +80,7 @@ test("the check reports paper keys on a live account, and a feed without a subsc
   assert.match(checks.find((row) => row.name === "market data")?.text ?? "", /subscription/);
 });
 
-test("an order is sent once, and is called rejected only if it certainly does not exist", async () => {
+test("an order is sent once, and is reported as rejected only if it certainly does not exist", async () => {
   const { adapter, mock, broker, order } = await start();
   const outcomes = { reject: "rejected", lose_request: "unknown", lose_response: "unknown" } as const;
   for (const [kind, code] of Object.entries(outcomes)) {
@@ -100,7 +100,7 @@ test("an order is sent once, and is called rejected only if it certainly does no
 
 const stopTerms = { side: "sell", type: "stop", stop_price: "90", reduce_only: true, protective: true } as const;
 
-test("queries and entries leave a cancel and an exit for every position", async (context) => {
+test("queries and entries leave enough rate limit for a cancel and an exit per position", async (context) => {
   stopClock(context, Date.now());
   const symbols = [..."ABCDEFGHIJKLMNOPQRST"];
   const { adapter, mock, order, trade } = await start({}, symbols, { rate_window_ms: "3600000", cancel_lag_ms: "0" });
@@ -126,7 +126,7 @@ test("queries and entries leave a cancel and an exit for every position", async 
   await assert.rejects(adapter.place(order({ side: "sell", reduce_only: true })), { code: "rate_limited", message: /429/ });
 });
 
-test("a pending cancel is reported, and a second one costs one request and is no error", async () => {
+test("a pending cancel is reported, and a repeated cancel succeeds with one request", async () => {
   const { adapter, mock, order } = await start({}, ["AAPL"], { cancel_lag_ms: "3600000" });
   const reference = { symbol: "AAPL", order_id: await adapter.place(order()), since };
   assert.equal((await adapter.order(reference))?.cancel_pending, undefined);
@@ -162,7 +162,7 @@ test("a stock that is hard to borrow gets day orders, and no stop until it is ea
   assert.equal(toOrderRequest(order({ symbol: "BTC/USD" })).timeInForce, "gtc");
 });
 
-test("a market order that expires names the close as its cause, and a limit order does not", async () => {
+test("an expired market order reports the market close as its cause, and a limit order does not", async () => {
   const { adapter, mock, order } = await start();
   const ends = [];
   for (const placed of [order(), order({ type: "limit", limit_price: "99", time_in_force: "day" })]) {
@@ -177,7 +177,7 @@ test("a market order that expires names the close as its cause, and a limit orde
   ]);
 });
 
-test("a short sale is a sale, and an exit cannot open a position", async () => {
+test("a short sale is reported as a sell, and an exit cannot open a position", async () => {
   const { adapter, order, trade } = await start();
   await assert.rejects(adapter.place(order({ side: "sell", reduce_only: true })), { code: "rejected" });
   await trade({ side: "sell", short_sale: true });
@@ -266,7 +266,7 @@ test("a dividend is announced from its ex-date on, and each revision has a new i
   assert.deepEqual(await announce("1.5"), []);
 });
 
-test("a wire fee names its transfer, unless there are several", async () => {
+test("a wire fee refers to its transfer, unless there are several transfers", async () => {
   const { adapter, mock } = await start();
   mock.post({ activityType: "CSD", netAmount: "700" });
   mock.post({ activityType: "CSW", netAmount: "-500" });
@@ -276,7 +276,7 @@ test("a wire fee names its transfer, unless there are several", async () => {
   assert.deepEqual(transfers, ["-500", "700", "0", undefined]);
 });
 
-test("the two rows of a split are one fact with a whole ratio", async () => {
+test("the two activity rows of a stock split become one corporate action with an integer ratio", async () => {
   const { adapter, mock, trade } = await start();
   await trade({});
   mock.split({ symbol: "AAPL", new_rate: "1.5", old_rate: "1" });
@@ -285,7 +285,7 @@ test("the two rows of a split are one fact with a whole ratio", async () => {
   assert.deepEqual(wholeRatio(1, 20), { new_shares: "1", old_shares: "20" });
 });
 
-test("a split is reported without a position too, and for a held stock at the open at the latest", async (context) => {
+test("a split is reported even without a position, and no later than the open for a held stock", async (context) => {
   const { adapter, mock, trade } = await start();
   const clock = stopClock(context, newYorkTime("2025-07-02", "01:00"));
   await trade({});
@@ -299,7 +299,7 @@ test("a split is reported without a position too, and for a held stock at the op
   assert.deepEqual(await symbols(), []);
 });
 
-test("transfers are left out, and an activity without a rule becomes a break", async () => {
+test("transfers are skipped, and an unknown activity type becomes a reconciliation break", async () => {
   const { adapter, mock } = await start();
   mock.post({ activityType: "CSD", netAmount: "500" });
   mock.post({ activityType: "FEE", netAmount: "-9", status: "canceled" });
@@ -362,7 +362,7 @@ test("the streams deliver order updates and regular-hours bars, also after an ou
   });
 });
 
-test("a client id that Alpaca knows is answered with unknown, and a closed market is temporary", async () => {
+test("a duplicate client id has an unknown outcome, and a closed market is a temporary error", async () => {
   const { adapter, mock, order } = await start({ settings: { queueWhileClosed: "true" } });
   await adapter.place(order({ client_id: "A" }));
   mock.fault({ kind: "repeated_id" });
@@ -373,7 +373,7 @@ test("a client id that Alpaca knows is answered with unknown, and a closed marke
   assert.deepEqual([instrument?.tradable, instrument?.market_open], [true, false]);
 });
 
-test("market hours name the last open and close, across a holiday weekend", async (context) => {
+test("market hours report the last open and close, across a holiday weekend", async (context) => {
   const { adapter, mock, broker } = await start();
   broker.market.alwaysInSession = false;
   const clock = stopClock(context, Date.parse("2025-07-07T13:00:00Z"));
@@ -405,7 +405,7 @@ test("history is adjusted for splits only on request", async () => {
   assert.equal((await close()) / (await close(true)), 2);
 });
 
-test("facts come in pages, and no tax precedes a dividend", async () => {
+test("facts (non-trade activities) are paginated, and no tax precedes a dividend", async () => {
   const { adapter, mock } = await start();
   for (let i = 0; i < 12; i++) mock.dividend({ symbol: "AAPL", rate: "1", quantity: "1", ex_date: "2025-07-02", tax: "0.1" });
   assert.equal((await adapter.facts({ since })).rows.filter((fact) => fact.amount).length, 10);
@@ -431,7 +431,7 @@ for (const [interval, connected, expected] of [
     }
   });
 
-test("a refusal has a typed cause, and a halt is temporary", async () => {
+test("a rejection has a reason code, and a trading halt is a temporary error", async () => {
   const { adapter, mock, order, trade } = await start();
   assert.equal(adapter.capabilities.grace_ms, "60000");
   await assert.rejects(adapter.place(order({ quantity: "2001" })), { code: "rejected", reason: "insufficient_funds" });
