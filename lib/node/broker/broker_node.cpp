@@ -21,12 +21,12 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t arrived_before_ns = ns_per_s;  // an order's entry is recorded within that time of its arrival
+constexpr std::int64_t arrived_before_ns = ns_per_s;  // an order is recorded within this time of its arrival
 constexpr const char* dry_run_refusal =
     "DRY_RUN: no orders are sent until you run `tally broker approve`, or start your own broker process with --live";
 constexpr std::size_t extracted_orders_max = 1'000'000;
 
-// What an adapter throws is its own defect: the order may have left, and the others go on.
+// Calls the adapter and turns an exception into an alert. The order may already have been sent, and other requests must continue.
 template <class Call>
 void guarded(BrokerDesk& desk, const std::string& subject, Call call) {
   try {
@@ -65,17 +65,17 @@ BrokerNode::BrokerNode(Options options, std::shared_ptr<Journal> journal, Broker
   recover();
   since_ = now();
   server_ = std::thread([this] { serve_account(); });
-  teller_ = std::thread([this] { tell_commits(); });
+  notifier_ = std::thread([this] { notify_commits(); });
 }
 
 BrokerNode::~BrokerNode() {
   {
-    std::lock_guard lock(asked_mutex_);
+    std::lock_guard lock(queue_mutex_);
     stopping_ = true;
   }
   wake_.notify_all();
   server_.join();
-  teller_.join();
+  notifier_.join();
 }
 
 void BrokerNode::recover() {
@@ -93,10 +93,10 @@ void BrokerNode::recover() {
                        "'. Give each account its own broker data directory");
   const Time record_ended = record_.newest();
   if (record_.account().empty()) {
-    AccountConfigured whose;
-    whose.account = options_.account;
-    whose.venue = options_.venue;
-    record({whose}, broker_);
+    AccountConfigured configured;
+    configured.account = options_.account;
+    configured.venue = options_.venue;
+    record({configured}, broker_);
   }
   for (const OrderCommanded& order : options_.arrived) {
     if (order.commanded_at + arrived_before_ns < record_ended || order.account != options_.account) continue;
@@ -107,18 +107,18 @@ void BrokerNode::recover() {
   }
 }
 
-// ---- the record. Both under mutex_ ----
+// ---- writing the record (both functions require mutex_) ----
 Offset BrokerNode::record(std::vector<Message> messages, const std::string& producer, Filter filter) {
   const auto entry = std::make_shared<Entry>();
   entry->offset = entry->correlation = journal_->end(shard_) + 1;
   entry->term = term_;
   entry->at = now();
-  // The record forgets by age, so it must not follow a date that the broker may still contradict.
+  // The record prunes by age, so its time must not follow a system clock that the broker's clock may yet prove wrong.
   const ClockVerdict verdict = clock_status().verdict;
   if (const Time time = wall_clock();
       connected_ || is_verified(verdict) || verdict == ClockVerdict::unchecked || entry->offset == 1)
     recorded_at_ = boundary::is_future(recorded_at_, time) ? time : std::max(recorded_at_, time);
-  if (!messages.empty() && std::holds_alternative<BarObserved>(messages.back()))  // or else the tape would omit it as future
+  if (!messages.empty() && std::holds_alternative<BarObserved>(messages.back()))  // the bar would otherwise count as future-dated
     recorded_at_ = std::max(recorded_at_, std::min(wall_clock(), std::get<BarObserved>(messages.back()).closed_at));
   entry->recorded_at = recorded_at_;
   entry->producer = producer;
@@ -132,11 +132,11 @@ Offset BrokerNode::record(std::vector<Message> messages, const std::string& prod
   const EntryPtr ours = entry;
   try {
     journal_->append(shard_, ours->offset, std::span(&ours, 1));
-  } catch (const JournalError& error) {  // what is folded and not recorded would be told to nobody
+  } catch (const JournalError& error) {  // fatal: the state in memory now has reports that no session can read
     storage_failed(error.what());
   }
   {
-    std::lock_guard lock(asked_mutex_);
+    std::lock_guard lock(queue_mutex_);
     appended_ = ours->offset;
   }
   wake_.notify_all();
@@ -160,13 +160,13 @@ void BrokerNode::go_live(const std::string& by, const std::string& reason) {
   live_ = true;
 }
 
-// ---- what the account asks for ----
+// ---- requests from the account's node ----
 std::string BrokerNode::refusal(AccountId account) const {
   if (account == options_.account) return {};
   return "this broker serves only account '" + std::string(options_.account.text()) + "'";
 }
 
-// A record from before owners were recorded cannot belong to an account that is younger than all of its orders.
+// Old records do not name their owner. Such a record cannot belong to an account that was created after its last order.
 std::string BrokerNode::log_in(AccountId account, Time created) {
   if (std::string why = refusal(account); !why.empty()) return why;
   std::lock_guard lock(mutex_);
@@ -182,84 +182,85 @@ std::string BrokerNode::log_in(AccountId account, Time created) {
 
 void BrokerNode::take(Message message, const std::string& producer, Done done) {
   {
-    std::lock_guard lock(asked_mutex_);
-    asked_.push_back({std::move(message), producer, std::move(done)});
+    std::lock_guard lock(queue_mutex_);
+    requests_.push_back({std::move(message), producer, std::move(done)});
   }
   wake_.notify_all();
 }
 
 void BrokerNode::serve_account() {
-  std::unique_lock lock(asked_mutex_);
+  std::unique_lock lock(queue_mutex_);
   for (;;) {
-    wake_.wait(lock, [this] { return stopping_ || !asked_.empty(); });
-    if (asked_.empty()) return;
-    const Asked asked = std::move(asked_.front());
-    asked_.pop_front();
-    answering_ = true;
+    wake_.wait(lock, [this] { return stopping_ || !requests_.empty(); });
+    if (requests_.empty()) return;
+    const QueuedRequest queued = std::move(requests_.front());
+    requests_.pop_front();
+    handling_ = true;
     lock.unlock();
-    asked.done(answer(asked));
+    queued.done(handle(queued));
     lock.lock();
-    answering_ = false;
+    handling_ = false;
     wake_.notify_all();
   }
 }
 
-// Sessions read what is durable, and are woken when more is.
-void BrokerNode::tell_commits() {
-  std::unique_lock lock(asked_mutex_);
-  for (Offset told = 0;;) {
-    wake_.wait(lock, [&] { return stopping_ || appended_ > told; });
-    if (appended_ <= told) return;
-    told = appended_;
+// Wakes the sessions after each commit, because they read only durable entries.
+void BrokerNode::notify_commits() {
+  std::unique_lock lock(queue_mutex_);
+  for (Offset notified = 0;;) {
+    wake_.wait(lock, [&] { return stopping_ || appended_ > notified; });
+    if (appended_ <= notified) return;
+    notified = appended_;
     lock.unlock();
-    journal_->wait_committed(shard_, told);
+    journal_->wait_committed(shard_, notified);
     {
-      std::lock_guard bell(bell_mutex_);
-      if (bell_.recorded) bell_.recorded();
+      std::lock_guard listener_lock(listener_mutex_);
+      if (listener_.recorded) listener_.recorded();
     }
     lock.lock();
   }
 }
 
 void BrokerNode::settle() {
-  std::unique_lock lock(asked_mutex_);
-  wake_.wait(lock, [this] { return asked_.empty() && !answering_; });
+  std::unique_lock lock(queue_mutex_);
+  wake_.wait(lock, [this] { return requests_.empty() && !handling_; });
   const Offset end = appended_;
   lock.unlock();
   journal_->wait_committed(shard_, end);
 }
 
-void BrokerNode::ring(VenueListener bell) {
-  std::lock_guard lock(bell_mutex_);
-  bell_ = std::move(bell);
+void BrokerNode::ring(VenueListener listener) {
+  std::lock_guard lock(listener_mutex_);
+  listener_ = std::move(listener);
 }
 
-Outcome BrokerNode::answer(const Asked& asked) {
-  if (const auto* order = std::get_if<OrderCommanded>(&asked.message)) return answer(*order, asked.producer);
-  if (const auto* cancel = std::get_if<OrderCancelCommanded>(&asked.message)) return answer(*cancel, asked.producer);
-  if (const auto* change = std::get_if<OrderChangeCommanded>(&asked.message)) return answer(*change, asked.producer);
-  if (const auto* question = std::get_if<VenueStateRequested>(&asked.message)) return answer(*question, asked.producer);
-  if (const auto* decided = std::get_if<PlacementDecided>(&asked.message)) return answer(*decided, asked.producer);
-  if (const auto* page = std::get_if<JournalExtracted>(&asked.message)) return answer(*page, asked.producer);
+Outcome BrokerNode::handle(const QueuedRequest& queued) {
+  if (const auto* order = std::get_if<OrderCommanded>(&queued.message)) return handle(*order, queued.producer);
+  if (const auto* cancel = std::get_if<OrderCancelCommanded>(&queued.message)) return handle(*cancel, queued.producer);
+  if (const auto* change = std::get_if<OrderChangeCommanded>(&queued.message)) return handle(*change, queued.producer);
+  if (const auto* state_request = std::get_if<VenueStateRequested>(&queued.message))
+    return handle(*state_request, queued.producer);
+  if (const auto* decided = std::get_if<PlacementDecided>(&queued.message)) return handle(*decided, queued.producer);
+  if (const auto* page = std::get_if<JournalExtracted>(&queued.message)) return handle(*page, queued.producer);
   return {false, std::string(text_of(Code::NOT_A_COMMAND)), 0, {}};
 }
 
-// Under mutex_.
-std::string BrokerNode::away() const { return connected_ ? "" : "NOT_CONNECTED: " + why_; }
+// Requires mutex_. Returns an empty string while the broker is connected.
+std::string BrokerNode::disconnected_reason() const { return connected_ ? "" : "NOT_CONNECTED: " + disconnect_cause_; }
 
-// Under mutex_. Answered when the refusal is durable: an order whose refusal a kill took with it would count as one that left.
+// Requires mutex_. The response waits until the refusal is durable. If a crash lost the refusal, the order would count as sent.
 Outcome BrokerNode::refuse(const ClientOrderId& order, const std::string& why) {
   return {false, why, record_note(desk_note::order_refused, Severity::warning, std::string(order.text()), why), {}};
 }
 
-// Under mutex_. The node then watches the level, so this is no warning.
+// Requires mutex_. The note is not a warning, because the account's node then monitors the stop level itself.
 Outcome BrokerNode::refuse_stop(const ClientOrderId& stop) {
   const std::string why = order_obstacle::text(order_obstacle::stops_unsupported,
                                                live_ ? "the broker's adapter has no protective stops" : "this is a dry run");
   return {false, why, record_note(desk_note::order_refused, Severity::info, std::string(stop.text()), why), {}};
 }
 
-// Under mutex_. Records a stop that only the broker knows, so that it is followed to its end like any other order.
+// Requires mutex_. Records a stop order that only the broker knows, so that it is tracked like any other order.
 void BrokerNode::adopt_orphan(const ClientOrderId& stop, const std::string& producer) {
   const auto listed = std::ranges::find(listed_orders_, stop, &ExecutionReported::order);
   if (listed == listed_orders_.end() || record_.find(std::string(stop.text())) || !adapter_.takes_stops()) return;
@@ -273,23 +274,24 @@ void BrokerNode::adopt_orphan(const ClientOrderId& stop, const std::string& prod
   record({JournalExtracted{options_.account, now(), {orphan}}}, producer);
 }
 
-Outcome BrokerNode::rehearse(const OrderCommanded& order) {
-  const std::string words = adapter_.preview(order);
-  if (options_.would_send) options_.would_send(order, words);
+Outcome BrokerNode::preview_order(const OrderCommanded& order) {
+  const std::string request_text = adapter_.preview(order);
+  if (options_.would_send) options_.would_send(order, request_text);
   std::lock_guard lock(mutex_);
-  return {false, dry_run_refusal, record_note(desk_note::dry_run, Severity::info, std::string(order.order.text()), words), {}};
+  return {
+      false, dry_run_refusal, record_note(desk_note::dry_run, Severity::info, std::string(order.order.text()), request_text), {}};
 }
 
-Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& producer) {
+Outcome BrokerNode::handle(const OrderCommanded& order, const std::string& producer) {
   std::unique_lock lock(mutex_);
   if (record_.find(std::string(order.order.text())))
     return {true, {}, record(record_.story_of(order.order), broker_ + "/again", Filter::none), {}};
   if (order.batch.kind == BatchKind::stop && !(live_ && adapter_.takes_stops())) return refuse_stop(order.order);
   if (!live_) {
     lock.unlock();
-    return rehearse(order);
+    return preview_order(order);
   }
-  if (const std::string why = away(); !why.empty()) return refuse(order.order, why);
+  if (const std::string why = disconnected_reason(); !why.empty()) return refuse(order.order, why);
   std::vector<Message> messages{order};
   if (first_placement_.order == order.order) {
     if (const std::string why = objection_to(first_placement_.placement); !why.empty()) return refuse(order.order, why);
@@ -308,7 +310,7 @@ Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& produ
   return {true, {}, offset, {}};
 }
 
-Outcome BrokerNode::answer(const OrderCancelCommanded& cancel, const std::string& producer) {
+Outcome BrokerNode::handle(const OrderCancelCommanded& cancel, const std::string& producer) {
   std::unique_lock lock(mutex_);
   const bool is_stop = is_stop_id(cancel.order.text());
   if (is_stop && live_) adopt_orphan(cancel.order, producer);
@@ -327,17 +329,17 @@ Outcome BrokerNode::answer(const OrderCancelCommanded& cancel, const std::string
   return {true, {}, offset, {}};
 }
 
-Outcome BrokerNode::answer(const OrderChangeCommanded& change, const std::string& producer) {
+Outcome BrokerNode::handle(const OrderChangeCommanded& change, const std::string& producer) {
   std::unique_lock lock(mutex_);
-  const auto answered = [&](OrderChangeReported report) -> Outcome {
+  const auto respond_with = [&](OrderChangeReported report) -> Outcome {
     return {true, {}, record({std::move(report)}, broker_), {}};
   };
-  if (auto before = record_.answer_to(change)) return answered(*std::move(before));
+  if (auto before = record_.answer_to(change)) return respond_with(*std::move(before));
   const DeskOrder* known = record_.find(std::string(change.order.text()));
-  if (!known) return answered(unchanged(change, "the broker process has no record of this order"));
-  if (known->closed) return answered(unchanged(change, "the order has ended"));
-  if (!live_) return answered(unchanged(change, dry_run_refusal));
-  if (const std::string why = away(); !why.empty()) return {false, why, 0, {}};
+  if (!known) return respond_with(unchanged(change, "the broker process has no record of this order"));
+  if (known->closed) return respond_with(unchanged(change, "the order has ended"));
+  if (!live_) return respond_with(unchanged(change, dry_run_refusal));
+  if (const std::string why = disconnected_reason(); !why.empty()) return {false, why, 0, {}};
   const Offset offset = record({change}, producer);
   const DeskOrder order = *record_.find(std::string(change.order.text()));
   lock.unlock();
@@ -354,7 +356,7 @@ std::string BrokerNode::objection_to(const Placement& placement) const {
 }
 
 // A placement that the record already has may have been sent, so it is not passed on again.
-Outcome BrokerNode::answer(PlacementDecided decided, const std::string& producer) {
+Outcome BrokerNode::handle(PlacementDecided decided, const std::string& producer) {
   if (decided.number == 1) {
     first_placement_ = std::move(decided);
     return {true, {}, 0, {}};
@@ -369,13 +371,13 @@ Outcome BrokerNode::answer(PlacementDecided decided, const std::string& producer
   return {true, {}, offset, {}};
 }
 
-Outcome BrokerNode::answer(const JournalExtracted& page, const std::string& producer) {
+Outcome BrokerNode::handle(const JournalExtracted& page, const std::string& producer) {
   if (page.at == extract_.at && extract_.orders.size() > extracted_orders_max)
     return {false, std::string(text_of(Code::EXTRACT_TOO_LARGE)), 0, {}};
   append_page(extract_, page);
   if (!page.last) return {true, {}, 0, {}};
   const JournalExtracted extract = std::exchange(extract_, {});
-  account_was_away_ = true;
+  account_reconnected_ = true;
   std::unique_lock lock(mutex_);
   if (JournalExtracted news = record_.news_in(extract); !news.orders.empty() || news.positions) {
     if (!news.orders.empty()) spdlog::info("restored {} orders from the account's journal", news.orders.size());
@@ -387,18 +389,18 @@ Outcome BrokerNode::answer(const JournalExtracted& page, const std::string& prod
   return {true, {}, offset, {}};
 }
 
-// A question of the schedule comes from an account that was there all the time.
-Outcome BrokerNode::answer(const VenueStateRequested& question, const std::string& producer) {
+// Repeats the reports that the account may have missed. A scheduled request needs none, unless the account has just reconnected.
+Outcome BrokerNode::handle(const VenueStateRequested& state_request, const std::string& producer) {
   std::unique_lock lock(mutex_);
-  if (std::exchange(account_was_away_, false) || question.cause != "schedule")
-    record(record_.told_beside_executions(question.executions_from, now()), broker_ + "/again", Filter::none);
-  const Offset offset = record({question}, producer);
+  if (std::exchange(account_reconnected_, false) || state_request.cause != "schedule")
+    record(record_.told_beside_executions(state_request.executions_from, now()), broker_ + "/again", Filter::none);
+  const Offset offset = record({state_request}, producer);
   lock.unlock();
-  guarded(*this, "request " + std::to_string(question.request), [&] { adapter_.ask(question); });
+  guarded(*this, "request " + std::to_string(state_request.request), [&] { adapter_.ask(state_request); });
   return {true, {}, offset, {}};
 }
 
-// ---- what the door asks for ----
+// ---- queries from the VenueServer ----
 std::vector<Message> BrokerNode::standing_reports() const {
   std::lock_guard lock(mutex_);
   std::vector<Message> reports;
@@ -424,7 +426,7 @@ BrokerStatus BrokerNode::standing_now() const {
   standing.live = live_;
   standing.connected = connected_;
   standing.since = since_;
-  standing.why = why_;
+  standing.why = disconnect_cause_;
   standing.last_report = record_.last_report();
   standing.orders = standing_orders(record_.open_orders());
   standing.positions = record_.positions();
@@ -445,20 +447,20 @@ std::optional<BrokerTermsReported> BrokerNode::terms() const {
 
 std::string BrokerNode::standing() const { return boost::json::serialize(json_codec::write(standing_now())); }
 
-// ---- what the broker says ----
+// ---- calls from the adapter ----
 void BrokerNode::say(std::vector<Message> reports) {
-  const auto strange = std::erase_if(reports, [](const Message& message) { return !from_venue(message); });
+  const auto invalid_count = std::erase_if(reports, [](const Message& message) { return !from_venue(message); });
   Offset offset = 0;
   {
     std::lock_guard lock(mutex_);
-    if (strange > 0)
+    if (invalid_count > 0)
       record_note(Code::ADAPTER_FAILED, Severity::critical, broker_, "the adapter emitted a message that is not a broker report");
     for (const Message& report : reports)
       if (const auto* state = std::get_if<VenueStateReported>(&report); state && state->complete)
         listed_orders_ = state->open_orders;
     offset = record(std::move(reports), broker_);
   }
-  journal_->wait_committed(shard_, offset);  // also of what was known: it may be on its way to the disk
+  journal_->wait_committed(shard_, offset);  // for duplicates too, because the original may not be durable yet
 }
 
 std::optional<DeskOrder> BrokerNode::find(const std::string& name) const {
@@ -494,7 +496,7 @@ std::vector<ExecutionReported> BrokerNode::executions(Time from) const {
 void BrokerNode::connected(bool yes, const std::string& why) {
   {
     std::lock_guard lock(mutex_);
-    why_ = yes ? "" : why;
+    disconnect_cause_ = yes ? "" : why;
     if (std::exchange(connected_, yes) == yes) return;
     since_ = now();
     record_note(yes ? desk_note::connected : desk_note::lost, yes ? Severity::info : Severity::warning,
@@ -504,8 +506,8 @@ void BrokerNode::connected(bool yes, const std::string& why) {
 }
 
 void BrokerNode::request_reconciliation() {
-  std::lock_guard lock(bell_mutex_);
-  if (bell_.compare) bell_.compare();
+  std::lock_guard lock(listener_mutex_);
+  if (listener_.compare) listener_.compare();
 }
 
 void BrokerNode::report_catch_up(const CatchUpStep& step) {

@@ -12,7 +12,7 @@
 //  - A report is durable before say() returns.
 //  - The record belongs to the account that sent its first order. Another account of the same name cannot log in.
 //  - After each reconnection to the broker, the account is requested to reconcile.
-//  - If the account may have missed reports that a state cannot express, they are repeated before the state.
+//  - Some reports do not fit in a state snapshot. If the account may have missed them, they are repeated before the snapshot.
 #pragma once
 
 #include <atomic>
@@ -36,11 +36,11 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::vector<ProductDefined> products;
     std::vector<OrderCommanded> arrived;  // the last orders that the server received, which the record may lack
     std::function<bool()> has_room;       // whether the disk has room for entry orders; null: always
-    std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
+    std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // receives each order of a dry run
     VenueTraits traits{};
-    std::string sender{};                                                         // as in BrokerTermsReported
-    std::function<void(std::span<const BarObserved>)> bars_shown{};               // those that came from a feed
-    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};  // used if the adapter has none
+    std::string sender{};                                                         // this process's name in the account's journal
+    std::function<void(std::span<const BarObserved>)> bars_shown{};               // receives the bars that arrive from a feed
+    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};  // fallback source of historical bars
   };
 
   // Reads the record. `adapter` must outlive this object, and the caller starts and stops it. Throws ProfileError if the journal
@@ -51,7 +51,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   BrokerNode& operator=(const BrokerNode&) = delete;
 
   // Ends the dry run, and records the operator and the reason. Both may be empty if the record has an earlier authorization.
-  // Otherwise that throws Denied.
+  // Throws Denied if they are empty and it has none.
   void go_live(const std::string& by, const std::string& reason);
   BrokerStatus standing_now() const;
 
@@ -73,7 +73,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::optional<BrokerTermsReported> terms() const override;
   std::string standing() const override;
   void settle() override;
-  void ring(VenueListener bell) override;
+  void ring(VenueListener listener) override;
   HistoryReply history(const BarQuery& query) override;
   QuoteReply quote(ProductId product) override { return adapter_.quote(product); }
   HoursReply hours() override { return adapter_.hours(); }
@@ -100,7 +100,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   const std::vector<ProductDefined>& products() const override { return options_.products; }
 
  private:
-  struct Asked {
+  struct QueuedRequest {
     Message message;
     std::string producer;
     Done done;
@@ -111,20 +111,20 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   Offset record(std::vector<Message> messages, const std::string& producer, Filter filter = Filter::news);
   Offset record_note(RuleId rule, Severity severity, std::string subject, std::string text);
   void serve_account();
-  void tell_commits();
-  Outcome answer(const Asked& asked);
-  Outcome answer(const OrderCommanded& order, const std::string& producer);
-  Outcome answer(const OrderCancelCommanded& cancel, const std::string& producer);
-  Outcome answer(const OrderChangeCommanded& change, const std::string& producer);
-  Outcome answer(const VenueStateRequested& question, const std::string& producer);
-  Outcome answer(PlacementDecided decided, const std::string& producer);
-  Outcome answer(const JournalExtracted& page, const std::string& producer);
+  void notify_commits();
+  Outcome handle(const QueuedRequest& queued);
+  Outcome handle(const OrderCommanded& order, const std::string& producer);
+  Outcome handle(const OrderCancelCommanded& cancel, const std::string& producer);
+  Outcome handle(const OrderChangeCommanded& change, const std::string& producer);
+  Outcome handle(const VenueStateRequested& state_request, const std::string& producer);
+  Outcome handle(PlacementDecided decided, const std::string& producer);
+  Outcome handle(const JournalExtracted& page, const std::string& producer);
   std::string objection_to(const Placement& placement) const;
   Outcome refuse_stop(const ClientOrderId& stop);
   void adopt_orphan(const ClientOrderId& stop, const std::string& producer);
-  Outcome rehearse(const OrderCommanded& order);
+  Outcome preview_order(const OrderCommanded& order);
   Outcome refuse(const ClientOrderId& order, const std::string& why);
-  std::string away() const;
+  std::string disconnected_reason() const;
 
   const Options options_;
   const Symbol shard_;
@@ -133,7 +133,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   BrokerAdapter& adapter_;
   mutable TimeAuthority time_{TimeAuthority::Mode::live};
   std::atomic<bool> live_{false};
-  std::atomic<Time> session_created_{};  // of the account that logged in last
+  std::atomic<Time> session_created_{};  // creation time of the account that logged in last
 
   mutable std::mutex mutex_;  // guards the members below; never held while the adapter or the server is called
   BrokerRecord record_;
@@ -144,27 +144,27 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::string key_expires_;
   std::string low_margin_;  // not recovered, because the adapter reports it again after a start
   bool connected_ = false;
-  std::string why_ = "no connection has been made yet";
+  std::string disconnect_cause_ = "no connection has been made yet";
   Time since_;
   BarProgress bar_progress_;
-  Offset bars_end_ = 0;  // the adapter has shown no bar after this entry
+  Offset bars_end_ = 0;  // the last journal entry that holds bars from the adapter
 
   // These belong to the thread that serves the account.
-  PlacementDecided first_placement_;  // of the order that follows it
+  PlacementDecided first_placement_;  // arrives just before its order, and is recorded with it
   JournalExtracted extract_;          // the pages so far
-  bool account_was_away_ = false;
+  bool account_reconnected_ = false;
 
-  std::mutex bell_mutex_;
-  VenueListener bell_;
+  std::mutex listener_mutex_;
+  VenueListener listener_;
 
-  std::mutex asked_mutex_;  // guards the work queue below
+  std::mutex queue_mutex_;  // guards the work queue below
   std::condition_variable wake_;
-  std::deque<Asked> asked_;
-  bool answering_ = false;
+  std::deque<QueuedRequest> requests_;
+  bool handling_ = false;
   Offset appended_ = 0;
   bool stopping_ = false;
   std::thread server_;
-  std::thread teller_;
+  std::thread notifier_;
 };
 
 }  // namespace tally

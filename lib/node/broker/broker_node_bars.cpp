@@ -19,7 +19,7 @@ void BrokerNode::show(std::span<const BarObserved> bars, const std::string& sour
   for (const BarObserved& bar : bars)
     if (const auto why = boundary::refusal(bar, {options_.products, wall_clock()}))
       return done(refused_with(why->rule.text(), why->text()));
-  if (options_.bars_shown) options_.bars_shown(bars);  // their fills must precede them
+  if (options_.bars_shown) options_.bars_shown(bars);  // the fills that these bars trigger must be recorded first
   Offset offset = 0;
   {
     std::lock_guard lock(mutex_);
@@ -45,8 +45,8 @@ void BrokerNode::report_bars(const BarProgress& progress) {
     bar_progress_ = progress;
     bar_progress_.offset = bars_end_;
   }
-  std::lock_guard lock(bell_mutex_);
-  if (bell_.recorded) bell_.recorded();
+  std::lock_guard lock(listener_mutex_);
+  if (listener_.recorded) listener_.recorded();
 }
 
 BarProgress BrokerNode::bar_progress() const {

@@ -50,8 +50,8 @@ std::shared_ptr<RocksDbJournal> open_record_when_free(const DataDirectory& data)
   return patiently([&] { return open_own_journal(data, options); }, std::chrono::seconds(5));
 }
 
-// The desk of nobody: for whoever looks at what a process left.
-BrokerStatus standing_left(const Journal& journal, Symbol shard) {
+// Builds the status of a stopped process from its journal.
+BrokerStatus status_of_stopped_broker(const Journal& journal, Symbol shard) {
   const BrokerRecord record = read_broker_record(journal, shard, "");
   BrokerStatus standing;
   standing.venue = shard.text().substr(venue_prefix.size());
@@ -86,8 +86,8 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
     socket->write_line(protocol::text_of(protocol::ToVenue(protocol::AskStanding{})));
     const auto line = socket->read_line(LineSocket::line_max);
     if (!line) throw Unreachable("lost the connection to the broker process. Check that it is running, then try again");
-    const protocol::FromVenue said = protocol::read_from_venue(*line);
-    const auto* answer = std::get_if<protocol::Audited>(&said);
+    const protocol::FromVenue response = protocol::read_from_venue(*line);
+    const auto* answer = std::get_if<protocol::Audited>(&response);
     if (!answer || answer->json == "{}")
       throw NotFound("the process running in " + data.path.string() +
                      " is not a broker. Specify the broker's directory with --data");
@@ -102,13 +102,14 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
 }
 
 struct BrokerProcess::Parts {
-  Parts(const DataDirectory& data, const BrokerConfig& config, std::unique_ptr<BrokerAdapter> its_adapter, const Options& options)
+  Parts(const DataDirectory& data, const BrokerConfig& config, std::unique_ptr<BrokerAdapter> owned_adapter,
+        const Options& options)
       : listener(listen_here(options.listen.empty() ? config.listen : options.listen)),
         address_file(venue_address_file(data)),
         reserve(data.path, config.disk_reserve_mb << 20),
-        adapter(std::move(its_adapter)),
+        adapter(std::move(owned_adapter)),
         clock(poll_broker_clock(config)),
-        journal(open_record_when_free(data)),  // what the broker says is taken on a full disk, too
+        journal(open_record_when_free(data)),  // no disk reserve: reports are recorded even on a nearly full disk
         node({config.venue, config.account, products_of(config),
               arrived_orders(read_recent_venue_history(venue_history_file(data))), [this] { return !reserve.reached(); },
               options.would_send, traits_of(config, adapter->traits()), broker_sender_at(listener.local_address()),
@@ -119,7 +120,7 @@ struct BrokerProcess::Parts {
           read_broker_record(record, shard, sender);
         }) {
     if (options.live) node.go_live(options.by, options.reason);
-    adapter->start(node);  // before the door opens: whoever comes in may ask it
+    adapter->start(node);  // before the server starts, because a client may query the adapter at once
     server = std::make_unique<VenueServer>(
         node, history, std::move(listener),
         [this, file = venue_history_file(data)] {
@@ -129,8 +130,8 @@ struct BrokerProcess::Parts {
     write_file_atomically(address_file, server->address());
   }
   ~Parts() {
-    std::error_code gone;
-    fs::remove(address_file, gone);
+    std::error_code ignored;
+    fs::remove(address_file, ignored);
     server.reset();
     adapter->stop();
   }
@@ -185,7 +186,7 @@ BrokerStatus standing_of(const DataDirectory& data) {
     throw NotFound("no broker journal found in " + data.path.string() + ". Specify the broker's directory with --data");
   const auto journal = open_own_journal(data, 0);
   for (const Symbol shard : journal->shards())
-    if (is_venue_shard(shard)) return standing_left(*journal, shard);
+    if (is_venue_shard(shard)) return status_of_stopped_broker(*journal, shard);
   throw NotFound("the journal in " + data.path.string() +
                  " does not belong to a broker. Specify the broker's directory with --data");
 }

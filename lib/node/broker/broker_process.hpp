@@ -21,9 +21,9 @@ class BrokerProcess {
     bool live = false;   // false: a dry run, which sends no orders
     std::string by;      // the authorizing operator, needed once for each directory
     std::string reason;
-    std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
-    std::function<void(std::span<const BarObserved>)> bars_shown{};                   // those that came from a feed
-    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};      // used if the adapter has none
+    std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // receives each order of a dry run
+    std::function<void(std::span<const BarObserved>)> bars_shown{};                   // receives the bars that arrive from a feed
+    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};      // fallback source of historical bars
   };
 
   // Reads the record, listens, and starts the adapter. Throws Failure if the directory or the address is in use, if the
@@ -46,12 +46,12 @@ class BrokerProcess {
 void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapter& adapter,
              const std::function<void(BrokerDesk&)>& act);
 
-// Queries the running process, or else reads its record. Throws Failure if there is neither.
+// Returns the status of the running process, or reads it from the record of a stopped one. Throws Failure if there is neither.
 BrokerStatus standing_of(const DataDirectory& data);
 // Returns nothing if no process is serving the directory. Throws Unreachable if one does not respond.
 std::optional<BrokerStatus> standing_of_running(const DataDirectory& data);
 
-// BrokerTermsReported::sender of a process that listens on this address of this machine.
+// Returns the sender name (BrokerTermsReported::sender) of a process that listens on this address of this machine.
 std::string broker_sender_at(const std::string& address);
 
 }  // namespace tally

@@ -36,8 +36,8 @@ ClientOrderId BrokerRecord::id_of(const std::string& name) const {
 }
 
 const DeskOrder* BrokerRecord::find(const std::string& name) const {
-  const auto its = orders_.find(id_of(name));
-  return its == orders_.end() ? nullptr : &its->second.order;
+  const auto match = orders_.find(id_of(name));
+  return match == orders_.end() ? nullptr : &match->second.order;
 }
 
 const DeskOrder* BrokerRecord::find(ProductId product, const VenueOrderId& venue_order) const {
@@ -74,7 +74,7 @@ std::vector<Message> BrokerRecord::story_of(const ClientOrderId& order) const {
   if (it->second.acceptance) story.emplace_back(*it->second.acceptance);
   for (const TradeKey& key : it->second.trades) {
     const auto trade = trades_.find(key);
-    if (trade == trades_.end() || trade->second.restored) continue;  // forgotten, or booked
+    if (trade == trades_.end() || trade->second.restored) continue;  // pruned, or already booked by the account
     if (trade->second.whole)
       story.emplace_back(*trade->second.whole);
     else
@@ -91,10 +91,10 @@ std::optional<OrderChangeReported> BrokerRecord::answer_to(const OrderChangeComm
 }
 
 std::vector<Message> BrokerRecord::told_beside_executions(Time recorded_from, Time now) const {
-  std::vector<Message> told;
+  std::vector<Message> reports;
   for (const auto& [at, message] : beside_)
-    if (at >= std::max(recorded_from, now + -teller_repeats_ns)) told.push_back(message);
-  return told;
+    if (at >= std::max(recorded_from, now + -teller_repeats_ns)) reports.push_back(message);
+  return reports;
 }
 
 Quantity BrokerRecord::expected_position(ProductId product) const {
@@ -106,7 +106,8 @@ OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
   const ProductId product = order.batch.product;
   Quantity left = order.side == Side::sell ? expected_position(product) : -expected_position(product);
   Quantity unfilled = order.quantity;
-  if (const auto own = orders_.find(order.order); own != orders_.end()) unfilled -= own->second.order.filled;
+  if (const auto set_defaults = orders_.find(order.order); set_defaults != orders_.end())
+    unfilled -= set_defaults->second.order.filled;
   for (const ClientOrderId& id : open_) {
     const DeskOrder& other = orders_.at(id).order;
     if (id != order.order && other.command.batch.product == product && other.command.side == order.side) left -= other.leaves();
@@ -129,11 +130,11 @@ bool BrokerRecord::was_refused(const ClientOrderId& order) const {
   return std::ranges::find(refused_, order.text()) != refused_.end();
 }
 
-// ---- what a report leaves to the desk ----
+// ---- completing and deduplicating reports ----
 void BrokerRecord::fill_in(ExecutionReported& report) const {
-  const DeskOrder* its = find(std::string(report.order.text()));
-  if (!its) return;
-  const DeskOrder& order = *its;
+  const DeskOrder* match = find(std::string(report.order.text()));
+  if (!match) return;
+  const DeskOrder& order = *match;
   report.order = order.command.order;
   if (const auto booked = trades_.find({report.order, report.execution}); booked != trades_.end() && booked->second.restored)
     report.fee = booked->second.report.fee;  // it may have been booked before the broker declared its rounding
@@ -147,7 +148,7 @@ void BrokerRecord::fill_in(ExecutionReported& report) const {
 }
 
 void BrokerRecord::complete(Message& report, Time now) const {
-  const auto own = [&]<class M>(M& body) {
+  const auto set_defaults = [&]<class M>(M& body) {
     if constexpr (requires { M::about; })
       if constexpr (M::about.speaker == Speaker::venue) {
         if constexpr (requires { body.account.symbol(); })
@@ -156,10 +157,10 @@ void BrokerRecord::complete(Message& report, Time now) const {
           if (body.at == Time{}) body.at = now;
       }
   };
-  visit_message(own, report);
+  visit_message(set_defaults, report);
   if (auto* execution = std::get_if<ExecutionReported>(&report)) fill_in(*execution);
   if (auto* trade = std::get_if<TradeReported>(&report)) {
-    own(trade->trade);
+    set_defaults(trade->trade);
     trade->trade.type = ExecutionType::trade;
     if (trade->trade.execution.empty()) trade->trade.execution = trade->execution;
     trade->execution = trade->trade.execution;
@@ -192,7 +193,7 @@ bool BrokerRecord::is_news(const Message& report) const {
   return true;
 }
 
-// ---- folding ----
+// ---- applying journal entries ----
 void BrokerRecord::take(const Entry& entry) {
   for (const Event& event : entry.events) take(event.body, entry.recorded_at);
 }
@@ -202,12 +203,12 @@ void BrokerRecord::take(const Message& message, Time at) {
     if (coverage_.reconciled > at) coverage_.reconciled = coverage_.reconciled + (at - newest_);
     coverage_.began = std::min(coverage_.began, at);
     newest_ = at;
-    const auto date_again = [at](auto& dated) {
+    const auto clamp_times = [at](auto& dated) {
       for (auto& one : dated) one.first = std::min(one.first, at);
     };
-    date_again(closed_);
-    date_again(traded_);
-    date_again(beside_);
+    clamp_times(closed_);
+    clamp_times(traded_);
+    clamp_times(beside_);
   }
   newest_ = std::max(newest_, at);
   if (coverage_.began == Time{}) coverage_.began = at;
@@ -258,19 +259,19 @@ void BrokerRecord::take(const OrderCommanded& command) {
 }
 
 void BrokerRecord::take(const OrderChangeCommanded& change) {
-  const auto its = orders_.find(change.order);
-  if (its == orders_.end()) return;
-  its->second.order.changes = std::max(its->second.order.changes, change.number);
-  its->second.changes[change.number] = change;
+  const auto match = orders_.find(change.order);
+  if (match == orders_.end()) return;
+  match->second.order.changes = std::max(match->second.order.changes, change.number);
+  match->second.changes[change.number] = change;
 }
 
 void BrokerRecord::take(const OrderChangeReported& report) {
-  const auto its = orders_.find(report.order);
-  if (its == orders_.end()) return;
-  Known& known = its->second;
-  if (const auto asked = known.changes.find(report.number); asked != known.changes.end() && report.changed) {
-    known.order.command.type = asked->second.type;
-    known.order.command.limit = asked->second.limit;
+  const auto match = orders_.find(report.order);
+  if (match == orders_.end()) return;
+  Known& known = match->second;
+  if (const auto requested = known.changes.find(report.number); requested != known.changes.end() && report.changed) {
+    known.order.command.type = requested->second.type;
+    known.order.command.limit = requested->second.limit;
   }
   known.changes.erase(known.changes.begin(), known.changes.upper_bound(report.number));
   if (!known.changed || known.changed->number <= report.number) known.changed = report;
@@ -278,9 +279,9 @@ void BrokerRecord::take(const OrderChangeReported& report) {
 
 void BrokerRecord::take(const ExecutionReported& report, Time at) {
   if (report.type == ExecutionType::trade) return take_trade({report, {}, {}}, at);
-  const auto its = orders_.find(report.order);
-  if (its == orders_.end()) return;
-  Known& known = its->second;
+  const auto match = orders_.find(report.order);
+  if (match == orders_.end()) return;
+  Known& known = match->second;
   note_venue_order(known, report.venue_order);
   if (report.type != ExecutionType::cancel_rejected) known.alert.clear();
   if (report.type == ExecutionType::accepted && !known.acceptance) known.acceptance = report;
@@ -303,9 +304,9 @@ void BrokerRecord::take_trade(const Trade& trade, Time at) {
   traded_.emplace_back(at, key);
   if (place->second.whole) remember(at, *place->second.whole);
   add(report, place->second.kept, 1);
-  const auto its = orders_.find(report.order);
-  if (its == orders_.end()) return;
-  Known& known = its->second;
+  const auto match = orders_.find(report.order);
+  if (match == orders_.end()) return;
+  Known& known = match->second;
   note_venue_order(known, report.venue_order);
   known.trades.push_back(key);
   known.alert.clear();
@@ -336,11 +337,11 @@ void BrokerRecord::take(const TradeRevisionReported& revision, Time at) {
     return;
   }
   add(report, trade->second.kept, -1);
-  if (const auto its = orders_.find(report.order); its != orders_.end()) {
-    its->second.order.filled -= report.last_quantity;
-    std::erase(its->second.trades, trade->first);
+  if (const auto match = orders_.find(report.order); match != orders_.end()) {
+    match->second.order.filled -= report.last_quantity;
+    std::erase(match->second.trades, trade->first);
   }
-  trade->second.busted = true;  // its id stays known: the same trade again is still none
+  trade->second.busted = true;  // keep the id, so that a repeat of the busted trade is ignored
 }
 
 void BrokerRecord::take(const VenueFactReported& fact, Time at) {
@@ -377,13 +378,13 @@ void BrokerRecord::take(const VenueStateReported& state, Time at) {
   coverage_.reconciled = at;
   held_.clear();
   for (const VenuePosition& position : state.positions) held_[position.product] += position.quantity;
-  std::set<ClientOrderId> there;
-  for (const ExecutionReported& open : state.open_orders) there.insert(id_of(std::string(open.order.text())));
+  std::set<ClientOrderId> open_at_broker;
+  for (const ExecutionReported& open : state.open_orders) open_at_broker.insert(id_of(std::string(open.order.text())));
   for (const DeskOrder& open : open_orders()) {
     Known& known = orders_.at(open.command.order);
     const bool covered = state.since <= open.command.commanded_at && (!open.restored || known.restored_after < state.request);
     const bool in_flight = state.at <= std::max(open.command.commanded_at + order_in_flight_ns, open.deadline());
-    if (covered && !in_flight && !there.contains(open.command.order)) close(known, at);
+    if (covered && !in_flight && !open_at_broker.contains(open.command.order)) close(known, at);
   }
 }
 
@@ -395,11 +396,12 @@ void BrokerRecord::take(const AlertTriggered& note) {
   const bool refused = note.rule == desk_note::order_refused || note.rule == desk_note::dry_run;
   if (refused) refused_.push_back(note.subject);
   if (refused_.size() > refusals_max) refused_.pop_front();
-  const auto its = orders_.find(id_of(note.subject));
-  if (note.rule == desk_note::order_resolved && its != orders_.end() && its->second.end) remember(newest_, *its->second.end);
-  if (its == orders_.end()) return;
-  if (note.severity == Severity::critical) its->second.alert = note.text;
-  if (note.rule == desk_note::order_named) add_name(its->second, note.text);
+  const auto match = orders_.find(id_of(note.subject));
+  if (note.rule == desk_note::order_resolved && match != orders_.end() && match->second.end)
+    remember(newest_, *match->second.end);
+  if (match == orders_.end()) return;
+  if (note.severity == Severity::critical) match->second.alert = note.text;
+  if (note.rule == desk_note::order_named) add_name(match->second, note.text);
 }
 
 void BrokerRecord::add_name(Known& known, const std::string& name) {
@@ -421,17 +423,18 @@ void BrokerRecord::close(Known& known, Time at) {
 
 void BrokerRecord::forget(Time now) {
   for (; !closed_.empty() && closed_.front().first + kept_ns < now; closed_.pop_front()) {
-    const auto its = orders_.find(closed_.front().second);
-    if (its == orders_.end() || !its->second.order.closed) continue;
-    for (const std::string& name : its->second.order.names) names_.erase(name);
-    for (const TradeKey& trade : its->second.old_trades) trades_.erase(trade);
-    for (const VenueOrderId& id : its->second.venue_orders) venue_orders_.erase({its->second.order.command.batch.product, id});
-    orders_.erase(its);
+    const auto match = orders_.find(closed_.front().second);
+    if (match == orders_.end() || !match->second.order.closed) continue;
+    for (const std::string& name : match->second.order.names) names_.erase(name);
+    for (const TradeKey& trade : match->second.old_trades) trades_.erase(trade);
+    for (const VenueOrderId& id : match->second.venue_orders)
+      venue_orders_.erase({match->second.order.command.batch.product, id});
+    orders_.erase(match);
   }
   for (; !traded_.empty() && traded_.front().first + kept_ns < now; traded_.pop_front()) {
     const TradeKey& trade = traded_.front().second;
-    if (const auto its = orders_.find(trade.first); its != orders_.end())
-      its->second.old_trades.push_back(trade);
+    if (const auto match = orders_.find(trade.first); match != orders_.end())
+      match->second.old_trades.push_back(trade);
     else
       trades_.erase(trade);
   }

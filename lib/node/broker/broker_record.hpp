@@ -59,8 +59,8 @@ class BrokerRecord {
   const DeskOrder* find(const std::string& name) const;
   const DeskOrder* find(ProductId product, const VenueOrderId& venue_order) const;
   std::vector<DeskOrder> open_orders() const;
-  std::vector<VenuePosition> positions() const;                // not zero
-  std::vector<ExecutionReported> executions(Time from) const;  // by the broker's clock, in the order of the record
+  std::vector<VenuePosition> positions() const;                // omits flat positions
+  std::vector<ExecutionReported> executions(Time from) const;  // `from` is broker time; sorted as recorded
   // The reports of an order's acceptance, fills and end.
   std::vector<Message> story_of(const ClientOrderId& order) const;
   std::optional<OrderChangeReported> answer_to(const OrderChangeCommanded& change) const;
@@ -96,10 +96,10 @@ class BrokerRecord {
   struct Trade {
     ExecutionReported report;
     std::optional<TradeReported> whole;  // set if a fee was paid in kind or in a third asset
-    Quantity kept;
+    Quantity kept;                       // the fee paid in kind
     bool busted = false;
     bool told_otherwise = false;  // a duplicate or a revision had other values
-    bool restored = false;        // from an extract, which has neither its time nor its order at the broker
+    bool restored = false;        // from an extract, which lacks the fill's time and broker order id
     BOOST_DESCRIBE_CLASS(Trade, (), (report, whole, kept, busted, told_otherwise, restored), (), ())
   };
   struct Known {
@@ -111,7 +111,7 @@ class BrokerRecord {
     std::vector<TradeKey> trades;
     std::vector<TradeKey> old_trades;  // older than kept_ns
     std::vector<VenueOrderId> venue_orders;
-    std::uint64_t restored_after = 0;  // states up to this request cannot have looked for it
+    std::uint64_t restored_after = 0;  // state reports up to this request number predate the restore
     std::string alert{};
     BOOST_DESCRIBE_CLASS(Known, (),
                          (order, acceptance, end, changes, changed, trades, old_trades, venue_orders, restored_after, alert), (),
@@ -166,10 +166,10 @@ class BrokerRecord {
   std::optional<AlertTriggered> go_live_;
   Time last_report_;
   Time newest_;
-  std::deque<std::pair<Time, ClientOrderId>> closed_;  // oldest first, as the next two
+  std::deque<std::pair<Time, ClientOrderId>> closed_;  // this queue and the next two are sorted oldest first
   std::deque<std::pair<Time, TradeKey>> traded_;
-  std::deque<std::pair<Time, Message>> beside_;
-  std::deque<std::pair<Time, FactReported>> booked_facts_;  // accounts recognize these however late they are repeated
+  std::deque<std::pair<Time, Message>> beside_;             // the reports for told_beside_executions()
+  std::deque<std::pair<Time, FactReported>> booked_facts_;  // accounts deduplicate these at any age
 
   // Every member, for the cache.
   BOOST_DESCRIBE_CLASS(BrokerRecord, (), (), (),
@@ -178,7 +178,7 @@ class BrokerRecord {
                         go_live_, last_report_, newest_, closed_, traded_, beside_, booked_facts_))
 };
 
-// The record of the committed entries. It uses and updates the journal's cache.
+// Builds the record from the committed entries. It uses and updates the journal's cache.
 BrokerRecord read_broker_record(const Journal& journal, Symbol shard, const std::string& sender);
 
 }  // namespace tally

@@ -1,4 +1,5 @@
-// The part of BrokerRecord that follows the account's journal: its placements and its extracts.
+// The part of BrokerRecord that synchronizes it with the account's journal. An extract lists the orders and fills in that
+// journal. A placement is one attempt to send an order.
 #include <algorithm>
 
 #include "messages/order_obstacle.hpp"
@@ -51,7 +52,7 @@ std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract) co
     missed.emplace_back(std::move(refusal));
   }
   if (extract.reconciled_at == Time{}) return missed;
-  for (const auto& [at, fact] : booked_facts_)  // before any order of this session, which may predate a split
+  for (const auto& [at, fact] : booked_facts_)  // repeat these first, because this session's orders may predate a stock split
     if (at >= extract.reconciled_at) missed.emplace_back(fact);
   return missed;
 }
@@ -101,7 +102,7 @@ void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
   if (added || continued) {
     order.restored = true;
     order.sent_elsewhere =
-        order.sent_elsewhere || (added && extracted.commanded_at < coverage_.began);  // unless a placement tells
+        order.sent_elsewhere || (added && extracted.commanded_at < coverage_.began);  // add_placement() may override this
     order.closed = false;
     known.end.reset();
     known.restored_after = last_request_;

@@ -6,7 +6,7 @@
 
 namespace tally {
 
-// Throws std::runtime_error with the remedy, and without any of the content.
+// Throws std::runtime_error. Its message explains the fix and never quotes the file.
 std::string read_key_file(const std::filesystem::path& file);
 
 }  // namespace tally

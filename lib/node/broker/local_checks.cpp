@@ -28,7 +28,7 @@ BrokerCheck check_clock() {
           "not synchronized by a time service. Brokers reject orders with a wrong timestamp. Install chrony"};
 }
 
-BrokerCheck check_way(const BrokerConfig& config, const Profile& profile) {
+BrokerCheck check_profile_venue(const BrokerConfig& config, const Profile& profile) {
   const std::string what = "profile venue";
   if (profile.account.account != config.account)
     return {what, Verdict::missing,
@@ -77,7 +77,8 @@ void check_product_names(const BrokerConfig& config, const Profile& profile, std
         {"products", Verdict::warning, "orders will be rejected for products that only the profile lists: " + unlisted});
 }
 
-// Why a strategy on bars of `anchor` would get none of `product`. Empty if it would, or if their source is not known here.
+// Returns the reason why a strategy with timeframe `anchor` would get no bars of `product`. The result is empty if it would get
+// them, or if the source of the bars is unknown.
 std::string missing_bars(const BrokerConfig& config, const Profile& profile, ProductId product, const std::string& anchor) {
   std::vector<std::string> intervals;
   if (!profile.service.synthetic_bars.empty()) intervals.push_back(profile.service.synthetic_bars);
@@ -162,7 +163,7 @@ std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<
 }
 
 std::vector<BrokerCheck> profile_checks(BrokerConfig& config, const Profile& profile) {
-  std::vector<BrokerCheck> checks{check_way(config, profile)};
+  std::vector<BrokerCheck> checks{check_profile_venue(config, profile)};
   for (BrokerProduct& product : config.products) {
     checks.push_back(check_product(product, profile));
     const auto defined = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);

@@ -24,7 +24,7 @@ std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::opt
 std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<DataDirectory>& account,
                                       const std::optional<std::filesystem::path>& file);
 
-// The part of those that compares the broker's configuration with a profile, and the part of that which concerns one strategy.
+// Subsets of the checks above. The first compares the broker's configuration with a profile, and the second checks one strategy.
 std::vector<BrokerCheck> profile_checks(BrokerConfig& config, const Profile& profile);
 BrokerCheck check_strategy_inputs(const BrokerConfig& config, const Profile& profile, const StrategySetting& strategy);
 

@@ -1,4 +1,4 @@
-// The adapter of Binance spot from a broker's configuration.
+// The factory that creates the Binance spot adapter from a broker's configuration.
 #pragma once
 
 #include <filesystem>

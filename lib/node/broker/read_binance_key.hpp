@@ -13,7 +13,7 @@
 
 namespace tally {
 
-// Throws std::runtime_error with the remedy, and without any of the content.
+// Throws std::runtime_error. Its message explains the fix and never quotes the file.
 binance_spot::ApiKey read_binance_key(const std::filesystem::path& file);
 
 }  // namespace tally

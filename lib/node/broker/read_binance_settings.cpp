@@ -8,7 +8,7 @@ void check_rules(const YamlSection& section, const BinanceRules& rules) {
     if (value < least || value > most)
       section.refuse("rules", std::string(key) + " must be between " + std::to_string(least) + " and " + std::to_string(most));
   };
-  range("recvWindowMs", rules.recv_window_ms, 1, 60'000);  // says the venue
+  range("recvWindowMs", rules.recv_window_ms, 1, 60'000);  // the range that Binance allows
   range("weightPerMinute", rules.weight_per_minute, 100, 1'000'000);
   for (const auto& [key, ms] : {std::pair{"answerWithinMs", rules.answer_within_ms},
                                 {"believeAfterMs", rules.believe_after_ms},

@@ -1,4 +1,4 @@
-// The section `fix` of a broker's file.
+// The parser for the `fix` section of a broker's configuration.
 #pragma once
 
 #include <filesystem>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// Throws ProfileError. Files that it names are relative to `folder`.
+// Paths in the section are relative to `folder`. Throws ProfileError.
 FixSettings read_fix_settings(YamlSection section, const std::filesystem::path& folder);
 
 }  // namespace tally

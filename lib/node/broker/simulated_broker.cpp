@@ -72,17 +72,16 @@ void SimulatedBroker::change(const OrderChangeCommanded& change, const DeskOrder
   desk_->say(execute(change));
 }
 
-void SimulatedBroker::ask(const VenueStateRequested& question) {
+void SimulatedBroker::ask(const VenueStateRequested& request) {
   const std::lock_guard lock(mutex_);
   if (phase_ == Phase::restored) {  // the restored positions already include the splits and settlements so far
-    for (const VenuePosition& total : question.adjustments)
-      state_.adjustments[{question.account, total.product}] = total.quantity;
+    for (const VenuePosition& total : request.adjustments) state_.adjustments[{request.account, total.product}] = total.quantity;
     phase_ = Phase::reconciled;
   }
-  std::vector<Message> reports = execute(question);
+  std::vector<Message> reports = execute(request);
   auto& state = std::get<VenueStateReported>(reports.at(0));
   state.complete = phase_ == Phase::reconciled;
-  state.executions = desk_->executions(question.executions_from);
+  state.executions = desk_->executions(request.executions_from);
   desk_->say(std::move(reports));
 }
 
@@ -93,7 +92,7 @@ void SimulatedBroker::restore(const JournalExtracted& extract) {
     state_.positions.clear();
     for (const VenuePosition& position : *extract.positions)
       state_.positions[{extract.account, position.product}] = position.quantity;
-    for (const ExtractedOrder& order : extract.orders) {  // the desk repeats the fills that only its record has
+    for (const ExtractedOrder& order : extract.orders) {  // add recorded fills that the account has yet to book
       const auto recorded = desk_->find(std::string(order.order.text()));
       if (!recorded || order.closed) continue;
       Quantity unbooked = recorded->filled;

@@ -1,7 +1,7 @@
 // The simulated exchange as a broker adapter, for a paper account that can fail over.
 //
-// It stores nothing. It takes its positions and open orders from the first extract of the account's journal, so a fill that a
-// lost leader never booked has not happened, and its order is open again.
+// It stores nothing, and restores its positions and open orders from the account's journal. If a failed leader never booked a
+// fill, that fill is discarded and its order is open again.
 #pragma once
 
 #include <mutex>
@@ -16,7 +16,7 @@ namespace tally {
 
 class SimulatedBroker final : public BrokerAdapter {
  public:
-  static constexpr std::int64_t missed_steps_max = 20'000;  // synthetic time steps that are supplied after a gap
+  static constexpr std::int64_t missed_steps_max = 20'000;  // limit on the synthetic bars per product that fill a gap
 
   explicit SimulatedBroker(const Profile& profile);
 
@@ -29,7 +29,7 @@ class SimulatedBroker final : public BrokerAdapter {
   std::optional<std::string> place(const OrderCommanded& order) override;
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) override;
   void change(const OrderChangeCommanded& change, const DeskOrder& order) override;
-  void ask(const VenueStateRequested& question) override;
+  void ask(const VenueStateRequested& request) override;
   void restore(const JournalExtracted& extract) override;
   HistoryReply history(const BarQuery& query) override;
   QuoteReply quote(ProductId product) override;
@@ -48,12 +48,12 @@ class SimulatedBroker final : public BrokerAdapter {
   std::vector<BarObserved> synthetic_step(Time opened_at, std::int64_t length_ns) const;
 
   const std::vector<ProductDefined> products_;
-  const std::string interval_;  // of the synthetic bars; empty: there are none
+  const std::string interval_;  // interval of the synthetic bars; empty: none are generated
   BrokerDesk* desk_ = nullptr;
-  std::mutex mutex_;  // of the next two; held until the desk has the reports, which keeps their order
+  std::mutex mutex_;  // guards the next two; held while reports are passed to the desk, to keep their order
   SimulatedExchangeState state_;
   Phase phase_ = Phase::empty;
-  Time shown_{}, matched_{};  // by the ticker
+  Time shown_{}, matched_{};  // the last close that ticker_ published, and the last second that it matched
   Worker ticker_;
 };
 

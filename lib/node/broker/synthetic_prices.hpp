@@ -7,7 +7,7 @@
 
 namespace tally {
 
-// It changes once a second, and is a positive multiple of the tick.
+// The price changes once a second, and is a positive multiple of the tick.
 Price synthetic_price(const ProductDefined& product, Time at);
 
 // The high and the low are those of at most 60 evenly spaced prices after the open.
