@@ -11,7 +11,7 @@ namespace tally {
 
 std::filesystem::path members_file(const DataDirectory& data) { return data.path / "members.json"; }
 
-// Certificates that the node keeps itself have moved with its directory.
+// If the configured path is missing, the data directory may have been moved together with the certificates inside it.
 std::filesystem::path node_certificates(const DataDirectory& data, const ClusterSettings& settings) {
   const bool moved = !settings.certificates.empty() && !std::filesystem::exists(settings.certificates) &&
                      std::filesystem::exists(data.certificates());
@@ -25,7 +25,8 @@ AccessList::AccessList(const DataDirectory& data, const ClusterSettings& setting
   if (certificates_.empty()) return;
   const auto authority_file = certificates_ / cluster::authority_file;
   try {
-    if (const auto pem = read_if_there(authority_file)) authority_ = cluster::facts_of(*pem).key;  // else the transport fails
+    // The transport reports a missing file.
+    if (const auto pem = read_if_there(authority_file)) authority_ = cluster::facts_of(*pem).key;
     if (std::filesystem::exists(file_)) list_ = parse_member_list(read_file(file_));
   } catch (const cluster::CertificateError& error) {
     throw Failure(authority_file.string() + ": " + error.what());

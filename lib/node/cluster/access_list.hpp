@@ -32,7 +32,7 @@ class AccessList final : public cluster::Admission {
   // Whether a peer that is still a member has refused this node as removed.
   bool revoked_by_peer() const;
 
-  // Waits for the calls of the previous handler.
+  // Sets the handler, after waiting for running calls of the previous one.
   void on_join(JoinHandler handler);
 
   cluster::PeerAccess check(const cluster::PeerIdentity& peer, bool connected) const override;

@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto patience_for_a_row = 5s;
+constexpr auto directory_row_timeout = 5s;
 
 }  // namespace
 
@@ -27,32 +27,32 @@ void AccountFounding::follow() {
   directory_.follow([this](const DirectoryRow& row) { take(row); });
 }
 
-// The profile first, then the log, then who hosts it; each only where it is missing, so that whatever was cut short is done again
-// by the next start.
+// Creates the account's profile, log and host object, in that order. Each step is idempotent, so the next start completes an
+// interrupted attempt.
 void AccountFounding::take(const DirectoryRow& row) {
   const auto file = data_.account_profile(row.account);
-  if (!std::filesystem::exists(file)) {  // what is there may have been changed for this node by its operator
+  if (!std::filesystem::exists(file)) {  // keep an existing file, because the operator may have edited it
     make_private_directory(data_.accounts());
     write_file_atomically(file, row.profile);
   }
-  const bool founds =
+  const bool is_initial_member =
       std::any_of(row.members.begin(), row.members.end(), [&](const auto& member) { return member.id == journal_.self(); });
-  if (founds) journal_.found(row.account, row.generation, row.members);
+  if (is_initial_member) journal_.found(row.account, row.generation, row.members);
   accounts_.add(row.account, host_(row.account));
   spdlog::info("{}: account registered on this node", row.account.text());
 }
 
 void AccountFounding::found_given(std::uint16_t format, const std::optional<std::vector<std::string>>& given) {
-  if ((looked_ && unfounded_.empty()) || leaderships_.term(AccountDirectory::shard()) == 0) return;
+  if ((initial_accounts_listed_ && pending_accounts_.empty()) || leaderships_.term(AccountDirectory::shard()) == 0) return;
   if (journal_.end(AccountDirectory::shard()) == 0 && format != AccountDirectory::format_unsaid)
-    directory_.raise(format);  // nobody else is there
-  if (!std::exchange(looked_, true)) {
-    if (!given && accounts_.names().empty()) unfounded_ = accounts_kept(data_);
+    directory_.raise(format);  // safe, because the cluster has no other node yet
+  if (!std::exchange(initial_accounts_listed_, true)) {
+    if (!given && accounts_.names().empty()) pending_accounts_ = accounts_kept(data_);
     if (given)
-      for (const std::string& account : *given) unfounded_.emplace_back(account);
+      for (const std::string& account : *given) pending_accounts_.emplace_back(account);
   }
-  for (; !unfounded_.empty(); unfounded_.erase(unfounded_.begin()))
-    if (const Symbol account = unfounded_.front(); !accounts_.find(account))
+  for (; !pending_accounts_.empty(); pending_accounts_.erase(pending_accounts_.begin()))
+    if (const Symbol account = pending_accounts_.front(); !accounts_.find(account))
       directory_.add(account, read_file(data_.account_profile(account)));
 }
 
@@ -63,7 +63,7 @@ AccountFounding::Added AccountFounding::add(const std::string& profile, const Le
   const Symbol account = read.account.account.symbol();
   const bool added =
       leaders.run(AccountDirectory::shard(), "account_add", {{"op", "account_add"}, {"profile", profile}}).at("added").as_bool();
-  const auto until = std::chrono::steady_clock::now() + patience_for_a_row;
+  const auto until = std::chrono::steady_clock::now() + directory_row_timeout;
   while (!accounts_.find(account)) {
     if (std::chrono::steady_clock::now() > until)
       throw Failure("account '" + std::string(account.text()) +

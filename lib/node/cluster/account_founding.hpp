@@ -56,8 +56,8 @@ class AccountFounding {
   const Leaderships& leaderships_;
   ClusterAccounts& accounts_;
   const Host host_;
-  std::vector<Symbol> unfounded_;
-  bool looked_ = false;
+  std::vector<Symbol> pending_accounts_;
+  bool initial_accounts_listed_ = false;
 };
 
 }  // namespace tally

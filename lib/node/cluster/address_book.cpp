@@ -16,10 +16,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto patience_for_a_book = 1s;
+constexpr auto address_book_send_timeout = 1s;
 
-// Who founded the logs once, and has lost its journal since, is a node like any other: the others have them.
-ClusterSettings as_of(ClusterSettings settings, consensus::NodeId self) {
+// A founding node that has lost its journal must not create the logs again. It rejoins and gets them from the other nodes.
+ClusterSettings settings_for_node_id(ClusterSettings settings, consensus::NodeId self) {
   if (!settings.find(self) && settings.knows_others()) settings.founder = false;
   return settings;
 }
@@ -30,7 +30,7 @@ AddressBook::AddressBook(ClusterSettings settings, DataDirectory data, consensus
     : data_(std::move(data)),
       self_(self),
       transport_(transport),
-      settings_(as_of(std::move(settings), self)),
+      settings_(settings_for_node_id(std::move(settings), self)),
       follows_machine_(settings_.announce.empty() && listens_on_every_interface(settings_)),
       announced_(announced_address(settings_)) {}
 
@@ -162,10 +162,10 @@ void AddressBook::pass_on(NodeCalls& calls) {
   }
   for (const consensus::NodeId other : calls.reachable()) {
     try {
-      calls.ask(other, {{"op", "book"}, {"text", text}}, patience_for_a_book);
+      calls.ask(other, {{"op", "book"}, {"text", text}}, address_book_send_timeout);
     } catch (const Failure& failed) {
       spdlog::debug("cannot send the address book to {}: {}", id_text(other), failed.what());
-      if (dynamic_cast<const OutcomeUnknown*>(&failed)) somebody_came();  // it is sent again
+      if (dynamic_cast<const OutcomeUnknown*>(&failed)) somebody_came();  // schedules another send
     }
   }
 }

@@ -22,7 +22,7 @@ class AddressBook {
   AddressBook(ClusterSettings settings, DataDirectory data, consensus::NodeId self, cluster::CafTransport& transport);
 
   const std::string& cluster() const { return settings_.cluster; }
-  const std::string& name() const { return settings_.name; }  // this node's
+  const std::string& name() const { return settings_.name; }  // this node's name
   const std::vector<std::string>& via() const { return settings_.via; }
   consensus::NodeId self() const { return self_; }
   bool certified() const { return !settings_.certificates.empty(); }  // if false, the node is limited to loopback
@@ -41,7 +41,7 @@ class AddressBook {
   ClusterMember named(const std::string& name_or_id) const;  // throws Failure if there is no such node
   std::string name_of(consensus::NodeId node) const;         // the id, if the node is unknown
   bool has_left(consensus::NodeId node) const;
-  void dial(consensus::NodeId node, const std::optional<cluster::Address>& address);  // none: at its known address again
+  void dial(consensus::NodeId node, const std::optional<cluster::Address>& address);  // nullopt: use its known address
   void disconnect(consensus::NodeId node) { transport_.remove_peer(node); }
 
   // Changes one node's row, or every row. If `change` throws, nothing changes.
@@ -51,7 +51,8 @@ class AddressBook {
   void set_address(const std::string& name_or_id, const std::string& address);
   void take(const std::string& text);  // merges a peer's address book; throws Failure
 
-  // Sends the book to all reachable peers if it has changed or a peer has connected. Call it from one thread.
+  // pass_on() sends the book to all reachable peers if it has changed or a peer has connected. Call it from one thread.
+  // somebody_came() reports that a peer has connected.
   void pass_on(NodeCalls& calls);
   void somebody_came();
 

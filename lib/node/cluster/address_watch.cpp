@@ -64,18 +64,18 @@ void AddressWatch::start() {
     throw cluster::TransportError(error.what());
   }
   worker_.start({.name = "addresses",
-                 .step = [this] { look(); },
+                 .step = [this] { check_addresses(); },
                  .interval = std::chrono::seconds(1),
-                 .restart = [this] { next_look_ = {}; },
+                 .restart = [this] { next_check_ = {}; },
                  .silence_limit = std::chrono::minutes(2),  // name servers can be slow to time out
                  .consequence = "other nodes may not find this node"});
 }
 
-void AddressWatch::look() {
+void AddressWatch::check_addresses() {
   const auto now = std::chrono::steady_clock::now();
   const auto hosts = std::exchange(hosts_, network_hosts());
   const auto reachable = std::exchange(reachable_, calls_.reachable());
-  if (hosts == hosts_ && reachable == reachable_ && now < next_look_) return;
+  if (hosts == hosts_ && reachable == reachable_ && now < next_check_) return;
   const std::vector<HealthProblem> found = listen();
   if (!found.empty() && problems().empty()) spdlog::warn("{} {}", found.front().text, found.front().remedy);
   problems_.set(found);
@@ -86,7 +86,7 @@ void AddressWatch::look() {
   const bool complete = found.empty() && std::ranges::all_of(book_.members(), [&](const ClusterMember& member) {
                           return member.gone || member.id == book_.self() || reachable_.contains(member.id);
                         });
-  next_look_ = complete ? std::chrono::steady_clock::time_point::max() : now + address_retry_interval;
+  next_check_ = complete ? std::chrono::steady_clock::time_point::max() : now + address_retry_interval;
 }
 
 std::vector<HealthProblem> AddressWatch::listen() {
@@ -108,7 +108,7 @@ std::vector<HealthProblem> AddressWatch::listen() {
                          " auto` there to listen on every interface, and start it again.")};
 }
 
-// A listener outlasts its address, and works again if the address returns.
+// A listening socket survives the loss of its address, and works again if the address returns.
 void AddressWatch::listen_once(const cluster::Address& address) {
   const std::string host = local_host_of(cluster::listening({address.host, 0}, false));
   if (listening_.contains(host)) return;
@@ -116,7 +116,7 @@ void AddressWatch::listen_once(const cluster::Address& address) {
   listening_.insert(host);
 }
 
-// The route to a connected peer is the best evidence on a machine with several networks. Empty without a network.
+// Returns the local address to announce, or "" without a network. With several networks, the route to a connected peer decides.
 std::string AddressWatch::host_for_peers(const std::string& current) {
   const bool ipv6 = wildcard_host_like(listen_.host) == "::";
   for (const bool connected : {true, false}) {
@@ -133,8 +133,8 @@ std::string AddressWatch::host_for_peers(const std::string& current) {
   return hosts_.contains(host) ? host : "";
 }
 
-// The result is only dialed, by turns with the known address, because either may be out of date. The address book changes when
-// the member has proved its identity and announced its address.
+// Dials unreachable members alternately by host name and at their known address, because either may be out of date. The address
+// book changes only after the member has authenticated and announced its address.
 void AddressWatch::look_up_lost_members() {
   tries_names_ = !tries_names_;
   for (const ClusterMember& member : book_.members()) {

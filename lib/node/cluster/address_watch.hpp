@@ -1,5 +1,5 @@
-// Keeps a node connected while addresses change. It listens once its address exists, announces the machine's current address, and
-// looks for unreachable members under their host names. A node that cannot listen yet still dials the others.
+// A worker that keeps a node connected while IP addresses change. It listens once its address exists, announces the machine's
+// current address, and looks up unreachable members by host name. A node that cannot listen yet still dials the others.
 #pragma once
 
 #include <set>
@@ -12,16 +12,16 @@ namespace tally {
 
 class AddressWatch {
  public:
-  // The last three outlive it.
+  // `book`, `transport` and `calls` must outlive this object.
   AddressWatch(const ClusterSettings& settings, AddressBook& book, cluster::CafTransport& transport, const NodeCalls& calls);
 
-  // After the transport has started. Throws TransportError if waiting would not help, as with a port that is in use.
+  // Call it after the transport has started. Throws TransportError for a permanent failure, such as a port that is in use.
   void start();
   void stop() { worker_.stop(); }
   std::vector<HealthProblem> problems() const { return *problems_.get(); }
 
  private:
-  void look();
+  void check_addresses();
   std::vector<HealthProblem> listen();
   void listen_once(const cluster::Address& address);
   std::string host_for_peers(const std::string& current);
@@ -35,10 +35,10 @@ class AddressWatch {
 
   std::set<std::string> listening_;
   bool tries_names_ = true;
-  // As of the last look. While these are unchanged and nothing is missing, no name is resolved.
+  // The results of the last check. While they are unchanged and there is no problem, no host name is resolved.
   std::set<std::string> hosts_;
   std::set<consensus::NodeId> reachable_;
-  std::chrono::steady_clock::time_point next_look_{};
+  std::chrono::steady_clock::time_point next_check_{};
 
   Published<std::vector<HealthProblem>> problems_;
   Worker worker_;

@@ -18,7 +18,7 @@ boost::json::array broker_files(const DataDirectory& data, const std::vector<Sym
       files.emplace_back(boost::json::object{{"account", account.text()},
                                              {"profile", read_file(data.account_profile(account))},
                                              {"text", read_file(profile.service.broker_file)}});
-    } catch (const std::runtime_error& error) {  // another node of the invitation may have caught up
+    } catch (const std::runtime_error& error) {  // another node listed in the invitation may already have it
       throw TryAgain("it cannot read the configuration of '" + std::string(account.text()) + "': " + error.what());
     }
   }

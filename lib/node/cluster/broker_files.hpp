@@ -1,5 +1,5 @@
-// The accounts' broker files, from which a joining node learns the adapter and the key files that it needs. They name keys, but
-// hold none.
+// The accounts' broker configuration files. A joining node reads them to find the adapters and key files that it needs. They
+// contain no secrets.
 #pragma once
 
 #include <boost/json/array.hpp>

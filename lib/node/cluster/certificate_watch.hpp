@@ -25,10 +25,10 @@ class CertificateWatch {
   CertificateWatch(std::filesystem::path directory, std::string node)
       : directory_(std::move(directory)), node_(std::move(node)) {}
 
-  // From any thread.
+  // Thread-safe.
   std::vector<CertificateExpiry> expiries(Time now) const { return certificate_expiries(directory_, now); }
 
-  // From one thread.
+  // Call it from one thread.
   void warn(Time now, const std::vector<Symbol>& accounts, const Alert& alert);
 
  private:

@@ -27,8 +27,8 @@ class ClusterAccounts {
   void add(Symbol name, Account account);
 
   void step_aside();  // transfers all leaderships in parallel, with a timeout
-  void step_back();
-  void end();  // stops and removes all accounts in parallel, and waits for them
+  void step_back();   // undoes step_aside(), so that this node may lead again
+  void end();         // stops and removes all accounts in parallel, and waits for them
 
  private:
   std::vector<Account> all() const;

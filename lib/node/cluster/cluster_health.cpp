@@ -21,7 +21,7 @@ namespace {
 constexpr std::chrono::milliseconds peer_query_interval{100};
 constexpr std::chrono::seconds peer_report_lifetime{3};  // one slow response does not change the status
 
-// As AccountHealth::age_ms.
+// Returns the value for AccountHealth::age_ms: the time since the replica was known to be current, or -1 if unknown.
 std::int64_t replica_age_ms(const std::optional<replication::ReplicaStatus>& replica) {
   if (replica && replica->lease) return 0;
   return replica && replica->current_ago ? *replica->current_ago / ns_per_ms : -1;
@@ -108,7 +108,7 @@ NodeHealth ClusterHealth::report() {
       health.nodes.push_back({member.name, false, reachable, known ? peer->second.health.nodes.at(0).console : ""});
     if (member.gone &&
         std::ranges::any_of(members, [&](const ClusterMember& other) { return !other.gone && other.name == member.name; }))
-      continue;  // the report is that of its replacement
+      continue;  // the report belongs to a new node with the same name
     if (known && (!reachable || Clock::now() - peer->second.received > peer_report_lifetime)) peers.erase(peer);
   }
   std::ranges::sort(health.nodes, {}, &ClusterNodeRow::name);

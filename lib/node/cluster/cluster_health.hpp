@@ -46,7 +46,7 @@ class ClusterHealth {
   struct LeaderOutage {
     bool had_leader = false;
     std::int64_t began_at = 0;  // on the wall clock; 0: there is a leader
-    std::string unrecorded{};   // the alert of the last outage
+    std::string unrecorded{};   // the last outage's alert text, until it is recorded
   };
 
   std::map<std::string, PeerReport> peer_reports();

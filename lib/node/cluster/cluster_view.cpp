@@ -41,7 +41,7 @@ json::object node_json(const ClusterMember& member, bool self, const std::vector
     row["heard_ago_ms"] = peer.heard_ago / 1'000'000;
     row["round_trip_us"] = peer.round_trip / 1'000;
     row["waiting_bytes"] = peer.waiting_bytes;
-    row["frames_sent"] = peer.counters.frames_sent;  // of this session, as is the next
+    row["frames_sent"] = peer.counters.frames_sent;  // both counters cover only the current session
     row["packets_sent"] = peer.counters.packets_sent;
     row["heartbeats_missed"] = peer.pulses_missed;
     row["changes"] = peer.changes;
@@ -75,7 +75,7 @@ json::object group_json(const replication::ReplicaStatus& replica, const HostedA
           {"members", std::move(members)}};
 }
 
-// A follower that hears its leader needs no link to the others.
+// A follower that can reach its leader needs no link to the other nodes.
 bool lacks_majority(const replication::ReplicaStatus& replica, consensus::NodeId self,
                     const std::vector<cluster::PeerStatus>& peers) {
   const auto reaches = [&](consensus::NodeId node) {

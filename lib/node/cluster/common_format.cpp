@@ -18,7 +18,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto pause_between_questions = 1s;
+constexpr auto format_query_interval = 1s;
 
 }  // namespace
 
@@ -33,16 +33,16 @@ std::uint16_t CommonFormat::known_by(consensus::NodeId node) {
   try {
     return static_cast<std::uint16_t>(number_at(calls_.ask(node, {{"op", "format"}}), "knows"));
   } catch (const BadRequest&) {
-    return AccountDirectory::format_unsaid;  // of before there was the question
+    return AccountDirectory::format_unsaid;  // the node's release predates this request
   }
 }
 
-// A node that is away may come back with the program that it had: nothing is raised without it, unless it has left.
+// Every current member must respond, because a node that is down may come back with an old release.
 void CommonFormat::raise() {
   const auto now = std::chrono::steady_clock::now();
   const std::uint16_t written = directory_.format();
   if (written == 0 || written >= knows_ || leaderships_.term(AccountDirectory::shard()) == 0 || now < not_before_) return;
-  not_before_ = now + pause_between_questions;
+  not_before_ = now + format_query_interval;
   std::uint16_t common = knows_;
   for (const ClusterMember& member : book_.members())
     if (!member.gone && member.id != book_.self()) common = std::min(common, known_by(member.id));

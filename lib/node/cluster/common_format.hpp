@@ -14,8 +14,9 @@ class AddressBook;
 class Leaderships;
 class NodeCalls;
 
-// The format in which a leader runs an account from one start to the next. It selects both the rules and the commands that are
-// accepted, so no command is accepted before its rules are in force. `common` may lag on this node, but the rules never go back.
+// Returns the format that a leader uses for an account until its next start. The format selects both the rule version and the
+// accepted commands, so no command is accepted before its rules apply. `common` may be stale on this node, so the result is
+// raised to cover the rule version that the journal already uses.
 std::uint16_t format_for_start(const Journal& journal, Symbol account, std::uint16_t common);
 
 class CommonFormat {

@@ -13,23 +13,23 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto patience_for_a_barrier = 2s;
-constexpr auto patience_for_entries = 10s;
+constexpr auto read_barrier_timeout = 2s;
+constexpr auto read_catch_up_timeout = 10s;
 
-// Of this process. Few threads answer other nodes: those that wait for a majority must not have them all.
+// A limit per process. Only a few threads serve other nodes, and reads that wait for a majority must not occupy all of them.
 constexpr int barriers_max = 8;
 std::atomic<int> barriers_waited_for{0};
 
 }  // namespace
 
 Offset committed_anywhere(RocksDbJournal& journal, Symbol shard) {
-  const struct Place {
-    ~Place() { --barriers_waited_for; }
+  const struct BarrierSlot {
+    ~BarrierSlot() { --barriers_waited_for; }
     const int before = barriers_waited_for++;
-  } place;
-  if (place.before >= barriers_max) throw TryAgain("BUSY: too many concurrent reads are waiting for the leader. Try again");
+  } slot;
+  if (slot.before >= barriers_max) throw TryAgain("BUSY: too many concurrent reads are waiting for the leader. Try again");
   try {
-    return journal.read_barrier(shard, patience_for_a_barrier);
+    return journal.read_barrier(shard, read_barrier_timeout);
   } catch (const LeadershipLost& lost) {
     throw no_leader(shard);
   } catch (const JournalError& error) {
@@ -38,7 +38,7 @@ Offset committed_anywhere(RocksDbJournal& journal, Symbol shard) {
 }
 
 void await_committed_here(const RocksDbJournal& journal, Symbol shard, Offset wanted) {
-  const auto until = std::chrono::steady_clock::now() + patience_for_entries;
+  const auto until = std::chrono::steady_clock::now() + read_catch_up_timeout;
   while (journal.committed(shard) < wanted) {
     if (std::chrono::steady_clock::now() > until)
       throw OutcomeUnknown("this node has " + std::to_string(journal.committed(shard)) + " of " + std::to_string(wanted) +

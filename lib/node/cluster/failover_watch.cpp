@@ -50,7 +50,8 @@ std::optional<HealthProblem> failover_problem(const NodeAlerts::View& view, cons
     has_successor = has_successor || member.duty == consensus::Duty::voter;
   }
   if (replica.members.size() == 1 || (has_successor && able > voters / 2)) return std::nullopt;
-  if (replica.members.size() == 2)  // the operator's choice, and a lasting warning would hide real problems
+  // Info only: two nodes are the operator's choice, and a permanent warning would hide real problems.
+  if (replica.members.size() == 2)
     return problem_of(Code::NO_FAILOVER, Severity::info, "The cluster has two nodes, so trading stops if either one is down.",
                       std::string(replica.shard.text()), "Add a node with `tally cluster invite`.");
   HealthProblem problem =

@@ -1,5 +1,5 @@
-// The problems that keep a cluster from trading or failing over although its nodes are running. Pure. An unreachable node is not
-// among them, because NODE_LOST reports it.
+// Detection of problems that keep a cluster from trading or failing over although its nodes are running. It does no I/O.
+// Unreachable nodes are reported elsewhere, as NODE_LOST.
 #pragma once
 
 #include "node/cluster/node_alerts.hpp"
@@ -10,21 +10,23 @@ namespace tally {
 class FailoverWatch {
  public:
   using Clock = std::chrono::steady_clock;
-  static constexpr int settling_looks = 4;  // longer than a reconnect. A stalled process takes no looks
+  // A problem must be seen in this many consecutive calls of look(), which outlasts a reconnect.
+  static constexpr int settling_looks = 4;
   static constexpr std::chrono::seconds lag_max{10};
 
   struct Links {
     std::map<consensus::NodeId, std::int64_t> round_trips{};
     std::set<consensus::NodeId> reached_by_peers{};
-    bool holds_understood = true;  // see consensus::Links
+    bool holds_understood = true;  // every member's release supports vote holds (see consensus::Links)
   };
 
-  // Call it once a second. Returns the problems that have settled, and the tasks, which have the severity info.
+  // Call it once a second. Returns the persistent problems. Those of severity info are suggestions for the operator. Persistence
+  // is counted in calls, so time during which the process was stalled does not count.
   std::vector<HealthProblem> look(Clock::time_point now, const NodeAlerts::View& view, const Links& links);
 
  private:
   struct CommitMarks {
-    Offset expected = 0;  // was committed at least lag_max ago
+    Offset expected = 0;  // an offset that was committed at least lag_max ago
     Offset next = 0;
     Clock::time_point next_at{};
   };

@@ -58,16 +58,16 @@ boost::json::object Fitness::respond(const boost::json::object& request) const {
 
 consensus::NodeId Fitness::successor(Symbol shard) const { return successor(shard, ""); }
 
-// Two moves are exempt from the limit, because waiting would only delay exits: to a node that has proved that the fault is not
-// the broker's, and away from a node that has yielded and was elected again.
+// Leadership moves at most once per yield_interval for each cause. There are two exceptions, in which waiting would only delay
+// exits: the target has proved that it can reach the broker, or this node already gave up the leadership and was re-elected.
 consensus::NodeId Fitness::successor(Symbol account, const std::string& cause) const {
   auto replica = journal_.replica(account);
   if (!replica) return consensus::nobody;
   auto members = replica->members;
-  std::ranges::rotate(members, std::ranges::find(members, journal_.self(), &replication::MemberStatus::id));  // each gets a turn
+  std::ranges::rotate(members, std::ranges::find(members, journal_.self(), &replication::MemberStatus::id));  // round robin
   const std::optional<Yield> last = recent_yield(account, cause);
   bool is_limited = last.has_value();
-  // A node that cannot run one program is better than one that can send no order at all.
+  // A node that cannot run one strategy program is still a better leader than a node that cannot send orders.
   const bool lacks_broker = !service_.unready(account).empty() && !service_.lacks_only_programs(account);
   consensus::NodeId ready = consensus::nobody, partly_ready = consensus::nobody;
   for (const replication::MemberStatus& member : members) {

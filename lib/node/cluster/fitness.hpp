@@ -1,8 +1,8 @@
-// Whether a node should lead. It should not if its disk is nearly full, its clock is wrong, or it is not ready to trade the
-// account. It then leads only if no other node can. Any thread may call it.
+// A node's eligibility for leadership. A node is unfit if its disk is nearly full, its clock is wrong, or it is not ready to
+// trade the account. It then leads only if no other node can. Thread-safe.
 //
-// Some faults may follow the account to any node, such as a broker that is down or a program that fails on a bar. Each such
-// cause moves it at most once in ten minutes. All nodes remember a move, so the restart of one does not lift the limit.
+// Some faults recur on any node, such as a broker outage or a strategy program that fails on a bar. Each such cause triggers at
+// most one leadership transfer (a "yield") in ten minutes. All nodes remember it, so restarting one does not reset the limit.
 #pragma once
 
 #include <boost/json/fwd.hpp>
@@ -25,10 +25,10 @@ class ServiceHooks;
 
 class Fitness {
  public:
-  // All outlive it.
+  // The references must outlive this object.
   Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls, const ServiceHooks& service)
       : journal_(journal), clocks_(clocks), calls_(calls), service_(service) {}
-  Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls);  // released signature
+  Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls);  // kept for compatibility
 
   // Without an account, these consider only the machine.
   std::string unfit(Symbol account = {}) const;                             // why this node should not lead; empty: it may
@@ -38,11 +38,11 @@ class Fitness {
 
   static constexpr const char* broker_cause = "broker";
   static constexpr std::chrono::minutes yield_interval{10};
-  // The successor for a fault that may follow the account, or nobody. An empty cause is not limited.
+  // Returns the next leader after a fault that may recur there, or consensus::nobody. An empty cause is not rate-limited.
   consensus::NodeId successor(Symbol account, const std::string& cause) const;
   void announce_yield(Symbol account, const std::string& cause) const;
 
-  // The requests of other nodes.
+  // Handlers for the requests of other nodes.
   boost::json::object respond(const boost::json::object& request) const;
   void take_yield(const boost::json::object& request, bool is_own = false) const;
 

@@ -16,11 +16,11 @@ namespace {
 
 using replication::NodeId;
 
-constexpr Offset behind_max = 1'024;  // entries: whoever lacks more had better catch up first
+constexpr Offset behind_max = 1'024;  // a member that lags by more entries must catch up before a transfer
 
 std::int64_t elapsed() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 
-bool all_have_it(const replication::ReplicaStatus& replica) {
+bool all_members_caught_up(const replication::ReplicaStatus& replica) {
   return std::all_of(replica.members.begin(), replica.members.end(), [&](const replication::MemberStatus& member) {
     return !member.suspect && member.duty != consensus::Duty::learner && member.match + behind_max >= replica.committed;
   });
@@ -34,11 +34,11 @@ HandOvers::HandOvers(const SpreadPace& pace, const RocksDbJournal& journal, cons
 
 void HandOvers::spread() {
   std::vector<NodeId> nodes;
-  bool well = fitness_.unfit().empty();
+  bool healthy = fitness_.unfit().empty();
   for (const ClusterMember& member : book_.members()) {
     if (member.gone) continue;
     if (member.id == book_.self() && !member.spreads) return;
-    well &= member.id == book_.self() || calls_.reaches(member.id);
+    healthy &= member.id == book_.self() || calls_.reaches(member.id);
     if (member.duty == consensus::Duty::voter && member.spreads) nodes.push_back(member.id);
   }
   std::vector<LedAccount> accounts;
@@ -48,12 +48,12 @@ void HandOvers::spread() {
     led.account = name;
     if (!replica) continue;
     led.leader = replica->leader;
-    led.may_move = replica->role == consensus::Role::leader && all_have_it(*replica) && accounts_.find(name)->spreads();
+    led.may_move = replica->role == consensus::Role::leader && all_members_caught_up(*replica) && accounts_.find(name)->spreads();
   }
   std::optional<HandOver> wanted;
   {
     std::lock_guard lock(mutex_);
-    wanted = spread_.look(accounts, nodes, well, elapsed());
+    wanted = spread_.look(accounts, nodes, healthy, elapsed());
   }
   if (!wanted) return;
   spdlog::info("{}: rebalancing, transferring leadership to {}", wanted->account.text(), id_text(wanted->to));

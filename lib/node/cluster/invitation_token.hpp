@@ -1,5 +1,5 @@
-// The token that `tally cluster invite` prints. It pins the keys of members and not the authority, whose key may be on a machine
-// that was removed.
+// The token that `tally cluster invite` prints. It pins members' keys instead of the certificate authority, because the
+// authority's private key may be on a machine that was removed.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// The new node's side of an invitation. It creates the node's key, which never leaves this machine, and sends the token's secret
-// only to a member that has proved a key from the token.
+// The joining node's side of an invitation. It creates the node's key, which never leaves this machine. It sends the token's
+// secret only to a member that authenticates with a key listed in the token.
 #pragma once
 
 #include <boost/json/array.hpp>

@@ -21,8 +21,8 @@ namespace json = boost::json;
 using namespace std::chrono_literals;
 using replication::NodeId;
 
-constexpr auto patience_of_calls = 10s;
-constexpr auto patience_for_a_leader = 10s;
+constexpr auto leader_call_timeout = 10s;
+constexpr auto leader_wait_timeout = 10s;
 constexpr auto read_timeout = 3s;
 
 bool has_key(const json::object& request) {
@@ -30,7 +30,7 @@ bool has_key(const json::object& request) {
   return message && !key_of(message_from_json(*message)).empty();
 }
 
-// Whoever does it knows it again, so that it may be asked again where nobody knows whether it was done.
+// Whether the request is idempotent, so that it can be retried after an unknown outcome.
 bool repeatable(const std::string& name, const json::object& request) {
   return name == "account_add" || name == "change_members" || name == "read_index" || (name == "submit" && has_key(request));
 }
@@ -38,20 +38,20 @@ bool repeatable(const std::string& name, const json::object& request) {
 }  // namespace
 
 json::object LeaderCalls::run(Symbol shard, const std::string& name, const json::object& request) const {
-  const auto until = std::chrono::steady_clock::now() + patience_for_a_leader;
-  std::optional<OutcomeUnknown> unknown;  // of an earlier try: what a later one refuses may stand all the same
-  for (auto pause = 2ms;; pause = std::min(2 * pause, 50ms)) {  // a hand-over takes some ten, an election hundreds
+  const auto until = std::chrono::steady_clock::now() + leader_wait_timeout;
+  std::optional<OutcomeUnknown> unknown;  // an earlier attempt may have succeeded, even if a later one is refused
+  for (auto pause = 2ms;; pause = std::min(2 * pause, 50ms)) {  // a transfer takes tens of ms, an election hundreds
     try {
       NodeId leader = leader_of(shard);
       if (leader == consensus::nobody) leader = leader_by_others(shard);
-      return run_at(leader, shard, name, request, patience_of_calls, true);
+      return run_at(leader, shard, name, request, leader_call_timeout, true);
     } catch (const Refused& refused) {
       const bool again = dynamic_cast<const TryAgain*>(&refused) && std::chrono::steady_clock::now() <= until;
       if (!again && unknown) throw *unknown;
       if (!again) throw;
-    } catch (const OutcomeUnknown& gone) {
+    } catch (const OutcomeUnknown& failure) {
       if (!repeatable(name, request) || std::chrono::steady_clock::now() > until) throw;
-      unknown = gone;
+      unknown = failure;
     }
     std::this_thread::sleep_for(pause);
   }

@@ -24,7 +24,7 @@ class LeaderCalls {
   // Runs an operation locally. Throws Failure, which is no_leader if this node does not lead the log.
   using Here = std::function<boost::json::object(Symbol shard, const std::string& name, const boost::json::object& request)>;
 
-  // `journal` and `calls` outlive it. `require_member` throws if this node was removed.
+  // `journal` and `calls` must outlive this object. `require_member` throws if this node was removed.
   LeaderCalls(
       const RocksDbJournal& journal, NodeCalls& calls, Here here, std::function<void()> require_member = [] {})
       : journal_(journal), calls_(calls), here_(std::move(here)), require_member_(std::move(require_member)) {}
@@ -42,7 +42,7 @@ class LeaderCalls {
   void await_own_writes() const;
 
   consensus::NodeId self() const;
-  consensus::NodeId leader_of(Symbol shard) const;  // the last known one, or nobody if this node is not a member
+  consensus::NodeId leader_of(Symbol shard) const;  // the last known leader, or nobody if this node is not a member
 
  private:
   boost::json::object run_at(consensus::NodeId leader, Symbol shard, const std::string& name, const boost::json::object& request,

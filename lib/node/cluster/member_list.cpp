@@ -36,7 +36,8 @@ cluster::PeerAccess MemberList::access(const cluster::PeerIdentity& peer, bool c
   for (const Invitation& invitation : invitations)
     if (invitation.node == peer.id && invitation.key == peer.key && now < invitation.expires_at) return PeerAccess::granted;
   const ListedMember* member = find(peer.id);
-  // While the authority can add a member, which could admit any key, it may as well issue a member's new key.
+  // While the certificate authority may add members, it is also trusted to replace a member's key. That grants it nothing new,
+  // because a member that it adds could admit any key.
   const bool certified = peer.from_authority && authority_joins;
   if (!member || member->key.empty()) return certified ? PeerAccess::granted : PeerAccess::not_a_member;
   const bool proven = member->key == peer.key || std::ranges::count(peer.former_keys, member->key) > 0 ||

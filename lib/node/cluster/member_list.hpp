@@ -1,7 +1,7 @@
 // The cluster's member list, which is also its access list, and the rules for changing it. Pure: time and secrets are inputs.
 //
-// A member is bound to one key. A removed id never returns. An invitation admits one node. Once the authority's signature has
-// stopped admitting nodes, only a new authority changes that.
+// A member is bound to one key. A removed id never returns. An invitation admits one node. Once joining with a certificate alone
+// has been disabled (`authority_joins`), only a new certificate authority enables it again.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -14,7 +14,7 @@ namespace tally {
 struct ListedMember {
   replication::NodeId id = 0;
   std::string name{};
-  std::string address{};  // when it was listed; the address book has the current one
+  std::string address{};  // its first address; the address book has the current one
   bool witness = false;
   std::string key{};             // empty if it was removed before it reported one
   bool holds_authority = false;  // the authority's private key has been in its data directory
@@ -38,14 +38,14 @@ struct Invitation {
 };
 BOOST_DESCRIBE_STRUCT(Invitation, (), (expires_at, sponsors, secret_hash, node, key))
 
-// The changing functions throw Failure.
+// The mutating functions throw Failure.
 struct MemberList {
   static constexpr std::uint16_t since_format = 7;
   static constexpr std::size_t invitations_max = 32;
   static constexpr std::size_t removed_max = 256;  // older ones are remembered only by the address book
 
   std::uint64_t version = 0;    // of two committed lists, the higher one is in force
-  std::uint64_t origin = 0;     // the founding of the directory's log, which differs in a restored backup
+  std::uint64_t origin = 0;     // identifies the creation of the directory's log; differs in a restored backup
   std::string authority{};      // the fingerprint of the authority's key
   bool authority_joins = true;  // the authority's signature admits a node that is not listed
   std::vector<ListedMember> members{};
@@ -56,12 +56,12 @@ struct MemberList {
   cluster::PeerAccess access(const cluster::PeerIdentity& peer, bool connected, Time now) const;
 
   void invite(Invitation invitation, Time now);
-  // A repetition by the same node and key changes nothing, and needs no secret.
+  // Uses up an invitation. A retry by the same node and key changes nothing, and needs no secret.
   void redeem(const std::string& secret_hash, ListedMember joiner, Time now);
   // Records what a connected node reports about itself.
   void bind(const ListedMember& report);
   void remove(const ListedMember& member);
-  // Under another authority, every node has a new key. Only the removals still apply.
+  // Sets the certificate authority. If it has changed, every node has a new key, so only the removals are kept.
   void use_authority(const std::string& fingerprint);
 
   bool operator==(const MemberList&) const = default;

@@ -193,7 +193,7 @@ void MemberRegistry::apply(MemberList& list, NodeId from, const json::object& ch
   }
 }
 
-// A change may end joining by the authority, which would lock out a member whose key is not listed yet.
+// A change may disable joining by certificate alone, which would lock out a member whose key is not listed yet.
 void MemberRegistry::require_all_bound(const MemberList& list) const {
   for (const ClusterMember& member : book_.members())
     if (!member.gone && !list.find(member.id) && (member.id == book_.self() || calls_.reaches(member.id)))
@@ -267,7 +267,7 @@ void MemberRegistry::maintain() {
   MemberList bound = list;
   bound.bind(own);
   if (bound != list) submit("bind", own);
-  // Removals from before the list existed, and those of a forced recovery. A full list has dropped the oldest on purpose.
+  // Add removals that predate the list or come from a forced recovery. Do not add back those that a full list has dropped.
   for (const ClusterMember& member : book_.members()) {
     const ListedMember* listed = list.find(member.id);
     if (member.gone && (listed ? !listed->removed : list.members.size() < MemberList::removed_max))

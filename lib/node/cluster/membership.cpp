@@ -66,7 +66,7 @@ void keep_members(RocksDbJournal& journal, const AddressBook& book, const NodeCa
                      change.kind == Change::Kind::add_learner ? "is now a learner"
                      : change.kind == Change::Kind::promote   ? "is now a voting member"
                                                               : "is no longer a member");
-      break;  // one at a time; the next round goes on
+      break;  // one change at a time; the next call continues
     }
   }
 }
@@ -79,7 +79,7 @@ void require_majority_without(const std::string& node, const AddressBook& book, 
     if (member.gone) leaving.insert(member.id);
   for (const replication::ReplicaStatus& replica : journal.replicas()) {
     const RemainingVoters voters = voters_without(leaving, replica, book.self(), calls);
-    if (voters.have_majority() || voters.unavailable.empty()) continue;  // let_leave() refuses if there are too few at all
+    if (voters.have_majority() || voters.unavailable.empty()) continue;  // let_leave() checks the total number of voters
     std::string names;
     for (const consensus::NodeId id : voters.unavailable) names += (names.empty() ? "" : ", ") + book.name_of(id);
     throw Refused("cannot remove '" + removed.name + "': the remaining voters of '" + std::string(replica.shard.text()) +

@@ -23,8 +23,8 @@ void require_majority_without(const std::string& node, const AddressBook& book, 
 // Throws Refused if any log would be left with too few voters.
 void require_voters_without(const ClusterMember& member, const RocksDbJournal& journal);
 
-// An operator's changes to the address book. They throw Failure if a log would refuse the change. Otherwise a node that appears
-// to be removed could still be needed for a majority.
+// Operator commands that remove a node or set its role in the address book. They throw Failure if a log would refuse the change.
+// Without that check, a node that appears to be removed could still be needed for a majority.
 void let_leave(const std::string& node, AddressBook& book, const RocksDbJournal& journal);
 void give_duty(const std::string& node, consensus::Duty duty, AddressBook& book, const RocksDbJournal& journal);
 

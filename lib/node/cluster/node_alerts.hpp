@@ -24,7 +24,7 @@ class NodeAlerts {
     std::set<consensus::NodeId> reachable{};
     std::vector<replication::ReplicaStatus> accounts{};
   };
-  // Returns false if the alert must be offered again.
+  // Records an alert. Returns false if it must be retried.
   using Record = std::function<bool(Symbol account, Code rule, const std::string& node, const std::string& text)>;
 
   // Thread-safe, and returns at once.

@@ -17,7 +17,7 @@ namespace tally {
 namespace {
 
 constexpr std::uint16_t default_node_port = 7471;
-constexpr std::uint16_t spare_node_ports = 1'500;  // above the default port, and below those of outgoing connections
+constexpr std::uint16_t spare_node_ports = 1'500;  // the range above the default port; it ends below the ephemeral ports
 constexpr int node_port_attempts = 50;
 
 std::string numeric_host_of(const sockaddr* address, socklen_t size) {
@@ -37,7 +37,7 @@ std::string default_route_interface() {
   return "";
 }
 
-// Each with its name and one address.
+// Returns the name and address of each running interface, except loopback.
 std::vector<std::pair<std::string, std::string>> connected_interfaces(int family) {
   ifaddrs* first = nullptr;
   if (getifaddrs(&first) != 0) throw Failure("cannot list this machine's addresses. Pass one with --listen");
@@ -50,7 +50,7 @@ std::vector<std::pair<std::string, std::string>> connected_interfaces(int family
   return interfaces;
 }
 
-// Empty if the address is free.
+// Returns the error from listening on the address, or an empty string if it is free.
 std::string listen_failure(const std::string& address) {
   try {
     cluster::listening(address_of(address), false);

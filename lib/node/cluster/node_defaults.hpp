@@ -20,9 +20,10 @@ std::string local_host_towards(const cluster::Address& peer);
 std::string default_node_host();
 // This machine's address on an open connection.
 std::string local_host_of(const cluster::Socket& socket);
-// Every interface, in the address family of `host`.
+// The wildcard address (0.0.0.0 or ::) in the address family of `host`.
 std::string wildcard_host_like(const std::string& host);
-// HOST:7471, or a free port if that one is taken or if the host is loopback, where several nodes may be set up before one starts.
+// Returns HOST:7471, or a random free port if 7471 is taken. Loopback always gets a random port, because several nodes may be
+// configured there before any of them starts.
 std::string default_node_address(const std::string& host);
 
 // Throws BadRequest if a node could not listen at this address now.

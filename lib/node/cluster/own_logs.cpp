@@ -11,7 +11,7 @@ namespace tally {
 std::array<Symbol, 2> own_logs() { return {AccountDirectory::shard(), SystemLog::shard()}; }
 
 void hand_on_own_logs(RocksDbJournal& journal, const Leaderships& leaderships) {
-  const auto hand_on = [&](Symbol shard) {
+  const auto transfer_leadership = [&](Symbol shard) {
     const auto replica = journal.replica(shard);
     for (const replication::MemberStatus& member : replica->members)
       if (member.id != journal.self() && member.duty == consensus::Duty::voter && !member.suspect &&
@@ -19,7 +19,7 @@ void hand_on_own_logs(RocksDbJournal& journal, const Leaderships& leaderships) {
         return;
   };
   for (const Symbol shard : own_logs())
-    if (leaderships.term(shard) != 0) hand_on(shard);
+    if (leaderships.term(shard) != 0) transfer_leadership(shard);
 }
 
 void hand_on_own_logs(RocksDbJournal& journal, const Leaderships& leaderships, const Fitness& fitness) {

@@ -14,7 +14,8 @@ class RocksDbJournal;
 
 std::array<Symbol, 2> own_logs();
 
-// Transfers those that this node leads. The first overload picks any available voter, and the second one a fit successor.
+// Transfers the leadership of the logs that this node leads. The first overload picks any available voter, and the second one a
+// fit successor.
 void hand_on_own_logs(RocksDbJournal& journal, const Leaderships& leaderships);
 void hand_on_own_logs(RocksDbJournal& journal, const Leaderships& leaderships, const Fitness& fitness);
 

@@ -16,23 +16,23 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-constexpr auto between_two_clocks = 1s;
+constexpr auto peer_clock_query_interval = 1s;
 
 std::int64_t steady_ns() { return steady_clock::now().time_since_epoch().count(); }
 
 }  // namespace
 
-// What the way takes is what is not known of the other's clock.
-std::optional<PeerTime> PeerClocks::ask(consensus::NodeId peer) {
+// Reads a peer's clock. The round-trip time bounds the error of the reading.
+std::optional<PeerTime> PeerClocks::read_peer_clock(consensus::NodeId peer) {
   try {
     const std::int64_t began = steady_ns();
     const Time sent = clock_();
     const std::int64_t requested_ns = boot_clock_ns();
     const boost::json::object reply = calls_.ask(peer, {{"op", "clock"}});
-    const auto said = static_cast<std::int64_t>(number_at(reply, "at"));
+    const auto peer_ns = static_cast<std::int64_t>(number_at(reply, "at"));
     const std::int64_t half = (steady_ns() - began) / 2;
-    watch_.heard(id_text(peer), said - (sent.ns + half), half, began);
-    const auto time = reply.contains("checked") ? static_cast<std::int64_t>(number_at(reply, "checked")) : said;
+    watch_.heard(id_text(peer), peer_ns - (sent.ns + half), half, began);
+    const auto time = reply.contains("checked") ? static_cast<std::int64_t>(number_at(reply, "checked")) : peer_ns;
     return PeerTime{time - boot_clock_ns(), time - requested_ns, reply.contains("from_broker")};
   } catch (const Failure& failed) {
     spdlog::debug("cannot read the clock of {}: {}", id_text(peer), failed.what());
@@ -40,7 +40,7 @@ std::optional<PeerTime> PeerClocks::ask(consensus::NodeId peer) {
   }
 }
 
-// During its own check, a node votes with its system clock, so that a jump of all nodes is confirmed.
+// While its own clock is unverified, a node reports only its system clock. A clock jump on all nodes can then be confirmed.
 boost::json::object PeerClocks::response() const {
   boost::json::object reply{{"at", clock_().ns}};
   const ClockStatus status = clock_status();
@@ -61,7 +61,7 @@ void PeerClocks::check() {
   checked_ns_ = boot_clock_ns();
   std::vector<PeerTime> times;
   for (const consensus::NodeId peer : calls_.reachable())
-    if (const auto time = ask(peer)) times.push_back(*time);
+    if (const auto time = read_peer_clock(peer)) times.push_back(*time);
   const std::int64_t boot = boot_clock_ns();
   if (const auto time = agreed_time(times, members_, {system_time().ns - boot, wall_clock().ns - boot}))
     reference_->take(
@@ -70,15 +70,15 @@ void PeerClocks::check() {
 
 std::optional<ClockReported> PeerClocks::look() {
   const auto now = steady_clock::now();
-  if (now < asked_at_ + between_two_clocks) return std::nullopt;
-  asked_at_ = now;
+  if (now < queried_at_ + peer_clock_query_interval) return std::nullopt;
+  queried_at_ = now;
   const std::set<consensus::NodeId> others = calls_.reachable();
-  const auto next = others.upper_bound(asked_);
-  asked_ = others.empty() ? consensus::nobody : next == others.end() ? *others.begin() : *next;
+  const auto next = others.upper_bound(queried_peer_);
+  queried_peer_ = others.empty() ? consensus::nobody : next == others.end() ? *others.begin() : *next;
   if (reference_ && reference_->is_due(checked_ns_))
     check();
-  else if (asked_ != consensus::nobody)
-    ask(asked_);
+  else if (queried_peer_ != consensus::nobody)
+    read_peer_clock(queried_peer_);
   auto changed = watch_.look(now.time_since_epoch().count(), this->now());
   ahead_ms_ = watch_.ahead_ns() / 1'000'000;
   apart_ = watch_.state() == ClockState::apart;

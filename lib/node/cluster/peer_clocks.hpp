@@ -19,7 +19,7 @@ class NodeCalls;
 
 class PeerClocks {
  public:
-  // `calls` outlives it.
+  // `calls` must outlive this object.
   PeerClocks(const std::string& node, std::function<Time()> clock, NodeCalls& calls)
       : clock_(std::move(clock)), calls_(calls), watch_(node) {}
 
@@ -29,14 +29,14 @@ class PeerClocks {
   void set_members(std::size_t members);
 
   // The rest is thread-safe.
-  Time now() const { return clock_() + -clock_status().ahead_ms * ns_per_ms; }  // corrected
-  boost::json::object response() const;                                         // to a peer's request
-  bool apart() const { return apart_; }
-  std::int64_t ahead_ms() const { return ahead_ms_; }  // relative to the median of all nodes
-  std::string text() const;                            // "clock is 700 ms behind the others'"
+  Time now() const { return clock_() + -clock_status().ahead_ms * ns_per_ms; }  // corrected for the known clock error
+  boost::json::object response() const;                                         // the response to a peer's clock request
+  bool apart() const { return apart_; }                                         // whether the clock has diverged from the peers
+  std::int64_t ahead_ms() const { return ahead_ms_; }                           // relative to the median of all nodes
+  std::string text() const;                                                     // "clock is 700 ms behind the other nodes"
 
  private:
-  std::optional<PeerTime> ask(consensus::NodeId peer);
+  std::optional<PeerTime> read_peer_clock(consensus::NodeId peer);
   void check();
 
   const std::function<Time()> clock_;
@@ -45,8 +45,8 @@ class PeerClocks {
   std::size_t members_ = 1;
   std::optional<ClockReference> reference_;
   std::int64_t checked_ns_ = 0;
-  std::chrono::steady_clock::time_point asked_at_;
-  consensus::NodeId asked_ = consensus::nobody;
+  std::chrono::steady_clock::time_point queried_at_;
+  consensus::NodeId queried_peer_ = consensus::nobody;
   std::atomic<bool> apart_{false};
   std::atomic<std::int64_t> ahead_ms_{0};
 };

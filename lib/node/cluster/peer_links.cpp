@@ -33,11 +33,11 @@ std::vector<LinkSeen> PeerLinks::seen() const {
 }
 
 std::vector<LinkReported> PeerLinks::look(Time at) {
-  std::vector<LinkReported> told = watch_.look(seen(), std::chrono::steady_clock::now().time_since_epoch().count(), at);
+  std::vector<LinkReported> reports = watch_.look(seen(), std::chrono::steady_clock::now().time_since_epoch().count(), at);
   std::lock_guard lock(mutex_);
-  for (const LinkReported& report : told)
+  for (const LinkReported& report : reports)
     if (report.occasion == LinkOccasion::interval) intervals_[report.peer] = report;
-  return told;
+  return reports;
 }
 
 std::map<std::string, LinkReported> PeerLinks::intervals() const {

@@ -15,7 +15,7 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-constexpr auto after_a_failure = 2s;  // the next try: a hung leader costs a quarter of the time, not all of it
+constexpr auto report_retry_delay = 2s;  // a hung leader then blocks this thread only about a quarter of the time
 
 }  // namespace
 
@@ -26,13 +26,13 @@ void PendingReports::add(Message report) {
 
 void PendingReports::tell(std::uint16_t format) {
   if (reports_.empty() || steady_clock::now() < not_before_ || format < format_of(reports_.front())) return;
-  not_before_ = steady_clock::now() + after_a_failure;
+  not_before_ = steady_clock::now() + report_retry_delay;
   const auto end = reports_.begin() + static_cast<std::ptrdiff_t>(std::min(reports_.size(), SystemLog::reports_max));
   const consensus::NodeId leader = leaders_.leader_of(SystemLog::shard());
   if (leader == leaders_.self()) {
     log_.add({reports_.begin(), end}, "node:" + id_text(leader));
   } else {
-    if (!calls_.reaches(leader)) return;  // nor nobody
+    if (!calls_.reaches(leader)) return;  // also if there is no leader
     boost::json::array rows;
     for (auto report = reports_.begin(); report != end; ++report) rows.push_back(to_json(*report));
     calls_.ask(leader, {{"op", "reports"}, {"rows", std::move(rows)}});

@@ -33,6 +33,6 @@ class PendingReports {
   std::deque<Message> reports_;
   std::chrono::steady_clock::time_point not_before_;
 };
-using UntoldReports = PendingReports;  // released name
+using UntoldReports = PendingReports;  // the name in earlier releases, kept for compatibility
 
 }  // namespace tally

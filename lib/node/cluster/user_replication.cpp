@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t user_batch_max = 500;
 constexpr auto user_round = std::chrono::milliseconds(200);
-constexpr auto user_probe_interval = std::chrono::seconds(2);  // an empty request finds a peer that has lost its log
+constexpr auto user_probe_interval = std::chrono::seconds(2);  // an empty request detects a peer that has lost its log
 constexpr auto user_call_timeout = std::chrono::seconds(3);
 
 }  // namespace
@@ -51,7 +51,7 @@ std::vector<std::string> UserReplication::send_to_all(bool probe) {
     if (member.gone || member.id == book_.self()) continue;
     try {
       if (calls_.reaches(member.id)) send_to(member.id, *log, probe);
-    } catch (const Failure& error) {  // also from a release that does not replicate users
+    } catch (const Failure& error) {  // also thrown if the peer's release does not replicate users
       spdlog::debug("cannot send users to node {}: {}", member.name, error.what());
     }
     const Progress& progress = progress_[member.id];

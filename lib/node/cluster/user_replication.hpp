@@ -1,7 +1,7 @@
-// Replication of the user log. Each node sends the records of its file to every other node, including those that it received, so
-// a record reaches all nodes that any path connects. It needs no leader and no quorum.
+// Replication of the user log. Each node sends the records of its file to every other node, including records that it received. A
+// record therefore reaches all nodes that are connected, even indirectly. No leader or quorum is needed.
 //
-// The position up to which a peer has confirmed the file is kept in memory. It is valid for one epoch of each of the two logs.
+// The position that a peer has confirmed is kept in memory. It is reset when either log is rewritten, which changes its epoch.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -21,7 +21,7 @@ class NodeCalls;
 
 class UserReplication {
  public:
-  // `book` and `calls` outlive it.
+  // `book` and `calls` must outlive this object.
   UserReplication(const DataDirectory& data, const AddressBook& book, NodeCalls& calls)
       : log_(data), book_(book), calls_(calls) {}
 
@@ -29,7 +29,7 @@ class UserReplication {
   void stop();
   void peer_connected();  // does not block
 
-  // Sends what is new. Returns {"pending": [names of the nodes that lack a record]}. Throws as UserLog does.
+  // Sends the new records. Returns {"pending": [names of the nodes that lack a record]}. Throws as UserLog does.
   boost::json::object sync();
 
   // Stores the records that a peer sent. Throws Failure.
@@ -38,7 +38,7 @@ class UserReplication {
  private:
   struct Progress {
     std::string own_epoch, peer_epoch;
-    std::size_t confirmed = 0;  // records
+    std::size_t confirmed = 0;  // number of records that the peer has confirmed
   };
 
   std::vector<std::string> send_to_all(bool probe);
@@ -50,7 +50,7 @@ class UserReplication {
   NodeCalls& calls_;
   std::mutex sending_;  // guards progress_
   std::map<consensus::NodeId, Progress> progress_;
-  std::atomic<bool> connected_{false};  // a peer has, since the last round
+  std::atomic<bool> connected_{false};  // a peer has connected since the last round
   std::chrono::steady_clock::time_point next_probe_;
   Worker worker_;
 };

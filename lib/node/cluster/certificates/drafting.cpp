@@ -15,7 +15,7 @@ using cluster::Bio;
 using cluster::CertificateError;
 using cluster::Freed;
 
-// Positive, 16 bytes, never the same twice.
+// Sets a positive, random 16-byte serial number.
 void set_random_serial(X509* certificate) {
   unsigned char bytes[16];
   need(RAND_bytes(bytes, sizeof bytes) == 1, "generating random bytes");
@@ -31,7 +31,7 @@ void add_entry(X509_NAME* name, const char* field, const std::string& text) {
        "setting the certificate name");
 }
 
-Bio reading(const std::string& pem) { return Bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))); }
+Bio pem_input_bio(const std::string& pem) { return Bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))); }
 
 }  // namespace
 
@@ -83,14 +83,14 @@ Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::s
 void sign(X509* certificate, EVP_PKEY* key) { need(X509_sign(certificate, key, EVP_sha256()) > 0, "signing a certificate"); }
 
 Certificate certificate_in(const std::string& pem) {
-  Certificate certificate(PEM_read_bio_X509(reading(pem).get(), nullptr, nullptr, nullptr));
+  Certificate certificate(PEM_read_bio_X509(pem_input_bio(pem).get(), nullptr, nullptr, nullptr));
   ERR_clear_error();
   return certificate;
 }
 
 Key key_in(const std::string& pem) {
-  const auto no_password = [](char*, int, int, void*) { return 0; };  // there is nobody to ask
-  Key key(PEM_read_bio_PrivateKey(reading(pem).get(), nullptr, no_password, nullptr));
+  const auto no_password = [](char*, int, int, void*) { return 0; };  // never prompt for a password
+  Key key(PEM_read_bio_PrivateKey(pem_input_bio(pem).get(), nullptr, no_password, nullptr));
   ERR_clear_error();
   return key;
 }

@@ -1,5 +1,5 @@
-// A certificate in the making (OpenSSL): a key, a draft, what it may be used for, the signature. All throw
-// cluster::CertificateError with one line.
+// OpenSSL helpers for creating a certificate: key generation, extensions, signing and PEM conversion. On failure they throw
+// cluster::CertificateError with a one-line message.
 #pragma once
 
 #include <string>
@@ -13,17 +13,17 @@ namespace tally::drafting {
 using cluster::Certificate;
 using cluster::Key;
 
-void need(bool done, const char* what);  // throws what OpenSSL says, unless it is done
+void need(bool done, const char* what);  // if `done` is false, throws OpenSSL's error for the step `what`
 
 Key new_key();  // EC P-256
-// With a random number, and neither an issuer nor a signature yet.
+// Returns a certificate with a random serial number, and without an issuer or a signature.
 Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::string& common_name, const Validity& validity);
 void add_extension(X509* certificate, X509* issuer, int nid, const char* value);
 void sign(X509* certificate, EVP_PKEY* key);
 
 std::string pem_of(X509* certificate);
 std::string pem_of(EVP_PKEY* key);
-// The first of a text; null where there is none. An encrypted key is none.
+// Return the first certificate or key in a PEM text, or null if there is none. An encrypted key also gives null.
 Certificate certificate_in(const std::string& pem);
 Key key_in(const std::string& pem);
 
