@@ -11,7 +11,7 @@
 namespace tally {
 namespace {
 
-void read_words(YamlSection& section, ContractOptions& words) {
+void read_contract_options(YamlSection& section, ContractOptions& words) {
   section.optional("right", words.right);
   section.optional("rank", words.rank);
   section.optional("strike", words.strike);
@@ -33,7 +33,7 @@ void read_words(YamlSection& section, ContractOptions& words) {
   section.optional("expectContracts", words.contracts);
 }
 
-void check_words(const YamlSection& section, const ContractOptions& words) {
+void check_contract_options(const YamlSection& section, const ContractOptions& words) {
   if (words.right.empty() == words.roll.empty())
     section.refuse("underlying", "needs exactly one of roll (for futures) and right (for options)");
   if (!words.ties.empty() && words.ties != "lower" && words.ties != "higher" && words.ties != "reject")
@@ -62,7 +62,7 @@ ProductDefined read_common(YamlSection& section, ProductDefined product) {
   return product;
 }
 
-// "10:30" as time since midnight.
+// Converts "10:30" to nanoseconds since midnight.
 std::int64_t time_of_day(const YamlSection& section, std::string_view key, const std::string& text) {
   const auto digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9' ? text[at] - '0' : 99; };
   const std::int64_t hours = text.size() == 5 && text[2] == ':' ? digit(0) * 10 + digit(1) : 99;
@@ -71,7 +71,7 @@ std::int64_t time_of_day(const YamlSection& section, std::string_view key, const
   return (hours * 60 + minutes) * 60 * ns_per_s;
 }
 
-// The key of a word: "max-spread" is maxSpread.
+// Converts a command-line option to its YAML key: "max-spread" becomes "maxSpread".
 std::string key_of(const std::string& word) {
   std::string snake = word;
   std::replace(snake.begin(), snake.end(), '-', '_');
@@ -80,14 +80,14 @@ std::string key_of(const std::string& word) {
 
 }  // namespace
 
-ContractBinding read_contract_binding(YamlSection& section, const std::string& role, const ProductDefined& like,
+ContractBinding read_contract_binding(YamlSection& section, const std::string& role, const ProductDefined& defaults,
                                       const std::string& zone, const FindFile& find) {
   ContractBinding binding;
   binding.role = role;
   binding.underlying = section.value<ProductId>("underlying");
   if (binding.underlying.empty()) section.refuse("underlying", "must not be empty");
-  read_words(section, binding.words);
-  check_words(section, binding.words);
+  read_contract_options(section, binding.words);
+  check_contract_options(section, binding.words);
   binding.reads_underlying = binding.is_option();
   if (section.has("reads")) {
     const std::string reads = section.value<std::string>("reads");
@@ -106,10 +106,12 @@ ContractBinding read_contract_binding(YamlSection& section, const std::string& r
   if (section.has("holidays")) binding.holidays = file("holidays").string();
   if (section.has("market")) binding.market = section.value<std::string>("market");
   binding.zone = section.has("zone") ? section.value<std::string>("zone") : zone;
-  binding.product = read_common(section, like);
-  // Options are chosen by quotes of the same day, futures by figures of the day before.
-  const std::string look = section.has("rollAt") ? section.value<std::string>("rollAt") : binding.is_option() ? "10:00" : "00:00";
-  binding.look_ns = time_of_day(section, "rollAt", look);
+  binding.product = read_common(section, defaults);
+  // The defaults differ because options are selected by the same day's quotes, and futures by the previous day's data.
+  const std::string roll_at = section.has("rollAt") ? section.value<std::string>("rollAt")
+                              : binding.is_option() ? "10:00"
+                                                    : "00:00";
+  binding.look_ns = time_of_day(section, "rollAt", roll_at);
   try {
     Zone{binding.zone};
     if (binding.is_option())

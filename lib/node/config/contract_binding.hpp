@@ -1,10 +1,10 @@
-// A role that a configuration binds to an underlying and a rule, instead of to a product:
+// The binding of a strategy's role to an underlying and a contract selection rule, instead of to a fixed product:
 //
 //   bind: {main: {underlying: ES, roll: volume, chain: ES_universe.csv, tick: 0.25, multiplier: 50}}
 //   bind: {main: {underlying: TWX, right: call, rank: "otm:1", expiry: "monthly,min-days:20,roll:5", chain: TWX_quotes.csv,
 //                 underlyingBars: TWX.csv, tick: 0.01, multiplier: 100}}
 //
-// The words are those of `tally resolve`, as keys (docs/reference/instrument-resolver.md).
+// The keys correspond to the options of `tally resolve` (docs/reference/instrument-resolver.md).
 #pragma once
 
 #include <functional>
@@ -25,28 +25,29 @@ class YamlSection;
 struct ContractBinding {
   std::string role;
   ProductId underlying;
-  ContractOptions words;
-  bool reads_underlying = false;  // its rules read bars of the underlying itself, and not those of the future that is meant
-  OptionChainFiles files;         // of futures the chain alone
+  ContractOptions words;          // the selection rule
+  bool reads_underlying = false;  // the strategy reads the underlying's bars instead of the selected future's
+  OptionChainFiles files;         // futures use only the chain file
   std::string holidays, market = "Equity-usa-[*]", zone;
-  std::int64_t look_ns = 0;  // into the exchange's day: when what is held is compared with what is meant
-  ProductDefined product;    // what its contracts have in common: lot, tick, multiplier
+  std::int64_t look_ns = 0;  // time of the daily roll check, since midnight at the exchange
+  ProductDefined product;    // the terms shared by all its contracts: lot, tick, multiplier
 
   bool is_option() const { return !words.right.empty(); }
 };
 
-// Where a file lies that the configuration names. Throws ProfileError.
+// Resolves a file name from the configuration to a path. Throws ProfileError.
 using FindFile = std::function<std::filesystem::path(const std::string&)>;
 
-// `like`: what a product is like where nothing is said. `zone`: whose days count, else. Takes what it knows of `section`; who has
-// keys of its own reads them and then calls finish(). Throws ProfileError.
-ContractBinding read_contract_binding(YamlSection& section, const std::string& role, const ProductDefined& like,
+// `defaults` and `zone` supply the product terms and the time zone that the section omits. The caller reads any other keys of
+// `section` and then calls finish(). Throws ProfileError.
+ContractBinding read_contract_binding(YamlSection& section, const std::string& role, const ProductDefined& defaults,
                                       const std::string& zone, const FindFile& find);
 
-// Reads the chain of futures, and of options at each opening. Throws TextFileError, and ProfileError where a word makes no sense.
+// Builds the selection rule. A futures chain is read now, and an option chain at each entry. Throws TextFileError, or
+// ProfileError if an option is invalid.
 std::shared_ptr<const instruments::ContractRule> contract_rule_of(const ContractBinding& binding);
 
-// One of its contracts, as a product of the account.
+// Returns the product definition of one of the binding's contracts.
 ProductDefined product_of(const ContractBinding& binding, ProductId contract);
 
 }  // namespace tally

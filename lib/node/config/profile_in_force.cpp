@@ -55,8 +55,8 @@ Profile profile_in_force(const DataDirectory& data, Symbol account) {
   std::error_code missing;
   if (const auto folder = ConfigDirectory(data, account).current(); std::filesystem::exists(folder, missing))
     return unpacked_profile(folder);
-  const auto of_cluster = data.account_profile(account);
-  return with_local_files(read_profile(std::filesystem::exists(of_cluster) ? of_cluster : data.profile()), data);
+  const auto cluster_profile = data.account_profile(account);
+  return with_local_files(read_profile(std::filesystem::exists(cluster_profile) ? cluster_profile : data.profile()), data);
 }
 
 }  // namespace tally

@@ -1,4 +1,5 @@
-// The configuration in force, as a node unpacks it from the account's journal (node/account/bundle/). Any process may read it.
+// An account's active configuration. The journal stores the profile and its files as a bundle (node/account/bundle/), which the
+// node unpacks to disk. Any process may read the unpacked files.
 #pragma once
 
 #include <functional>
@@ -12,7 +13,8 @@ namespace tally {
 // The profile's own name in a bundle.
 inline const std::string bundled_profile = "profile.yaml";
 
-// DATA/config/ACCOUNT. The versions are a cache. The baselines say what the local files contained when the node last took them.
+// The layout of DATA/config/ACCOUNT. The unpacked versions are a cache. The baselines record the contents of the local files when
+// the node last loaded them.
 struct ConfigDirectory {
   ConfigDirectory(const DataDirectory& data, Symbol account)
       : path(std::filesystem::absolute(data.path) / "config" / account.text()) {}
@@ -28,16 +30,16 @@ struct ConfigDirectory {
 // Visits the path of each file that belongs in the profile's bundle. The visitor may change it.
 void for_each_named_file(Profile& profile, const std::function<void(std::string& path, BundleFileKind kind)>& visit);
 
-// A relative path starts at the data directory if the file exists there, and otherwise at the working directory.
+// Resolves a relative path against the data directory if the file exists there, and otherwise against the working directory.
 std::filesystem::path local_file(const DataDirectory& data, const std::string& name);
 Profile with_local_files(Profile profile, const DataDirectory& data);
 
-// The place of a file in an unpacked version. It never lies outside `folder`, and the files of a strategy keep their relative
-// positions. Throws ProfileError.
+// Returns the path of a file in an unpacked version. It is always inside `folder`, and the files of a strategy keep their
+// relative positions. Throws ProfileError.
 std::filesystem::path unpacked_file(const std::filesystem::path& folder, const std::string& name);
 Profile unpacked_profile(const std::filesystem::path& folder);
 
-// The paths in the result name readable files. An account without a bundle has its local files. Throws ProfileError.
+// Returns the active profile with its paths resolved. An account without a bundle uses its local files. Throws ProfileError.
 Profile profile_in_force(const DataDirectory& data, Symbol account);
 
 }  // namespace tally

@@ -58,7 +58,7 @@ ContractTerms read_contract_terms(YamlSection section) {
   return contract;
 }
 
-// Why a product's references cannot be used; empty if they can.
+// Returns the problem with a product's currency or underlying, or an empty string if there is none.
 std::string product_link_problem(const ProductDefined& product, const std::string& account_currency,
                                  const std::vector<ProductDefined>& products) {
   if (!product.base_currency.empty()) {
@@ -74,7 +74,7 @@ std::string product_link_problem(const ProductDefined& product, const std::strin
   return underlying->currency == product.currency ? "" : "must have the currency of its underlying";
 }
 
-// False if nothing gives the currency a rate.
+// Returns false if the product's currency has no source for its exchange rate.
 bool link_currency(ProductDefined& product, const CurrencySettings& currencies, const std::vector<ProductDefined>& products) {
   const auto pair = std::ranges::find(products, product.currency, &ProductDefined::base_currency);
   const auto setting = currencies.find(product.currency);

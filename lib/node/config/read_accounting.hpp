@@ -16,21 +16,21 @@ namespace tally {
 
 struct CurrencySetting {
   ProductId rate;         // the product whose price is the exchange rate
-  bool inverted = false;  // that price is one unit of the account's currency in this one
+  bool inverted = false;  // the price is in this currency per unit of the account's currency
   Money minimum_unit = one_cent;
 };
 using CurrencySettings = std::map<std::string, CurrencySetting>;
 
-// `multiplier`, which may be a fraction. The product's lot must be set.
+// Reads `multiplier`, which may be a fraction. The product's lot must be set.
 void read_multiplier(YamlSection& section, ProductDefined& product);
 
-// perContract and fraction.
+// Reads perContract and fraction.
 MarginTerms read_margin(YamlSection section);
 
-// multiplier, currency, baseCurrency, margin, contract, borrowRate and isin. The product's lot must be set.
+// Reads multiplier, currency, baseCurrency, margin, contract, borrowRate and isin. The product's lot must be set.
 void read_product_terms(YamlSection& section, ProductDefined& product);
 
-// The key `currencies` of `top`.
+// Reads the top-level key `currencies`.
 CurrencySettings read_currencies(YamlSection& top);
 
 // Call it once all products are read. It checks their references to each other, clears a currency that is the account's, and
@@ -39,25 +39,25 @@ CurrencySettings read_currencies(YamlSection& top);
 void link_products(const YamlSection& top, std::string_view key, const std::string& account_currency,
                    const CurrencySettings& currencies, std::vector<ProductDefined>& products);
 
-// timeZone, rateAgeMsMax, valuationAgeMsMax, awaitPostings and chargesTo.
+// Reads timeZone, rateAgeMsMax, valuationAgeMsMax, awaitPostings and chargesTo.
 void read_accounting_keys(YamlSection& section, AccountConfigured& account);
 
-// The key `interest` of `top`: a list with one item per currency.
+// Reads the top-level key `interest`, a list with one item per currency.
 void read_interest(YamlSection& top, AccountConfigured& account);
 
-// perUnit, perOrderMin and perOrderShareMax.
+// Reads perUnit, perOrderMin and perOrderShareMax.
 void read_commission(YamlSection& section, VenueConfigured& venue);
 
-// The key `fees` of `top`. Empty if it is missing.
+// Reads the top-level key `fees`. The result is empty if the key is missing.
 std::vector<FeeTerms> read_fees(YamlSection& top);
 
-// The section `protection`, as a command without a key. `by` is required unless it has a default.
+// Reads the section `protection` as a command without an idempotency key. `by` is required unless `default_by` is set.
 SetInstructions read_protection(YamlSection& top, OperatorId default_by = {});
 
-// The key `transfers` of `top`.
+// Reads the top-level key `transfers`.
 std::optional<TransferPolicy> read_transfer_policy(YamlSection& top);
 
-// FeeTerms::period_months of "month", "quarter", "half-year", "year" or "manual", and back.
+// Convert between FeeTerms::period_months and "month", "quarter", "half-year", "year" or "manual".
 std::optional<std::int64_t> fee_period_named(std::string_view name);
 std::string fee_period_name(std::int64_t months);
 

@@ -8,8 +8,8 @@
 
 namespace tally {
 
-// Returns freshness.price in nanoseconds. Of a range such as 5-15s, it returns the upper end. Throws ProfileError if the value is
-// not a duration, or if a feed delays its bars for at least that long.
+// Returns freshness.price in nanoseconds. For a range such as 5-15s, it returns the upper end. Throws ProfileError if the value
+// is not a duration, or if a feed delays its bars for at least that long.
 std::int64_t read_price_freshness(YamlSection fluss, const std::vector<FeedSetting>& feeds);
 
 }  // namespace tally

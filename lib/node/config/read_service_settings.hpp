@@ -1,4 +1,4 @@
-// Reader of the profile's `service` section, and the places that a node derives from it.
+// Reader of the profile's `service` section, and the paths and addresses that a node derives from it.
 #pragma once
 
 #include "node/config/data_directory.hpp"
@@ -6,8 +6,8 @@
 
 namespace tally {
 
-// Reads the section, if there is one, after the clock, the venue and the feeds. If tallyd runs the broker process, the venue's
-// address is one on which nothing listens, until locate_service() replaces it.
+// Reads the section if it exists. Call it after reading the clock, the venue and the feeds. If tallyd runs the broker process,
+// the venue's address is a placeholder until locate_service() replaces it.
 void read_service_settings(YamlSection& top, Profile& profile);
 
 // The files that tallyd keeps for an account's child processes. They are local, and no backup needs them.

@@ -80,7 +80,7 @@ void change_yaml_leaves(YamlLeaves& leaves, const YamlChange& change) {
   if (!change.after) {
     const std::string item = path.size() > 1 ? path[path.size() - 2] : "";
     const bool is_name = path.back() == "product" || path.back() == "file" || path.back() == "feed";
-    if (is_name && is_yaml_item(item)) path.pop_back();  // an item goes with its name
+    if (is_name && is_yaml_item(item)) path.pop_back();  // removing the identifying key removes the whole list item
     std::erase_if(leaves, is_below);
   } else if (same != leaves.end()) {
     same->second = *change.after;

@@ -31,7 +31,7 @@ FeatureDefinition definition_of(const YAML::Node& root, const std::string& file)
   return definition;
 }
 
-// By a path such as "values.z60" or "columns[0]"; where the end of it is not there, what would hold it.
+// Returns the node at a path such as "values.z60" or "columns[0]", or its nearest ancestor if it does not exist.
 YAML::Node node_at(const YAML::Node& root, std::string_view path) {
   YAML::Node node;
   node.reset(root);
@@ -51,7 +51,7 @@ YAML::Node node_at(const YAML::Node& root, std::string_view path) {
   return node;
 }
 
-std::string told(const Mistake& mistake, const YAML::Node& root, const std::string& text, const std::string& file) {
+std::string feature_error_line(const Mistake& mistake, const YAML::Node& root, const std::string& text, const std::string& file) {
   const YAML::Node node = node_at(root, mistake.place);
   std::size_t begin = 0;
   for (int line = 0; line < node.Mark().line; ++line) begin = text.find('\n', begin) + 1;
@@ -69,7 +69,8 @@ advice::FeatureSetPtr load_features(const std::string& text, const std::string& 
     return advice::FeatureSet::compile(definition_of(root, file));
   } catch (const strategy::Mistakes& mistakes) {
     std::string lines;
-    for (const Mistake& mistake : mistakes.found) lines += (lines.empty() ? "" : "\n") + told(mistake, root, text, file);
+    for (const Mistake& mistake : mistakes.found)
+      lines += (lines.empty() ? "" : "\n") + feature_error_line(mistake, root, text, file);
     throw ProfileError(lines);
   }
 }

@@ -1,4 +1,4 @@
-// A feature file, YAML or JSON (docs/reference/models.md): read and compiled, and every mistake told with its place in the file.
+// Loading and compiling of a feature file in YAML or JSON (docs/reference/models.md).
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// Throws ProfileError, a line for each mistake. `file` is only for messages.
+// Throws ProfileError with one line per error, including its position. `file` is used only in messages.
 advice::FeatureSetPtr load_features(const std::string& text, const std::string& file);
 advice::FeatureSetPtr load_feature_file(const std::string& file);
 

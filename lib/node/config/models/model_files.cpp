@@ -9,10 +9,10 @@
 namespace tally {
 namespace {
 
-constexpr std::string_view ending = ".model";
+constexpr std::string_view model_file_extension = ".model";
 
 std::filesystem::path file_of(const std::filesystem::path& directory, const ModelHash& hash) {
-  return directory / (std::string(hash.text()) + std::string(ending));
+  return directory / (std::string(hash.text()) + std::string(model_file_extension));
 }
 
 ModelHash hash_of(std::string_view bytes) { return ModelHash(to_hex(sha256(std::as_bytes(std::span(bytes))))); }
@@ -42,12 +42,13 @@ ModelHash keep_model(const std::filesystem::path& directory, const std::string& 
   return hash;
 }
 
-std::vector<ModelHash> models_like(const std::filesystem::path& directory, std::string_view beginning) {
+std::vector<ModelHash> models_like(const std::filesystem::path& directory, std::string_view prefix) {
   std::vector<ModelHash> found;
   std::error_code missing;
   for (const auto& entry : std::filesystem::directory_iterator(directory, missing)) {
     const std::string name = entry.path().filename().string();
-    if (name.size() == ModelHash::length_max + ending.size() && name.ends_with(ending) && name.starts_with(beginning))
+    if (name.size() == ModelHash::length_max + model_file_extension.size() && name.ends_with(model_file_extension) &&
+        name.starts_with(prefix))
       found.emplace_back(std::string_view(name).substr(0, ModelHash::length_max));
   }
   std::sort(found.begin(), found.end());

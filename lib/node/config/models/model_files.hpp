@@ -1,4 +1,4 @@
-// Models on disk: DIRECTORY/<sha256>.model, named by what they hold, so that a file is whole or is not that model.
+// Content-addressed storage of models as DIRECTORY/<sha256>.model. The hash reveals a truncated or corrupt file.
 #pragma once
 
 #include <filesystem>
@@ -9,15 +9,15 @@
 
 namespace tally {
 
-inline constexpr const char* models_directory = "models";  // from where a program is started
+inline constexpr const char* models_directory = "models";  // relative to the working directory
 
-// Null where there is no such file. Throws advice::ModelError where it holds something else than its name says, or no model.
+// Returns null if there is no such file. Throws advice::ModelError if the content does not match the hash or is not a model.
 advice::ModelPtr load_model(const std::filesystem::path& directory, const ModelHash& hash);
 
-// Writes a model file and returns its name. One that is there already is left as it is.
+// Writes a model file and returns its hash. An existing file is left unchanged.
 ModelHash keep_model(const std::filesystem::path& directory, const std::string& bytes);
 
-// All whose name begins with `beginning`, by name: what people type is a few characters.
-std::vector<ModelHash> models_like(const std::filesystem::path& directory, std::string_view beginning);
+// Returns the stored hashes that start with `prefix`, sorted. This lets users abbreviate a hash.
+std::vector<ModelHash> models_like(const std::filesystem::path& directory, std::string_view prefix);
 
 }  // namespace tally
