@@ -10,7 +10,7 @@ namespace {
 
 using CauseMatch = CauseCheck::Match;
 
-// None if any subject may be affected.
+// Returns the subjects for which the alert's cause is still present, or nullopt if any subject may be affected.
 std::optional<std::vector<std::string>> affected_subjects(std::string_view rule, const HostedHealth& hosted,
                                                           const std::vector<HealthProblem>& node_problems,
                                                           const std::vector<AlertCause>& causes) {

@@ -5,7 +5,7 @@
 
 namespace tally {
 
-inline constexpr std::size_t rows_per_code_max = 20;  // of the problems, and of the tasks
+inline constexpr std::size_t rows_per_code_max = 20;  // applies separately to problems and to tasks
 
 // The cause of this rule's alerts has ended, except for the listed subjects.
 struct EndedCause {
@@ -26,7 +26,7 @@ bool is_cause_absent(const HostedHealth& hosted, std::string_view rule, std::str
 // Whether the cause of this alert is listed as a problem or a task.
 bool is_cause_listed(const HostedHealth& hosted, std::string_view rule, std::string_view subject);
 
-// The account's tasks. That of an alert states whether its cause has ended.
+// Returns the account's operator tasks. If a task is an alert whose cause has ended, its text mentions that.
 std::vector<HealthProblem> tasks_of(const NodeHealth& health, const AccountHealth& account);
 
 }  // namespace tally

@@ -11,7 +11,7 @@ namespace fs = std::filesystem;
 
 fs::path sum_of(const fs::path& file) { return file.parent_path() / ("." + file.filename().string() + ".sum"); }
 
-// "SHA-256 TIME\n", the time as the file system counts it.
+// A checksum file contains "SHA-256 TIME\n". TIME is the modification time in ticks of the file system's clock.
 std::string hash_in(const std::string& text) { return to_hex(sha256(std::as_bytes(std::span(text)))); }
 std::string time_of(const fs::path& file) {
   return ' ' + std::to_string(fs::last_write_time(file).time_since_epoch().count()) + '\n';

@@ -36,7 +36,7 @@ EntryQuotes::Known EntryQuotes::known(ProductId product) const {
 // In a closed market, a request only shows whether the broker has quotes.
 bool EntryQuotes::needs_request(ProductId product, std::span<const MarketClosure> closures, Time now) const {
   const Time replied_at = known(product).replied_at;
-  const bool has_quoted = known(product).reply.status == QueryStatus::ok;  // a refusal may have ended
+  const bool has_quoted = known(product).reply.status == QueryStatus::ok;  // after a refusal, keep retrying
   if (has_quoted && !closures.empty() && is_closed(closures.back(), now)) return false;
   return now < replied_at || now - replied_at >= entry_quote_shared_ns;
 }

@@ -1,4 +1,4 @@
-// The broker's newest quotes and fee rates, by which entries are capped. Any thread may call the functions.
+// A cache of the broker's latest quotes and fee rates, which are used to cap the size of entry orders. Thread-safe.
 #pragma once
 
 #include <map>
@@ -15,7 +15,7 @@ class EntryQuotes {
   void take(const HoursReply& reply);
   void take(ProductId product, const QuoteReply& reply, Time now);
 
-  // In these two, `closures` are the product's, in ascending order.
+  // `closures` lists the product's market closures in ascending order.
   bool needs_request(ProductId product, std::span<const MarketClosure> closures, Time now) const;
   BrokerQuote quote(ProductId product, std::span<const MarketClosure> closures, Time now) const;
 

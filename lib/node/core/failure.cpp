@@ -12,13 +12,13 @@ namespace {
 
 namespace json = boost::json;
 
-// The numbers that travel. They were exit codes once and are the same still, so that programs of any version understand.
+// The error numbers sent between processes. They match the original exit codes, and must stay fixed for older releases.
 struct FailureNumber {
   enum : int { failed = 1, bad_request, denied, refused, not_found, damaged, unreachable };
 };
 
 constexpr std::string_view kind_unknown = "unknown", kind_again = "again";
-constexpr std::string_view boundary_code_prefix = "IMPOSSIBLE_";  // of all rules in market/boundary/possible.hpp
+constexpr std::string_view boundary_code_prefix = "IMPOSSIBLE_";  // shared by all rules in market/boundary/possible.hpp
 
 template <class T>
 bool is_a(const std::exception& error) {
@@ -33,17 +33,17 @@ int number_of(const std::exception& error) {
   if (is_a<Damaged>(error) || is_a<JournalDamaged>(error)) return FailureNumber::damaged;
   if (is_a<Unreachable>(error)) return FailureNumber::unreachable;
   if (is_a<Failure>(error) || is_a<JournalError>(error)) return FailureNumber::failed;
-  return FailureNumber::bad_request;  // what a request held was no name, no number, no message
+  return FailureNumber::bad_request;  // other exceptions come from parsing the request
 }
 
-// Nodes of before there was "kind" said it in the first word.
-std::string_view kind_in(const json::object& answer, std::string_view error) {
-  if (const json::value* kind = answer.if_contains("kind"); kind && kind->is_string()) return kind->get_string();
+// Older nodes send no "kind", so it is derived from the first word of the error.
+std::string_view kind_in(const json::object& response, std::string_view error) {
+  if (const json::value* kind = response.if_contains("kind"); kind && kind->is_string()) return kind->get_string();
   if (error.starts_with("UNKNOWN")) return kind_unknown;
   return error.starts_with(text_of(Code::NO_LEADER)) || error.starts_with("BUSY") ? kind_again : "";
 }
 
-std::string without_first_word(const std::string& error) {  // which OutcomeUnknown says itself
+std::string without_first_word(const std::string& error) {  // OutcomeUnknown adds the prefix again
   constexpr std::string_view word = "UNKNOWN: ";
   return error.starts_with(word) ? error.substr(word.size()) : "the command may or may not have been recorded";
 }
@@ -75,19 +75,19 @@ json::object failure_json(const std::exception& error) {
   return response;
 }
 
-void throw_if_failed(const json::object& answer) {
-  if (const json::value* ok = answer.if_contains("ok"); ok && ok->as_bool()) return;
-  const std::string error(answer.at("error").as_string());
-  const std::string_view kind = kind_in(answer, error);
+void throw_if_failed(const json::object& response) {
+  if (const json::value* ok = response.if_contains("ok"); ok && ok->as_bool()) return;
+  const std::string error(response.at("error").as_string());
+  const std::string_view kind = kind_in(response, error);
   if (kind == kind_unknown) throw OutcomeUnknown(without_first_word(error));
   if (kind == kind_again) throw TryAgain(error);
-  switch (answer.at("code").to_number<int>()) {
+  switch (response.at("code").to_number<int>()) {
     case FailureNumber::bad_request:
       throw BadRequest(error);
     case FailureNumber::denied:
       throw Denied(error);
     case FailureNumber::refused:
-      throw Refused(error, refusal_code_in(answer, error));
+      throw Refused(error, refusal_code_in(response, error));
     case FailureNumber::not_found:
       throw NotFound(error);
     case FailureNumber::damaged:

@@ -1,6 +1,6 @@
-// Why something that was asked of a node did not happen. Whoever asked tells the types apart; what() is for people.
+// The exceptions for failed requests to a node. Callers distinguish them by type, and what() is the message for the user.
 //
-// Between processes a type travels as a number beside the text (see failure_json): older and newer programs know the same ones.
+// Between processes, the type is sent as a number beside the text (see failure_json). The numbers are the same in all releases.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -13,13 +13,13 @@ namespace tally {
 
 struct Outcome;
 
-struct Failure : std::runtime_error {  // it could not be done
+struct Failure : std::runtime_error {  // the base class, also used for general errors
   using std::runtime_error::runtime_error;
 };
-struct BadRequest : Failure {  // malformed, or nothing that this node knows
+struct BadRequest : Failure {  // the request is malformed or unsupported
   using Failure::Failure;
 };
-struct Denied : Failure {  // understood, and against a rule
+struct Denied : Failure {  // the request is well-formed, but violates a rule
   using Failure::Failure;
 };
 struct Refused : Failure {  // refused on arrival: nothing was recorded
@@ -28,19 +28,19 @@ struct Refused : Failure {  // refused on arrival: nothing was recorded
 
   std::string code;  // as Outcome::code
 };
-struct TryAgain : Refused {  // refused for the moment only
+struct TryAgain : Refused {  // a temporary refusal
   using Refused::Refused;
 };
 struct NotFound : Failure {
   using Failure::Failure;
 };
-struct Damaged : Failure {  // what is stored is not what was written
+struct Damaged : Failure {  // stored data is corrupt
   using Failure::Failure;
 };
-struct Unreachable : Failure {  // whoever holds it does not answer, or went away before it did
+struct Unreachable : Failure {  // the other process does not respond, or the connection was lost
   using Failure::Failure;
 };
-struct OutcomeUnknown : Failure {  // it may have been done or not; what has a key can be asked again
+struct OutcomeUnknown : Failure {  // the request may have succeeded; a retry with its idempotency key is safe
   explicit OutcomeUnknown(const std::string& why) : Failure("UNKNOWN: " + why) {}
 };
 
@@ -52,12 +52,13 @@ inline constexpr std::string_view refusal_code_key = "refusal_code";
 // The code of a peer's refusal. If the peer sent none, it is recovered from `text`, the refusal's sentence.
 std::string refusal_code_in(const boost::json::object& response, std::string_view text);
 
-// What an account said of an input that it has not recorded, or may not have.
+// Throws OutcomeUnknown, TryAgain or Refused unless the account has confirmed that it recorded the input.
 void throw_if_not_recorded(const Outcome& outcome);
 
-// {"error": "...", "code": 4, "kind": "again", "ok": false}; what is no Failure and no error of the journal is a bad request's.
+// Serializes an error as {"error": "...", "code": 4, "kind": "again", "ok": false}. An exception that is neither a Failure nor a
+// journal error counts as a BadRequest.
 boost::json::object failure_json(const std::exception& error);
-// Throws what `answer` says, unless it says "ok": true.
-void throw_if_failed(const boost::json::object& answer);
+// Throws the failure that the response describes, unless it has "ok": true.
+void throw_if_failed(const boost::json::object& response);
 
 }  // namespace tally

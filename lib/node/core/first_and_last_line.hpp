@@ -1,4 +1,4 @@
-// A text of several lines, shortened to one. The output of a failed strategy program ends with the cause and its place.
+// Shortens a multi-line text to one line. The last line is kept because a failed strategy program prints its error there.
 #pragma once
 
 #include <string>

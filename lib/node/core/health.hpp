@@ -14,7 +14,7 @@
 
 namespace tally {
 
-// Data counts as current for this long after a node last knew that it had every committed entry. It exceeds an election.
+// A node's data counts as current for this long after it last had every committed entry. This is longer than an election.
 inline constexpr std::int64_t current_age_ms_max = 2'000;
 
 inline constexpr std::size_t mismatches_listed_max = 20;
@@ -28,10 +28,10 @@ struct HealthProblem {
   std::string text{};      // for operators
   std::string subject{};   // a node, a strategy, a product or an order; empty: the account
   std::int64_t since = 0;
-  std::string remedy{};                      // if it is empty, problems_of() takes it from the row
+  std::string remedy{};                      // if empty, problems_of() fills in the code's default
   std::uint32_t more = 0;                    // further tasks of this code that are not listed
   bool is_alert = false;                     // a task that ends when the alert is acknowledged
-  std::vector<std::string> subscriptions{};  // the first ones that have missed an entry
+  std::vector<std::string> subscriptions{};  // the first few subscriptions that missed an entry
   std::vector<std::string> commands{};       // only in `tally status`; see remedy_commands()
 
   bool is_critical() const { return severity == "critical"; }
@@ -40,7 +40,7 @@ struct HealthProblem {
 };
 BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy, more, is_alert, subscriptions, commands))
 
-// A problem or a task, with the severity of its row or with another.
+// Creates a problem or an operator task. The first overload uses the code's default severity.
 HealthProblem problem_of(ProblemCode code, std::string text, std::string subject = {}, std::string remedy = {});
 HealthProblem problem_of(ProblemCode code, Severity severity, std::string text, std::string subject = {},
                          std::string remedy = {});
@@ -50,7 +50,7 @@ constexpr Severity critical_if(bool is_critical) { return is_critical ? Severity
 struct AlertCause {
   std::string rule{};
   std::string subject{};
-  std::int64_t since = 0;  // on the account's clock. An earlier alert had another cause
+  std::int64_t since = 0;  // on the account's clock; earlier alerts had a different cause
 };
 BOOST_DESCRIBE_STRUCT(AlertCause, (), (rule, subject, since))
 
@@ -129,9 +129,9 @@ struct HostedHealth {
   std::vector<HealthProblem> tasks{};       // wait for an operator, but do not prevent trading
   std::int64_t alerts_checked_through = 0;  // the time of the newest alert that this check knew, on the account's clock
   std::vector<AlertCause> alert_causes{};
-  std::vector<std::string> instructions{};  // the standing ones, as sentences
+  std::vector<std::string> instructions{};  // the standing instructions, as sentences
   std::vector<StopHealth> stops{};          // only if a source has a stop instruction; the least protected first
-  std::uint32_t more_stops = 0;             // that are not listed
+  std::uint32_t more_stops = 0;             // the number of stops that are not listed
 };
 BOOST_DESCRIBE_STRUCT(HostedHealth, (),
                       (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
@@ -150,7 +150,7 @@ struct AccountHealth {
   std::string leader{};         // the node that runs the account; empty if there is none
   std::string leader_detail{};  // why there is none
   std::int64_t leader_lost_at = 0;
-  std::int64_t age_ms = -1;  // since this node last knew that it had every committed entry; -1: not since it started
+  std::int64_t age_ms = -1;  // time since this node last knew it had every committed entry; -1: not since it started
   HostedHealth hosted{};
   std::vector<ReplicaHealth> replicas{};
 
@@ -188,7 +188,7 @@ struct WorkerHealth {
   std::string detail{};
   std::uint64_t restarts = 0;
   std::uint64_t mailbox = 0;
-  std::string consequence{};  // while it is failing or silent
+  std::string consequence{};  // the impact while it is failing or silent
   bool critical = false;
 };
 BOOST_DESCRIBE_STRUCT(WorkerHealth, (), (node, process, account, name, state, detail, restarts, mailbox, consequence, critical))
@@ -197,8 +197,8 @@ BOOST_DESCRIBE_STRUCT(WorkerHealth, (), (node, process, account, name, state, de
 struct DeliveryHealth {
   std::string node{};
   std::string account{};
-  std::string destination{};  // empty: all, because the notifier is silent
-  std::string failure{};      // empty: none is known
+  std::string destination{};  // empty means all destinations, when the notifier does not respond
+  std::string failure{};      // empty if no failure is known
 };
 BOOST_DESCRIBE_STRUCT(DeliveryHealth, (), (node, account, destination, failure))
 
@@ -207,11 +207,11 @@ struct NodeHealth {
   std::string cluster{};  // empty on a standalone node
   std::vector<ClusterNodeRow> nodes{};
   std::vector<AccountHealth> accounts{};
-  std::vector<HealthProblem> problems{};  // that nodes report about themselves; the subject is the node
+  std::vector<HealthProblem> problems{};  // reported by nodes about themselves; the subject is the node
   std::vector<ProcessHealth> processes{};
   std::vector<WorkerHealth> workers{};
   std::vector<DeliveryHealth> deliveries{};
-  std::vector<HealthProblem> tasks{};  // that nodes report; the subject is the account
+  std::vector<HealthProblem> tasks{};  // reported by nodes; the subject is the account
 
   const AccountHealth* find(std::string_view account) const;
 };

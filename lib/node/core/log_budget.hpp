@@ -1,4 +1,4 @@
-// A bound on the log lines that another program can cause: a burst, and then one line per interval. Any thread may call.
+// A rate limit for the log lines that an adapter can cause. It allows a burst, and then one line per interval. Thread-safe.
 #pragma once
 
 #include <spdlog/spdlog.h>
@@ -34,7 +34,7 @@ class LogBudget {
   std::uint64_t omitted_ = 0;
 };
 
-// One for the process, so that a restart of the adapter does not renew it.
+// The budget is per process, so that restarting the adapter does not reset it.
 inline LogBudget& adapter_log_budget() {
   static LogBudget budget;
   return budget;

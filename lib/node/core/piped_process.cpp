@@ -137,7 +137,7 @@ void PipedProcess::await_output(const Wakeup& wakeup, std::chrono::milliseconds 
 }
 
 PipeResponse PipedProcess::pump(std::string_view input, std::chrono::milliseconds timeout, bool until_exit) {
-  constexpr int poll_ms = 20;  // the exit of a child whose own children keep its pipes open wakes no poll
+  constexpr int poll_ms = 20;  // poll() misses a child's exit if its own children keep the pipes open
   constexpr std::chrono::milliseconds timeout_after_stop{200};
   const auto began = std::chrono::steady_clock::now();
   auto& [in, out, errors] = *streams_;

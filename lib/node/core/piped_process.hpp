@@ -23,7 +23,7 @@ struct PipedOptions {
   std::optional<std::vector<std::string>> environment{};  // NAME=VALUE; inherited if unset
   std::size_t output_bytes_max = std::size_t{1} << 20;    // per call
   int death_signal = 0;                                   // as in ChildOptions
-  std::stop_token stop{};                                 // makes a call that is still waiting after a moment time out
+  std::stop_token stop{};                                 // a stop request makes a waiting call time out quickly
   std::function<void()> beat{};                           // called while a call waits
 };
 

@@ -39,7 +39,7 @@ std::string completed_command(std::string command, const RemedyOptions& options)
   return command;
 }
 
-// The start and the length of each command, without its backticks. The last one comes first, so each can be replaced.
+// Returns the start and length of each command, without backticks. They are in reverse order, so replacing one moves no other.
 std::vector<std::pair<std::size_t, std::size_t>> quoted_commands(std::string_view text) {
   std::vector<std::pair<std::size_t, std::size_t>> found;
   for (std::size_t at = text.find(quoted_command_start); at != std::string_view::npos;) {

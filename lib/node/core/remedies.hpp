@@ -7,10 +7,10 @@
 
 namespace tally {
 
-// The remedy of the code's row. Empty if the check writes it.
+// Returns the default remedy for a problem code. It is empty if the health check supplies its own.
 std::string remedy_for(std::string_view code, std::string_view subject);
 
-// The options that a reader needs in order to run a command. Empty ones are left out.
+// The command-line options that the operator needs to run a suggested command. Empty ones are omitted.
 struct RemedyOptions {
   std::string data{};
   std::string account{};
@@ -20,13 +20,13 @@ struct RemedyOptions {
 
 // Adds the options to each `tally ...` in the text.
 std::string with_options(std::string text, const RemedyOptions& options);
-// The same for a remedy. Commands that run on a particular node do not get the reader's data directory.
+// Like with_options(), but omits --data if the commands must run on a particular node.
 std::string completed_remedy(std::string_view code, std::string remedy, RemedyOptions options);
-// For a node that reports its own problem: adds its data directory if the commands have to run there.
+// Adds the reporting node's data directory if the commands must run on that node.
 std::string with_own_directory(std::string_view code, std::string remedy, const std::string& data);
 
-// The commands of a remedy that end its problem, as alternatives. Those that only show something are left out, and so are those
-// that need a step or a fact from outside.
+// Returns the alternative commands in a remedy that fix its problem. It omits read-only commands, and those that need a manual
+// step or more information.
 std::vector<std::string> remedy_commands(std::string_view remedy);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// An account whose journal, as a cluster node has it, may lack entries that other nodes have committed.
+// A warning that this node's copy of an account's journal may lack entries that other nodes have committed.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace tally {
 
 struct StaleRead {
   std::string account;
-  std::optional<std::int64_t> as_of_ns;  // wall-clock time up to which the node has everything; none if it has no entry
+  std::optional<std::int64_t> as_of_ns;  // wall-clock time up to which the copy is complete; unset if it is empty
   bool node_running = false;
 };
 

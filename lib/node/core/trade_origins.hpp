@@ -13,7 +13,7 @@ struct TradeOrigins {
   bool simulated = false;                    // a fill, cross or assigned drift at a simulated venue
   bool real = false;                         // the same at a real broker
   bool newest_is_simulated = false;
-  // From before the first VenueConnected. Only the fills of the simulated exchange can be recognized there.
+  // Trades from before the first VenueConnected. Among those, only fills of the simulated exchange can be classified.
   bool unclassified_fills = false;  // came from a broker adapter, which may have used a test network
   bool unclassified_crosses = false;
   VenuePermissionsReported permissions;  // the newest

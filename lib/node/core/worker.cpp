@@ -1,4 +1,5 @@
-// The only file that knows that a worker is a CAF actor. One supervisor thread per process runs the timers and counts silence.
+// Worker, implemented as a CAF actor. No other file depends on that. One supervisor thread per process runs the timers and
+// measures how long each worker has been silent (without a heartbeat).
 #include "node/core/worker.hpp"
 
 #include <pthread.h>
@@ -33,7 +34,8 @@ constexpr SupervisionPolicy policy;
 constexpr std::chrono::seconds injected_silence_limit{1};
 constexpr std::chrono::milliseconds fault_read_interval{100};
 constexpr std::uint32_t relapses_max = 5;
-constexpr int computing_allowance = 20;  // times the silence limit, so that a long replay causes no endless restarts
+// A busy worker's silence limit is this many times longer, so a long replay is not restarted forever.
+constexpr int computing_allowance = 20;
 constexpr int computing_stop_seconds_max = 45, stop_seconds_max = 15, silent_stop_seconds_max = 3;
 
 class Supervisor;
@@ -184,7 +186,7 @@ struct Worker::Body {
     }
   }
 
-  // A thread that only polls uses far less than 2 % of a core.
+  // A thread counts as computing if it uses more than 2 % of a core. One that only polls uses far less.
   void count_silence(Clock::duration elapsed) {
     timespec spec{};
     ::clock_gettime(cpu_clock, &spec);
@@ -243,7 +245,7 @@ struct Worker::Body {
   Clock::duration cpu_used{};
   bool computes = false;
   std::uint32_t step_failures = 0, task_failures = 0;  // in a row
-  std::uint32_t relapses = 0;                          // a step that drops each request that throws never fails twice in a row
+  std::uint32_t relapses = 0;  // recent failures after a success; catches a step that fails often, but never twice in a row
   std::uint64_t restarts = 0;
   std::string last_failure;
   Clock::time_point failed_at;
@@ -274,7 +276,7 @@ class Supervisor {
  private:
   struct Configuration : caf::actor_system_config {
     Configuration() {
-      set("scheduler.policy", caf::atom("sharing"));  // work stealing polls
+      set("scheduler.policy", caf::atom("sharing"));  // the work-stealing policy would poll while idle
       set("scheduler.max-threads", std::size_t{1});
     }
   };
@@ -309,7 +311,7 @@ class Supervisor {
         if (body->claims_turn()) ready.push_back(body->actor);
         all.next_round = std::min(all.next_round, body->due);
       }
-      lock.unlock();  // or else each of them would wake twice
+      lock.unlock();  // otherwise each woken worker would immediately block on the mutex
       for (const caf::actor& actor : std::exchange(ready, {})) caf::anon_send(actor, Turn::value);
       lock.lock();
       if (const Clock::time_point next = all.next_round; !ending_) all.timers_changed.wait_until(lock, next);
@@ -456,7 +458,7 @@ std::vector<WorkerHealth> worker_statuses() {
   return statuses;
 }
 
-// The remedy names the worker, because it identifies the problem for its single alert.
+// The remedy includes the worker's name, because alerts are deduplicated by their remedy.
 std::optional<HealthProblem> problem_of_worker(const WorkerHealth& worker) {
   const bool is_silent = worker.state == "silent";
   if (!is_silent && worker.state != "failing") return std::nullopt;

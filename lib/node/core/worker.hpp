@@ -27,7 +27,7 @@ struct WorkerOptions {
   std::function<void()> restart{};
   // The worker is silent if a step or task runs this long without beat(). Time in which the process is suspended does not count.
   std::chrono::milliseconds silence_limit{30'000};
-  // Completes "..., so " in the alert, such as "daily fees are not charged".
+  // The impact of a failure, as a clause for the alert, such as "daily fees are not charged".
   std::string consequence{};
   bool critical = false;  // whether trading depends on it
 };
@@ -41,11 +41,11 @@ class Worker {
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
 
-  // At most once. Tasks that were posted earlier run now. Does nothing after a stop.
+  // Call it at most once. Tasks that were posted earlier run now. Does nothing after a stop.
   void start(WorkerOptions options);
   void request_stop();
-  // Waits for the running step or task, and drops the queued ones. Not for the worker's own thread. A thread cannot be killed,
-  // so if it stays silent, tallyd restarts or exits instead of waiting forever (worker_supervision.hpp).
+  // Waits for the running step or task, and drops the queued ones. Do not call it on the worker's own thread. A thread cannot be
+  // killed, so if it stays silent, tallyd restarts or exits instead of waiting forever (worker_supervision.hpp).
   void stop();
   bool stopping() const;
   std::stop_token stop_token() const;
@@ -53,7 +53,7 @@ class Worker {
   // These never block, and may be called under any lock.
   void wake();                                      // requests that arrive before the step begins count as one
   void wake_after(std::chrono::nanoseconds delay);  // the earliest request counts, and the next step cancels it
-  void post(std::function<void()> task);            // in order. A task that throws is not repeated
+  void post(std::function<void()> task);            // tasks run in order; one that throws is not retried
   void beat();                                      // reports progress within a long step
   std::function<void()> waker() const;              // calls wake(), and may outlive the worker
 

@@ -1,4 +1,4 @@
-// The faults that a rehearsal injects into workers. Internal.
+// Fault injection into workers, for rehearsals (test runs on a shifted clock). Internal.
 //
 // They are listed in the file "$TALLY_CLOCK_FILE.faults", which only a process on a shifted clock reads, so they cannot reach a
 // real account. Each line is `crash NAME`, `hang NAME` or `deadlock NAME`, optionally followed by a process id. A name that ends
