@@ -52,7 +52,7 @@ void add_halts(const RiskState& risk, AccountCondition& condition) {
   for (const auto& [scope, halt] : risk.scoped_halts) condition.problems.push_back(halt_problem(scope, halt, false));
 }
 
-// Lists up to rows_per_code_max subjects of a rule, which then stand for all.
+// Lists up to rows_per_code_max subjects per rule. A full list means that any subject may be affected.
 std::vector<AlertCause> present_alert_causes(ShardReading& reading, Symbol account, const TradeAttempts& attempts) {
   std::vector<AlertCause> causes;
   std::map<Code, std::size_t> counts;
@@ -60,7 +60,7 @@ std::vector<AlertCause> present_alert_causes(ShardReading& reading, Symbol accou
     if (++counts[rule] <= rows_per_code_max) causes.push_back({std::string(text_of(rule)), std::string(subject), since.ns});
   };
   RiskState risk = reading.state<RiskAuthority>(account);
-  risk.violated.clear();  // it hides the violations that were reported today
+  risk.violated.clear();  // otherwise violations_of() would skip those already reported today
   for (const Violation& violation : violations_of(risk))
     if (!violation.halts) causes.push_back({std::string(violation.rule), ""});
   for (const auto& [product, state] : risk.products)
@@ -117,7 +117,7 @@ void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& 
 AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
                                         StatusFold& fold) {
   ShardReading reading(journal, account);
-  fold.advance(journal, account);  // afterwards, so that it knows every intent of the reading
+  fold.advance(journal, account);  // after `reading` is created, so that the fold covers all its intents
   AccountCondition condition{reading.state<RiskAuthority>(account).limits.mark_age_ms_max};
   condition.followed = read_followed_sources(reading);
   std::set<ProductId> held;

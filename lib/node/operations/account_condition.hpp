@@ -17,9 +17,9 @@ namespace tally {
 
 struct AccountCondition {
   std::int64_t mark_age_ms_max = 0;
-  std::set<ProductId> traded{};                // with an active subscription or a position
+  std::set<ProductId> traded{};                // products with an active subscription or a position
   std::set<ProductId> ended{};                 // expired, delisted or taken over
-  std::set<SignalSourceId> holding_sources{};  // whose subscriptions have a position
+  std::set<SignalSourceId> holding_sources{};  // sources whose subscriptions have a position
   std::map<ProductId, std::string> blocked{};  // held products for which the broker takes no orders, with the reason
   bool reconciling = false;                    // after a start or a reconnect
   std::vector<HealthProblem> problems{};
@@ -31,11 +31,12 @@ struct AccountCondition {
   std::vector<HealthProblem> tasks{};
   std::vector<AlertCause> alert_causes{};
   std::vector<PositionGap> gaps{};
-  ProtectionView protection{};  // its positions only if a source has a stop instruction
+  ProtectionView protection{};  // lists positions only if a source has a stop instruction
   Money minimum_unit = one_cent;
-  std::set<ProductId> guarded{};                          // a watched stop or the close-out depends on their prices
-  std::set<ProductId> loss_limited{};                     // held by a subscription with a loss limit
-  std::map<ProductId, std::string> exits_needing_node{};  // if the market is closed, with the reason
+  std::set<ProductId> guarded{};       // products whose prices trigger a node-monitored stop or the close-out
+  std::set<ProductId> loss_limited{};  // held by a subscription with a loss limit
+  // Products whose exit needs a running node when their market next opens, with the reason.
+  std::map<ProductId, std::string> exits_needing_node{};
   std::vector<CrossedPosition> crossed{};
   std::vector<OpenResize> resizes{};
 };

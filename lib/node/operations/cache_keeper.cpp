@@ -25,9 +25,9 @@
 namespace tally {
 namespace {
 
-constexpr Offset report_cache_every = 8'192;           // entries and bars
-constexpr std::size_t reported_investors_max = 1'000;  // the charts of more would take too much of the node's memory
-constexpr std::uint64_t eager_cache_steps = 20;        // after a start or a burst, because the node may be catching up
+constexpr Offset report_cache_every = 8'192;           // the number of new entries and bars between updates
+constexpr std::size_t reported_investors_max = 1'000;  // with more investors, the charts would use too much memory
+constexpr std::uint64_t eager_cache_steps = 20;        // fast steps after a start or a burst, while the node may be catching up
 
 struct CacheKeeperStopped : std::exception {};
 
@@ -61,7 +61,8 @@ CacheKeeper::CacheKeeper(std::shared_ptr<const Journal> journal, Update update)
 }
 
 void CacheKeeper::start(std::chrono::seconds interval) {
-  for (const Symbol shard : journal_->shards()) progress_[shard].checked = journal_->committed(shard);  // when it was opened
+  // Verified when it was opened.
+  for (const Symbol shard : journal_->shards()) progress_[shard].checked = journal_->committed(shard);
   worker_.start({.name = "caches",
                  .step = [this] { step(); },
                  .interval = interval,
@@ -96,7 +97,7 @@ void CacheKeeper::step() {
   }
 }
 
-// Otherwise the next opening would verify everything that this run has written.
+// Verifies new entries in the background. Otherwise the next start would have to verify everything that this run has written.
 void CacheKeeper::extend_checked_part(const Journal& journal, Symbol shard, Progress& progress) const {
   const auto* on_disk = dynamic_cast<const RocksDbJournal*>(journal_.get());
   if (!on_disk) return;

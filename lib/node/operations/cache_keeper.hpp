@@ -1,5 +1,5 @@
-// The worker that keeps a journal's caches near its end, on the leader and on standbys alike. A start, a takeover or a booking
-// then reads only the newest entries. No result depends on it.
+// The worker that keeps a journal's caches up to date, on the leader and on standbys. A start, a failover or a booking then reads
+// only the newest entries. It affects only speed, never results.
 #pragma once
 
 #include <map>
@@ -26,7 +26,7 @@ class CacheKeeper {
   struct Progress {
     Offset checked = 0;
     Offset folded = 0;
-    Offset reported = 0;  // entries and bars
+    Offset reported = 0;  // entries plus bars at the last update of the reports
   };
 
   void start(std::chrono::seconds interval);

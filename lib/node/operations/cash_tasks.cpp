@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t named_suspects_max = 3;
 constexpr int deposit_working_days = 5;
-constexpr Int128 transfer_per_likely_fee = 10;  // this only selects the wording of a remedy
+constexpr Int128 transfer_per_likely_fee = 10;  // a likely bank fee is at most 1/10 of the transfer; affects only wording
 
 struct CashView {
   const TreasuryState& treasury;
@@ -50,7 +50,7 @@ bool is_overdue(const CashView& cash, Time recorded) {
   return cash.now >= recorded;
 }
 
-// The transfer that may have cost the bank fee by which the balance falls short. Null unless exactly one has moved.
+// Returns the transfer whose bank fee may explain a low balance. Null unless exactly one transfer has been posted.
 const PendingTransfer* transfer_with_fee(const CashView& cash) {
   std::vector<const PendingTransfer*> moved;
   for (const PendingTransfer& transfer : cash.range.pending)
@@ -75,7 +75,8 @@ std::string fee_remedy(const CashView& cash, const PendingTransfer& transfer) {
               : "");
 }
 
-// An undo also takes back the interest and the fees, but needs the money to be free.
+// Returns the command that reverses a deposit. `undo` is preferred because it also reverses interest and fees, but it requires
+// the money to be uninvested.
 std::string deposit_reversal(const CashView& cash, std::uint64_t transfer, const std::string& reason = "did not arrive") {
   for (const auto& [serial, booking] : std::views::reverse(cash.treasury.bookings.kept))
     if (booking.transfer == transfer && !check_booking_reversal(cash.treasury, booking.id))
@@ -91,7 +92,7 @@ std::string unclear_text(const CashView& cash) {
                      : "");
 }
 
-// Income may have been reversed since it was booked as a payout.
+// Advises against sending a payout that is no longer covered, for example because income was reversed after it was booked.
 std::string sending_remedy(const CashView& cash, const Transfer& payout) {
   const TreasuryState& treasury = cash.treasury;
   const auto index = treasury.account_index.find(payout.investor);
@@ -105,7 +106,7 @@ std::string sending_remedy(const CashView& cash, const Transfer& payout) {
   return "Order the payment at your broker, unless you already have. Then " + sent;
 }
 
-// `compared` is the transfer in the last comparison, or null.
+// `compared` is this transfer's row in the last cash reconciliation, or null.
 void add_transfer_task(const CashView& cash, const Transfer& transfer, const PendingTransfer* compared,
                        const PendingTransfer* with_fee, TaskList& tasks) {
   const std::string number = std::to_string(transfer.number), name = "Transfer " + number + ", " + transfer_text(transfer);
@@ -151,7 +152,7 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   tasks.add(Code::TRANSFER_OPEN, number, std::move(text), std::move(remedy));
 }
 
-// Only the operator knows whose money it is, if there are several investors.
+// Returns the only investor's name. With several investors, it returns a placeholder for the operator to fill in.
 std::string sole_investor(const TreasuryState& treasury) {
   std::vector<InvestorId> present;
   for (const InvestorAccount& account : treasury.accounts)
@@ -238,7 +239,7 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
     if (std::string specific = transfer_remedy(cash, drift); !specific.empty()) return specific;
     if (!cash.range.confirmed.empty())
       remedy.insert(0, "If the broker does not show a transfer that you have confirmed, wait for it, and assign nothing. ");
-    if (!cash.range.pending.empty())  // one may have moved before it was recorded
+    if (!cash.range.pending.empty())  // a transfer may have been posted before it was recorded
       remedy.insert(0, "First confirm each pending transfer that the broker shows. ");
     remedy += is_outflow
                   ? ", and an unrecorded withdrawal with " + dated_withdrawal(cash, investor, drift.amount, drift)
@@ -338,7 +339,7 @@ std::set<InvestorId> owners_of_reversed_deposits(const CashView& cash) {
 void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, const CashView& cash, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
   const std::set<InvestorId> reversed = owners_of_reversed_deposits(cash);
-  for (const bool is_large : {true, false})  // so that the limit on rows hides no warning
+  for (const bool is_large : {true, false})  // large ones first, so that the row limit hides no warning
     for (InvestorIndex index = 0; index < treasury.accounts.size(); ++index) {
       const InvestorAccount& books = treasury.accounts[index];
       const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
@@ -371,7 +372,8 @@ void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& t
     add_plan_overdraft_tasks(reading, account, cash, tasks);
   std::map<std::uint64_t, const PendingTransfer*> compared;
   for (const PendingTransfer& transfer : cash.range.pending) compared[transfer.number] = &transfer;
-  const PendingTransfer* with_fee = missing_cash(treasury) == Money{} ? transfer_with_fee(cash) : nullptr;  // in one task only
+  // Only one task mentions the fee.
+  const PendingTransfer* with_fee = missing_cash(treasury) == Money{} ? transfer_with_fee(cash) : nullptr;
   for (const auto& [number, transfer] : cash.transfers.open) add_transfer_task(cash, transfer, compared[number], with_fee, tasks);
 }
 

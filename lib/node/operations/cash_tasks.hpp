@@ -12,7 +12,7 @@ namespace tally {
 
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks);
 
-// Fees overdraw an investor's free cash too, but only a little.
+// Whether the overdraft exceeds 1 % of the investor's equity. Smaller ones are normal after fees.
 bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, Money overdraft);
 
 }  // namespace tally

@@ -1,7 +1,7 @@
 // The holidays and sessions that a strategy's `calendar` declares, for a market whose broker reports no hours.
 //
-// A calendar does not filter bars, so the market may trade outside its sessions. It therefore explains only a pause that begins
-// at the end of a session, or that the previous weeks had too.
+// A calendar does not filter bars, so the market may trade outside its sessions. A gap in the bars therefore counts as expected
+// only if it begins at the end of a session, or if it also occurred in previous weeks.
 #pragma once
 
 #include "market/market_data/market_hours.hpp"

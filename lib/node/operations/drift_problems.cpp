@@ -13,14 +13,14 @@
 namespace tally {
 namespace {
 
-// A placeholder if only the operator can tell for whom the trade was made.
+// Returns the option of `tally drift resolve` that names the owners. It has a placeholder if they cannot be inferred.
 std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   std::vector<Symbol> followers;
-  std::vector<Symbol> matches;  // whose whole position or last exit has the size of the drift
+  std::vector<Symbol> matches;  // subscriptions whose whole position or last exit equals the drift
   std::set<SignalSourceId> holding_sources;
   Quantity net;
   bool one_is_flat = false;
-  bool may_repeat_exit = false;  // an order that filled after its grace time is no trade of the remaining holders
+  bool may_repeat_exit = false;  // the drift may be a late duplicate exit, which is not the remaining holders' trade
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     const bool holds = state.position != Quantity{} && abs(state.position) >= state.lot;
     const Quantity last_exit = !holds && state.intent ? state.intent->close : Quantity{};
@@ -39,7 +39,7 @@ std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   return "--assign " + std::string(matches.size() == 1 ? matches.front().text() : "SUBSCRIPTION");
 }
 
-// It names a ratio only if the position and the last price jump agree on one.
+// Returns the command that books a stock split. It includes a ratio only if the position and the last price jump imply the same.
 std::string split_command(const TreasuryState& treasury, ProductId product, const NettingBook::State& book) {
   constexpr std::int64_t ratio_max = 100;
   constexpr Ratio price_tolerance = Ratio::from_units(1'250'000'000);
@@ -56,7 +56,7 @@ std::string split_command(const TreasuryState& treasury, ProductId product, cons
   return ratios.size() == 1 ? fmt::format("tally fact split {} {}", product.text(), ratios.front()) : "tally fact split --help";
 }
 
-// Nothing is known to have been sold, so the command that would book a sale lacks its price.
+// The remedy for a drift without a reported trade. The assignment command therefore has a placeholder for the price.
 std::string untraded_drift_remedy(const std::string& split, const std::string& assignment) {
   return fmt::format(
       "The broker has reported no such trade, so check its statement. Book a split with `{}`. Move a transfer back. Only if it "

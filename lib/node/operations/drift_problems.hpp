@@ -1,11 +1,11 @@
-// The position breaks and the exits that they hold back, each with the command that assigns the break.
+// Status problems for position drifts (reconciliation breaks) and the exits they block, each with a command that resolves it.
 #pragma once
 
 #include "node/operations/account_condition.hpp"
 
 namespace tally {
 
-// Removes the held exits from `condition`'s failed ones, so that no remedy advises a second sale by hand.
+// Also removes the blocked exits from `condition.failed_exits`, so that no remedy advises a second, manual sale.
 void add_drift_problems(ShardReading& reading, Symbol account, Time now, AccountCondition& condition);
 
 }  // namespace tally

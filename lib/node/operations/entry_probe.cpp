@@ -16,7 +16,7 @@ struct ProbeDenial {
   std::string reason{};
 };
 
-// Null if there is none. These need no price.
+// Returns a reason that blocks every entry regardless of prices, or null.
 const char* obstacle_to_all_entries(const RiskState& risk, const FollowedSources& followed) {
   const RiskLimits& limits = risk.limits;
   if (limits.position_max == Quantity{} || limits.order_quantity_max == Quantity{} || limits.order_notional_max == Money{} ||
@@ -32,7 +32,7 @@ const char* obstacle_to_all_entries(const RiskState& risk, const FollowedSources
 
 std::optional<ProbeDenial> first_probe_denial(const BatchCase& entry) {
   for (const OpeningRule& rule : opening_rules()) {
-    // The status has other checks for the rest, or they depend on when the entry comes.
+    // Other rules are covered by separate status checks, or depend on the time of the entry.
     if (const RefusalKind kind = row_of_code(rule.id).refusal.kind; kind != RefusalKind::limit && kind != RefusalKind::terms)
       continue;
     if ((rule.broken(entry) & entry.openings()).any()) return ProbeDenial{rule.id, rule.reason(entry)};
@@ -64,7 +64,7 @@ std::optional<ProbeDenial> probe_smallest_entry(RiskState& risk, const MarketVie
   }
 }
 
-// Whether no exit, deposit or switch would lift the denial.
+// Whether only a higher limit would lift the denial, as opposed to an exit, a deposit or switching a strategy on.
 bool needs_higher_limit(const ProbeDenial& denial, const RiskState& risk) {
   if (denial.rule == Code::STRATEGY_OFF || denial.rule == Code::LEVERAGE_EXCEEDED) return false;
   if (denial.rule == Code::ORDER_NOTIONAL_EXCEEDED && order_limit(risk) != risk.limits.order_notional_max) return false;

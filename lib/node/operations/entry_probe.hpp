@@ -1,5 +1,5 @@
-// Whether the risk limits leave room for any entry. The risk authority's own rules check the smallest order of each followed
-// source and product, so the status has no copy of them.
+// A health check for whether the risk limits leave room for any entry. It runs the risk authority's own rules on the smallest
+// order of each followed source and product, so the rules are not duplicated here.
 #pragma once
 
 #include "node/core/market_view.hpp"

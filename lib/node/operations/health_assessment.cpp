@@ -19,7 +19,7 @@ std::int64_t live_bar_length(const BarProgress& progress) {
   }
 }
 
-// Before its first bar, a product is treated as if it had received the last one before the start.
+// Returns the product's last bar. If none has arrived yet, it assumes the last bar that closed before the node started.
 LastBar expected_bars(const HealthObservations& seen, ProductId product, std::int64_t default_length_ns = 0) {
   if (const LastBar last = seen.market.last_bar(product); last.length_ns > 0) return last;
   const std::int64_t live = live_bar_length(seen.bars), length = live > 0 ? live : default_length_ns;
@@ -32,7 +32,8 @@ std::vector<MarketClosure> expected_closures(const HealthObservations& seen, Pro
 }
 
 bool is_bar_overdue(const HealthObservations& seen, ProductId product, const LastBar& last, std::int64_t grace_ns) {
-  const bool follows_local_days = last.length_ns >= ns_per_day && last.closed_at.ns % ns_per_day != 0;  // one has 25 hours
+  // A local day has 25 hours when daylight saving time ends.
+  const bool follows_local_days = last.length_ns >= ns_per_day && last.closed_at.ns % ns_per_day != 0;
   return is_bar_due(last, seen.now + -(grace_ns + (follows_local_days ? ns_per_day / 24 : 0)), expected_closures(seen, product));
 }
 
@@ -67,7 +68,8 @@ std::string missing_bars_text(const HealthObservations& seen, const StrategyProg
   constexpr std::int64_t bar_ahead_ns_max = 15 * ns_per_s;
   for (const StrategyProgress::Product& role : strategy.products) {
     const LastBar last = expected_bars(seen, role.product, role.bar_ns);
-    if (!seen.bars.interval.empty() && last.closed_at - seen.now > bar_ahead_ns_max)  // the broker process accepted it earlier
+    // The broker process accepted this bar before a clock correction.
+    if (!seen.bars.interval.empty() && last.closed_at - seen.now > bar_ahead_ns_max)
       return "the last bar of " + std::string(role.product.text()) + " is dated " + iso_time(last.closed_at) +
              ", in the future, so newer bars are ignored until then. Check the clocks of the broker and this machine";
     if (!seen.account.ended.contains(role.product) && is_bar_overdue(seen, role.product, last, stalled_after_ns))
@@ -185,7 +187,7 @@ bool needs_exchange_rate(const HealthObservations& seen, const ProductDefined& p
          !seen.account.ended.contains(product.product);
 }
 
-// A rate's age is taken at the product's last price, so a closed market and the wait for a bar are no problem.
+// A rate's age is measured at the product's last price, so a closed market or the wait for a bar does not make it stale.
 void add_rate_problems(const HealthObservations& seen, HostedHealth& health) {
   std::set<std::string> reported;
   for (const ProductDefined& product : seen.products) {
@@ -218,7 +220,7 @@ void mark_blocked_watches(const AccountCondition& account, HostedHealth& health)
   }
 }
 
-// If bars drive the clock, prices can be late only because the bars of other products have moved it on.
+// When replayed bars drive the clock, a price can be stale only because other products' bars have advanced the clock.
 bool plays_only_other_products(const HealthObservations& seen) {
   const auto is_left_behind = [&](const auto& follower) { return has_stale_price(seen, follower.first.second); };
   const auto is_current = [&](const MarkCaptured& mark) { return mark.at >= seen.now; };

@@ -1,8 +1,8 @@
 // The rules that turn observations of a running account into its health. They do no I/O.
 //
-// If there is no problem, a stop-loss would fire: bars arrive, every strategy evaluates them, and an exit can reach the broker.
-// Every subscription also holds the position that it wants, or has had less than five minutes to get it.
-// A closed market is no problem, and neither is the wait for a bar that has not closed yet.
+// A healthy account can execute a stop-loss: bars arrive, every strategy evaluates them, and an exit can reach the broker. Every
+// subscription also holds its target position, or has had less than five minutes to reach it. A closed market is not a problem,
+// and neither is the wait for a bar that has not closed yet.
 #pragma once
 
 #include <span>
@@ -22,20 +22,20 @@ struct HealthObservations {
   std::vector<StrategyProgress> strategies{};
   bool live_clock = false;                            // otherwise the bars drive the clock, and cannot be late
   bool knows_hours = false;                           // the venue reports when its markets are closed
-  std::map<ProductId, MarketClosure> usual_pauses{};  // under way, in markets without hours
+  std::map<ProductId, MarketClosure> usual_pauses{};  // current recurring pauses of markets without reported hours
   Time started_at{};
   Time now{};
   std::vector<HealthProblem> idle_subscriptions{};
-  std::set<SignalSourceId> former_strategies{};  // that once ran on the account, and were renamed or removed
+  std::set<SignalSourceId> former_strategies{};  // strategies that were renamed or removed
   std::string venue{};
   std::optional<bool> simulated{};  // none: the account has never connected
   std::span<const ProductDefined> products{};
   std::int64_t rate_age_ms_max = default_rate_age_ms_max;
   std::set<ProductId> hidden_sessions{};  // markets that open at an unknown time within each bar
-  std::set<ProductId> unquoted{};         // an exit depends on their quotes, which fail
+  std::set<ProductId> unquoted{};         // products whose quotes fail although an exit depends on them
 };
 
-// Leaves out the times since which each problem has lasted.
+// The problems in the result have no start times (`since`) yet.
 HostedHealth assess_health(const HealthObservations& seen);
 
 // The products whose price is an exchange rate that is missing or will soon be stale. An entry would request their quotes, so

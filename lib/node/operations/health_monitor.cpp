@@ -18,10 +18,10 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds health_check_interval{500}, quiet_health_check_interval{1'000};
-constexpr std::int64_t sleep_ns_min = 30 * ns_per_s;  // a longer pause between two checks is a sleep
+constexpr std::int64_t sleep_ns_min = 30 * ns_per_s;  // a longer pause between two checks means that the machine slept
 constexpr int refresh_pause_factor = 30;              // reading the account's state takes about 3 % of a core at most
 
-// A strategy is behind for a moment whenever a bar arrives. That is no catch-up, and must not fail the status.
+// A strategy lags briefly whenever a bar arrives. Progress is sampled repeatedly, so that this is not reported as a catch-up.
 std::vector<StrategyProgress> lasting_progress(const StrategyRunner& runner) {
   constexpr int samples_max = 15;
   constexpr std::chrono::milliseconds sample_interval{20};
@@ -74,11 +74,11 @@ void HealthMonitor::step() {
   HostedHealth health = assessed_;
   try {
     health = assessed_ = check(worker_.stop_token());
-  } catch (const std::exception& error) {  // it has an alert of its own, and the known problems must still be tracked
+  } catch (const std::exception& error) {  // report it as a problem, and keep tracking the known ones
     health.problems.push_back(problem_of(
         Code::STATUS_UNKNOWN, std::string("The health check failed, so the status may be out of date: ") + error.what()));
   }
-  // An approval restarts the broker process.
+  // Approving live trading restarts the broker process.
   if (health_.mode == "dry_run" && health.mode != "dry_run") tracker_.note_start(began);
   health.checked_at = began.ns;
   for (AlertTriggered& alert : tracker_.update(health, began)) record(std::move(alert));
@@ -175,7 +175,7 @@ void HealthMonitor::check_tokens(const HealthObservations& seen, HostedHealth& h
   for (AlertTriggered& alert : found.alerts) record(std::move(alert));
 }
 
-// Their loss limits have no other prices.
+// Quotes are the only prices against which these products' loss limits can be checked.
 void HealthMonitor::quote_products_without_bars() {
   std::vector<ProductId> products;
   for (const ProductId product : condition_.traded)

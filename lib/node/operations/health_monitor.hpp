@@ -46,7 +46,7 @@ class HealthMonitor {
 
   // The rest belongs to the worker.
   HostedHealth health_;    // as last published
-  HostedHealth assessed_;  // by the last check that succeeded
+  HostedHealth assessed_;  // the result of the last successful check
   Time checked_at_ = wall_clock();
   BrokerProbe probe_;
   UsualPauses pauses_;

@@ -8,7 +8,7 @@
 namespace tally {
 namespace {
 
-// A plan deals with a whole deposit, although it may leave its cash weight. Anything else takes from the newest deposits.
+// A plan step uses up its whole deposit, even if the plan keeps part of it in cash. Other uses take the newest deposits first.
 void use_idle_deposits(std::vector<IdleDeposit>& deposits, const IdempotencyKey& cause, Money amount) {
   if (is_plan_step(cause)) return void(std::erase_if(deposits, [&](const IdleDeposit& one) { return one.step == cause; }));
   for (; !deposits.empty() && amount >= deposits.back().amount; deposits.pop_back()) amount -= deposits.back().amount;

@@ -12,7 +12,7 @@ struct IdleDeposit {
   IdempotencyKey key;
   Money amount;
   bool is_top_up = false;  // the investor had a subscription already
-  IdempotencyKey step{};   // of the plan that was to invest it
+  IdempotencyKey step{};   // the key of the plan step that should invest it
 };
 BOOST_DESCRIBE_STRUCT(IdleDeposit, (), (key, amount, is_top_up, step))
 

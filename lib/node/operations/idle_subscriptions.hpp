@@ -13,14 +13,14 @@ namespace tally {
 class ShardReading;
 
 struct FollowedSources {
-  std::map<std::pair<SignalSourceId, ProductId>, SubscriptionId> followers{};  // one of the active ones
-  std::set<ProductId> unheeded{};                                              // a source that nobody follows is invested there
-  std::map<SignalSourceId, std::vector<SubscriptionId>> holders{};             // the subscriptions that have a position
+  std::map<std::pair<SignalSourceId, ProductId>, SubscriptionId> followers{};  // one active subscription for each pair
+  std::set<ProductId> unheeded{};                                   // products signalled by a source without subscribers
+  std::map<SignalSourceId, std::vector<SubscriptionId>> holders{};  // the subscriptions that have a position
 };
 
 FollowedSources read_followed_sources(ShardReading& reading);
 
-// A silent source may be an outside one that has not started yet. It is a problem only if another source could have been meant.
+// A source without signals may be an external one that has not started yet. It is reported only if its name looks mistyped.
 std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& followed, const HeardSources& heard,
                                                       const std::vector<StrategyProgress>& strategies);
 

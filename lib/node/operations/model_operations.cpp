@@ -32,17 +32,17 @@ ModelMode mode_at(const json::object& request) {
   throw BadRequest("'to' must be off, shadow or live");
 }
 
-ModelRequest wish_of(const json::object& request) {
-  ModelRequest wish;
-  wish.model = text_at(request, "model");
-  if (wish.model.empty()) throw BadRequest("the model name must not be empty");
-  static_cast<void>(Symbol(wish.model));  // of the characters that names have
-  wish.key = IdempotencyKey(text_at(request, "key"));
-  wish.by = OperatorId(text_at(request, "by"));
-  if (wish.by.empty()) throw BadRequest("'by' must name the operator who makes this change");
-  if (request.contains("reason")) wish.reason = text_at(request, "reason");
-  if (wish.reason.size() > 1'000) throw BadRequest("TEXT_TOO_LONG: reason is longer than 1000 bytes");
-  return wish;
+ModelRequest model_request_in(const json::object& request) {
+  ModelRequest parsed;
+  parsed.model = text_at(request, "model");
+  if (parsed.model.empty()) throw BadRequest("the model name must not be empty");
+  static_cast<void>(Symbol(parsed.model));  // throws if the name has invalid characters
+  parsed.key = IdempotencyKey(text_at(request, "key"));
+  parsed.by = OperatorId(text_at(request, "by"));
+  if (parsed.by.empty()) throw BadRequest("'by' must name the operator who makes this change");
+  if (request.contains("reason")) parsed.reason = text_at(request, "reason");
+  if (parsed.reason.size() > 1'000) throw BadRequest("TEXT_TOO_LONG: reason is longer than 1000 bytes");
+  return parsed;
 }
 
 }  // namespace
@@ -51,23 +51,23 @@ void add_model_operations(ControlServer::Operations& operations, AccountNode& no
   using Change = StrategyRunner::ModelChange;
   operations["models"] = [&node](const json::object&) { return models(node); };
   operations["model_adopt"] = [&node](const json::object& request) {
-    ModelRequest wish = wish_of(request);
-    wish.hash = text_at(request, "hash");
-    wish.mode = mode_at(request);
-    if (wish.mode == ModelMode::off)
+    ModelRequest parsed = model_request_in(request);
+    parsed.hash = text_at(request, "hash");
+    parsed.mode = mode_at(request);
+    if (parsed.mode == ModelMode::off)
       throw BadRequest(
           "a model must be deployed in shadow mode (its advice is only recorded) or live mode (its advice filters signals)");
-    advised_strategies(node).change_model(Change::adopt, wish);
+    advised_strategies(node).change_model(Change::adopt, parsed);
     return models(node);
   };
   operations["model_switch"] = [&node](const json::object& request) {
-    ModelRequest wish = wish_of(request);
-    wish.mode = mode_at(request);
-    advised_strategies(node).change_model(Change::switch_over, wish);
+    ModelRequest parsed = model_request_in(request);
+    parsed.mode = mode_at(request);
+    advised_strategies(node).change_model(Change::switch_over, parsed);
     return models(node);
   };
   operations["model_rollback"] = [&node](const json::object& request) {
-    advised_strategies(node).change_model(Change::roll_back, wish_of(request));
+    advised_strategies(node).change_model(Change::roll_back, model_request_in(request));
     return models(node);
   };
 }

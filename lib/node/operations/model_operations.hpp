@@ -1,4 +1,4 @@
-// What may be asked of the models that advise an account's strategies: models, model_adopt, model_switch, model_rollback.
+// The control operations for the models that filter an account's signals: models, model_adopt, model_switch, model_rollback.
 #pragma once
 
 #include "node/core/control/control_server.hpp"

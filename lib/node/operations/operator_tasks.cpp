@@ -45,7 +45,8 @@ void add_reserve_task(const std::string& investor, const std::string& text, Task
                 "`.");
 }
 
-// A share of an uncovered reserve moves with the others' equity. A smaller payout waits for it, or each price would cause one.
+// Adds the tasks for leavers (investors who are closing or closed). A leaver's share of an uncovered reserve varies with the
+// other investors' equity. A payout smaller than that share is postponed, because otherwise every price change would cause one.
 void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorSolvency>& solvency, TaskList& tasks) {
   if (treasury.leavers.empty()) return;
   const auto shown = [&](Money amount) { return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency; };

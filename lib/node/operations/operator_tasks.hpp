@@ -1,5 +1,5 @@
-// Everything that waits for an operator without preventing trading. A routine task, such as an approval, has the severity info.
-// Each task concerns one subject. At most rows_per_code_max of one code are listed, and the last of them counts the others.
+// Operator tasks: items that need attention but do not prevent trading. A routine task, such as an approval, has severity info.
+// Each task concerns one subject. At most rows_per_code_max tasks per code are listed, and the last one counts the omitted ones.
 #pragma once
 
 #include "node/core/health.hpp"
@@ -20,7 +20,8 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health);
 // The changes to users that wait for a second operator at wall time `now`.
 void add_user_tasks(UserLog& users, Time now, HostedHealth& health);
 
-// The period that contains `open_since`, if it has ended. It is as long as `last_closed`, or a month if that is empty.
+// Adds a task to close the period that contains `open_since`, if it has ended. The period is as long as `last_closed`, or a month
+// if that is empty.
 void add_period_task(const std::string& last_closed, Time open_since, const std::string& time_zone, Time now,
                      HostedHealth& health);
 

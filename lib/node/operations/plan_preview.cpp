@@ -23,7 +23,8 @@ namespace {
 constexpr std::int64_t previewed_delay_max_ns = 5 * ns_per_s;  // a longer retry waits for something outside the preview
 constexpr std::size_t previewed_deadlines_max = 100'000;
 
-// Hosts copies of the entities that weight and size, and stands in for the netting books and the broker.
+// A dry run of a plan command. It runs copies of the entities that allocate capital and size positions, and simulates the netting
+// books and the broker.
 class PlanTrial {
  public:
   PlanTrial(ShardReading& reading, Symbol account, std::span<const MarkCaptured> marks, Time now)
@@ -114,7 +115,7 @@ class PlanTrial {
       late_rounds_[ProductId(deadline.target.key)].push_back(deadline);
   }
 
-  // If many subscriptions wait in a product, even a purchase's first round is delayed.
+  // Runs the delayed sizing rounds of requested purchases now. If many subscriptions wait, even a first round is delayed.
   void advance_first_rounds() {
     for (const ProductId product : std::exchange(requested_, {}))
       for (const Deadline& round : std::exchange(late_rounds_[product], {})) deadlines_.insert({now_, round.target, round.name});
@@ -283,7 +284,7 @@ class PlanTrial {
   std::map<EntityRef, std::unique_ptr<AnyCell>> cells_;
   std::set<Deadline> deadlines_;
   std::map<ProductId, std::vector<Deadline>> late_rounds_;
-  std::set<ProductId> requested_;  // for purchase, by the present input
+  std::set<ProductId> requested_;  // products for which the current input has requested a purchase
   std::set<InvestorId> investors_;
   std::set<SubscriptionId> resized_;
   std::map<ProductId, std::vector<IntentCreated>> intents_;      // not filled yet

@@ -1,4 +1,4 @@
-// The trades that a first deposit or a rebalance would cause. Nothing is recorded, and the reading is not changed.
+// A preview of the trades that a first deposit or a rebalance would cause. Nothing is recorded, and `reading` is not changed.
 //
 // The account's own entities decide on copies of their states. Every intent is filled at once at the mark, as if the deposit
 // were posted, the markets were open and nothing were halted. Risk limits are checked only when the real orders are made.
@@ -20,11 +20,11 @@ struct PreviewedTrade {
   Quantity quantity;
   Price price;
   Money value;
-  Quantity position;  // afterwards
+  Quantity position;  // the position after the trade
 };
 BOOST_DESCRIBE_STRUCT(PreviewedTrade, (), (investor, subscription, product, quantity, price, value, position))
 
-// The net of one product's reductions, or of its entries, which come later.
+// One product's net order. Reductions and entries are netted separately, and the entries come later.
 struct PreviewedOrder {
   ProductId product;
   Quantity quantity{};
@@ -38,7 +38,7 @@ struct PlanPreview {
   std::vector<PreviewedOrder> orders{};
   std::optional<Money> estimated_cost{};  // none: unknown. Set by preview_plan_command() of answers/plan_answers.hpp
   Money fees_paid{};                      // the manager's fees that were due
-  std::vector<InvestorId> left_out{};     // their withdrawal is under way
+  std::vector<InvestorId> left_out{};     // investors skipped because of a pending withdrawal
   std::vector<std::string> notes{};       // sentences on delays, and on parts that do not trade
 };
 BOOST_DESCRIBE_STRUCT(PlanPreview, (), (plan, trades, orders, estimated_cost, fees_paid, left_out, notes))

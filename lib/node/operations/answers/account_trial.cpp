@@ -57,7 +57,7 @@ std::vector<std::string> drift_bearer_lines(const CommandAnswer& answer) {
   return lines;
 }
 
-void question_drift_price(const ResolveDrift& command, const TreasuryState& books, std::vector<std::string>& notes) {
+void warn_of_implausible_drift_price(const ResolveDrift& command, const TreasuryState& books, std::vector<std::string>& notes) {
   const auto drift = books.drifts.find(command.drift);
   if (!command.price || drift == books.drifts.end()) return;
   const auto market = books.markets.find(drift->second.product);
@@ -93,16 +93,17 @@ CommandAnswer AccountTrial::run(Message command) {
                            .unrecorded = unrecorded_,
                            .entities = &reading_};
   std::vector<ProductDefined> products;
-  if (std::holds_alternative<ResolveDrift>(command)) {  // its shares are whole lots
+  if (std::holds_alternative<ResolveDrift>(command)) {  // admission needs the lot sizes to allocate the drift
     for (const auto& [product, held] : reading_.state<Treasury>(opened_.account).markets) products.push_back(held.terms);
     context.products = products;
   }
   if (const auto refusal = admit(command, context)) throw Denied("would be refused " + refusal->text);
   CommandAnswer answer{{}, {}, std::move(context.notes)};
   if (const auto* assignment = std::get_if<ResolveDrift>(&command))
-    question_drift_price(*assignment, reading_.state<Treasury>(opened_.account), answer.notes);
+    warn_of_implausible_drift_price(*assignment, reading_.state<Treasury>(opened_.account), answer.notes);
   std::vector<Message> input;
-  if (unrecorded_.empty()) market_.capture(command, input);  // once, because a split converts the prices that are known
+  // Only once, because a previewed stock split converts the stored prices.
+  if (unrecorded_.empty()) market_.capture(command, input);
   input.push_back(std::move(command));
   for (const Entry& entry : reading_.try_out(std::move(input), now_)) {
     unrecorded_.push_back(entry);

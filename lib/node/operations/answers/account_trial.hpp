@@ -1,4 +1,4 @@
-// A copy of an account in memory, on which facts and reversals are previewed. Nothing is recorded.
+// An in-memory copy of an account for dry runs, such as previews of corporate actions and reversals. Nothing is recorded.
 #pragma once
 
 #include "node/account/access/node_access.hpp"
@@ -11,7 +11,7 @@ class AccountTrial {
  public:
   explicit AccountTrial(const Where& where);
 
-  // Each command sees the result of the earlier ones. The answer's notes question an implausible fact.
+  // Each command sees the result of the earlier ones. The notes in the result warn about implausible values.
   CommandAnswer run(Message command);
 
   ShardReading& reading() { return reading_; }
@@ -31,7 +31,7 @@ class AccountTrial {
 
 struct BookingPreview {
   std::vector<std::string> lines{};      // the result, as the command would report it
-  std::vector<std::string> questions{};  // signs of a typing error
+  std::vector<std::string> questions{};  // warnings about likely typing errors
 };
 BOOST_DESCRIBE_STRUCT(BookingPreview, (), (lines, questions))
 

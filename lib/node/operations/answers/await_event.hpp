@@ -1,4 +1,4 @@
-// Waiting for an event that follows a command's own cascade.
+// Polling of the journal for an event that comes later than a command's immediate results.
 #pragma once
 
 #include <chrono>

@@ -23,7 +23,7 @@
 namespace tally {
 namespace {
 
-// [from, to], until `visit` says that it has seen enough.
+// Visits the entries in [from, to]. Stops early if `visit` returns false.
 template <class Visit>
 void for_each_shared(const Journal& journal, Symbol account, Offset from, Offset to, Visit visit) {
   while (from <= to) {
@@ -40,8 +40,8 @@ void for_each_shared(const Journal& journal, Symbol account, Offset from, Offset
   }
 }
 
-bool any_event(const std::vector<EntryPtr>& cascade, const auto& is_one) {
-  return std::ranges::any_of(cascade, [&](const EntryPtr& entry) { return std::ranges::any_of(entry->events, is_one); });
+bool any_event(const std::vector<EntryPtr>& cascade, const auto& predicate) {
+  return std::ranges::any_of(cascade, [&](const EntryPtr& entry) { return std::ranges::any_of(entry->events, predicate); });
 }
 template <class M>
 bool is_a(const Event& event) {
@@ -59,12 +59,12 @@ EntryPtr without(const Entry& entry, const auto& others) {
   return rest;
 }
 
-// What was decided of somebody's money under the key of `message` once the answer had been given, of each entry only that: a
-// withdrawal is paid when it is collected, and what waits for a stopped entity is booked when that goes on.
-void add_what_followed(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, const Message& message,
-                       Offset before) {
+// Appends the later events that have the same investor and idempotency key as `message`, without the other events of their
+// entries. A withdrawal is paid only once its cash is collected, and a command for a stopped entity is booked when that resumes.
+void append_later_events(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, const Message& message,
+                         Offset before) {
   if (!whose_money(message)) return;
-  const auto fact = [](const Message& body) { return idempotency_key(body).substr(row_of(body).name.size()); };
+  const auto key_without_type = [](const Message& body) { return idempotency_key(body).substr(row_of(body).name.size()); };
   const IdempotencyKey key = key_of(message);
   const auto other = [&](const Event& event) {
     const auto* cancelled = std::get_if<WithdrawalCancelled>(&event.body);
@@ -72,86 +72,87 @@ void add_what_followed(std::vector<EntryPtr>& answer, const Journal& journal, Sy
     const auto* updated = std::get_if<TransferUpdated>(&event.body);
     if (updated && updated->transfer.key == key && updated->investor == whose_money(message)) return false;
     return event.stream.kind == EntityKind::none || key_of(event.body) != key ||
-           row_of(event.body).about.key != row_of(message).about.key || fact(event.body) != fact(message);
+           row_of(event.body).about.key != row_of(message).about.key || key_without_type(event.body) != key_without_type(message);
   };
   for_each_shared(journal, account, answer.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
     if (!std::ranges::all_of(entry->events, other)) answer.push_back(without(*entry, other));
   });
 }
 
-// Nobody waits any more for an entity that went on since.
-void forget_who_went_on(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, Offset before) {
+// Removes the EntityStopped events of entities that have since resumed.
+void drop_resumed_entities(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, Offset before) {
   if (!any_event(answer, is_a<EntityStopped>)) return;
   std::set<EntityRef> resumed;
   for_each_shared(journal, account, answer.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
     for (const Event& event : entry->events)
-      if (const auto* goes_on = std::get_if<EntityResumed>(&event.body)) resumed.insert(goes_on->entity);
+      if (const auto* resumption = std::get_if<EntityResumed>(&event.body)) resumed.insert(resumption->entity);
   });
-  const auto went_on = [&](const Event& event) {
+  const auto has_resumed = [&](const Event& event) {
     const auto* stopped = std::get_if<EntityStopped>(&event.body);
     return stopped && resumed.contains(stopped->entity);
   };
   for (EntryPtr& entry : answer)
-    if (std::ranges::any_of(entry->events, went_on)) entry = without(*entry, went_on);
+    if (std::ranges::any_of(entry->events, has_resumed)) entry = without(*entry, has_resumed);
 }
 
-// What was decided when `message` came for the first time, and since; nothing where it never did. The newest entries are asked
-// first: most retries follow soon.
-std::vector<EntryPtr> first_answer(const Journal& journal, Symbol account, const Message& message, Offset before) {
-  constexpr Offset piece = 256;
+// Returns the entries that the first submission of `message` caused (its cascade), and their later results. The list is empty if
+// the message is new. The search runs backwards, because most retries follow soon.
+std::vector<EntryPtr> original_result_entries(const Journal& journal, Symbol account, const Message& message, Offset before) {
+  constexpr Offset chunk_entries = 256;
   const std::string key = idempotency_key(message);
-  const auto asks = [&](const Event& event) {
+  const auto is_same_command = [&](const Event& event) {
     if (event.body.index() != message.index() || idempotency_key(event.body) != key) return false;
     if (const auto* withdrawal = std::get_if<WithdrawFunds>(&event.body)) return !is_left_unattended(*withdrawal);
-    const auto* signal = std::get_if<SendSignal>(&message);  // whose keys count by product, too
+    const auto* signal = std::get_if<SendSignal>(&message);  // signal keys are also scoped by product
     return !signal || signal->product == std::get<SendSignal>(event.body).product;
   };
-  std::vector<EntryPtr> undecided;  // the oldest one
+  std::vector<EntryPtr> undecided;  // the oldest submission that had no immediate result
   for (Offset to = before - 1; to > 0;) {
-    const Offset from = to > piece ? to - piece + 1 : 1;
-    std::vector<EntryPtr> asked;
+    const Offset from = to > chunk_entries ? to - chunk_entries + 1 : 1;
+    std::vector<EntryPtr> submissions;
     for_each_shared(journal, account, from, to, [&](const EntryPtr& entry) {
-      if (entry->is_input() && std::any_of(entry->events.begin(), entry->events.end(), asks)) asked.push_back(entry);
+      if (entry->is_input() && std::any_of(entry->events.begin(), entry->events.end(), is_same_command))
+        submissions.push_back(entry);
     });
-    for (; !asked.empty(); asked.pop_back()) {
-      std::vector<EntryPtr> cascade{asked.back()};
+    for (; !submissions.empty(); submissions.pop_back()) {
+      std::vector<EntryPtr> cascade{submissions.back()};
       for_each_shared(journal, account, cascade.front()->offset + 1, before - 1, [&](const EntryPtr& entry) {
         const bool part = entry->correlation == cascade.front()->offset;
         if (part) cascade.push_back(entry);
         return part;
       });
-      if (denial_in(cascade, key_of(message))) continue;  // for another content
-      const auto stopped_over_it = [&](const Event& event) {
+      if (denial_in(cascade, key_of(message))) continue;  // the key was reused with different content
+      const auto stopped_by_command = [&](const Event& event) {
         const auto* stopped = std::get_if<EntityStopped>(&event.body);
         return stopped && stopped->input == cascade.front()->offset;
       };
-      if (cascade.size() > 1 && !any_event(cascade, stopped_over_it)) {
-        forget_who_went_on(cascade, journal, account, before);
+      if (cascade.size() > 1 && !any_event(cascade, stopped_by_command)) {
+        drop_resumed_entities(cascade, journal, account, before);
         if (cascade.size() == 2 && any_event(cascade, is_a<ApprovalRequested>)) continue;  // a retry of the request
         if ((any_event(cascade, is_a<WithdrawalRequested>) || any_event(cascade, is_a<PayoutRequested>) ||
              any_event(cascade, is_a<ApprovalRequested>)) &&
             !any_event(cascade, is_a<WithdrawalSettled>))
-          add_what_followed(cascade, journal, account, message, before);
+          append_later_events(cascade, journal, account, message, before);
         return cascade;
       }
-      undecided = {cascade.front()};  // a retry, or it waited
+      undecided = {cascade.front()};  // it was a retry, or it waited for a stopped entity
     }
     to = from - 1;
   }
-  if (!undecided.empty()) add_what_followed(undecided, journal, account, message, before);
+  if (!undecided.empty()) append_later_events(undecided, journal, account, message, before);
   return undecided.size() > 1 ? undecided : std::vector<EntryPtr>();
 }
 
-// The broker usually confirms its cash within a moment, so the answer to a withdrawal still includes the payment.
+// Waits briefly for the broker to confirm its cash, so that the result of a withdrawal usually includes the payment.
 void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
   constexpr std::chrono::seconds timeout{5};
   std::optional<PayoutRequested> raised;
   const auto has_ended = [&](const Message& event) {
     if (const auto* request = std::get_if<PayoutRequested>(&event); request && request->raised && !raised) raised = *request;
-    const auto is_its = [&](const auto* step) { return raised && step && step->investor == raised->investor; };
+    const auto is_same_investor = [&](const auto* step) { return raised && step && step->investor == raised->investor; };
     const auto* held = std::get_if<PayoutHeld>(&event);
-    return (is_its(held) && held->rule != Code::RECONCILIATION_PENDING) || is_its(std::get_if<WithdrawalSettled>(&event)) ||
-           is_its(std::get_if<WithdrawalRequested>(&event));
+    return (is_same_investor(held) && held->rule != Code::RECONCILIATION_PENDING) ||
+           is_same_investor(std::get_if<WithdrawalSettled>(&event)) || is_same_investor(std::get_if<WithdrawalRequested>(&event));
   };
   if (any_event(answer, [&](const Event& event) { return has_ended(event.body); }) || !raised) return;
   const Offset from = answer.back()->offset + 1;
@@ -166,25 +167,25 @@ void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
   withdrawal.key = raised->key;
   withdrawal.investor = raised->investor;
   const auto journal = node.journal();
-  add_what_followed(answer, *journal, node.account(), withdrawal, journal->committed(node.account()) + 1);
+  append_later_events(answer, *journal, node.account(), withdrawal, journal->committed(node.account()) + 1);
 } catch (const Unreachable&) {
-  return;  // the answer says that the payout waits
+  return;  // the result already reports the payout as pending
 }
 
-// Nobody would see the payment of a withdrawal that still waits for the broker or a hold, so it becomes a transfer. If it was
-// paid in between, the answer says so instead.
+// Turns a withdrawal that still waits for the broker or a hold into a tracked transfer, so that its payment is not overlooked. If
+// it has been paid meanwhile, the result reports the payment instead.
 void track_waiting_payout(std::vector<EntryPtr>& answer, NodeAccess& node, const WithdrawFunds& withdrawal,
                           const std::string& producer) try {
   const auto waits = [&](const Event& event) {
     const auto* cleared = std::get_if<PayoutCleared>(&event.body);
     return (is_a<PayoutHeld>(event) || (cleared && cleared->sales_only)) && key_of(event.body) == withdrawal.key;
   };
-  const auto needs_none = [&](const Event& event) {
+  const auto needs_no_transfer = [&](const Event& event) {
     return (is_a<WithdrawalSettled>(event) || is_a<TransferUpdated>(event)) && key_of(event.body) == withdrawal.key;
   };
-  if (!any_event(answer, waits) || any_event(answer, needs_none) || denial_in(answer, withdrawal.key)) return;
+  if (!any_event(answer, waits) || any_event(answer, needs_no_transfer) || denial_in(answer, withdrawal.key)) return;
   const Offset end = node.submit(left_unattended(withdrawal), producer).cascade.back()->offset;
-  add_what_followed(answer, *node.journal(), node.account(), withdrawal, end + 1);
+  append_later_events(answer, *node.journal(), node.account(), withdrawal, end + 1);
 } catch (const Failure&) {
   return;  // the withdrawal itself is recorded, and the treasury does the same after a minute
 }
@@ -199,8 +200,8 @@ bool is_new_reversal(NodeAccess& node, const SendSignal& signal) {
          !state.answered.find(ScopedKey{signal.source.symbol(), signal.key});
 }
 
-// Below the disk reserve, an account takes only flat signals. The exit of a reversal gets a key of its own, so that a retry can
-// still enter.
+// With a nearly full disk, an account accepts only flat signals. The exit of a refused reversal is therefore submitted under a
+// new key, so that a retry of the original signal can still enter.
 CommandAnswer submit_or_exit(NodeAccess& node, const Message& message, const std::string& producer) try {
   return node.submit(message, producer);
 } catch (const Refused& refusal) {
@@ -237,10 +238,11 @@ CommandResult submit_once(NodeAccess& node, const Message& message, const std::s
   if ((cascade.size() > 1 && !repeats_request) || !result.answer.waits.empty()) return result;
   std::vector<EntryPtr> first;
   try {
-    first = first_answer(*node.journal(), node.account(), message, result.answer.cascade.front()->offset);
-    if (first.empty() && another) first = first_answer(*node.journal(), node.account(), *another, cascade.front()->offset);
-  } catch (const Unreachable& gone) {  // it was recorded all the same
-    throw OutcomeUnknown(std::string(gone.what()) + ". Retry with the same key: " + std::string(key_of(message).text()));
+    first = original_result_entries(*node.journal(), node.account(), message, result.answer.cascade.front()->offset);
+    if (first.empty() && another)
+      first = original_result_entries(*node.journal(), node.account(), *another, cascade.front()->offset);
+  } catch (const Unreachable& unreachable) {  // the command was recorded nevertheless
+    throw OutcomeUnknown(std::string(unreachable.what()) + ". Retry with the same key: " + std::string(key_of(message).text()));
   }
   result.repeated = !first.empty();
   if (result.repeated) result.answer.cascade = std::move(first);
@@ -249,8 +251,8 @@ CommandResult submit_once(NodeAccess& node, const Message& message, const std::s
 
 namespace {
 
-// What a signal wished and nobody has judged yet: it waits for the netting window, or behind an order.
-std::set<IntentId> unjudged(const CommandAnswer& answer) {
+// Returns the signal's intents that have not been risk-checked yet. They wait for the netting window or for an earlier order.
+std::set<IntentId> intents_awaiting_risk_check(const CommandAnswer& answer) {
   std::set<IntentId> waiting;
   if (!any_event({answer.cascade.front()}, is_a<SendSignal>) || !waits_in(answer).empty()) return waiting;
   for (const EntryPtr& entry : answer.cascade)
@@ -279,7 +281,7 @@ bool exit_outlives_denied_entry(const CommandAnswer& answer) {
   return std::ranges::any_of(denied, [&](const BatchId& batch) { return approved.contains(batch); });
 }
 
-// Pending entries, and the open entry orders that a withdrawal takes back.
+// Adds remarks on cancelled pending entries, and on the open entry orders that a withdrawal cancels.
 void add_cancelled_entries(const CommandAnswer& answer, std::vector<std::string>& remarks) {
   constexpr std::size_t listed_max = 8;
   std::size_t count = 0;
@@ -311,16 +313,15 @@ bool ignored_stop_ratio(const CommandAnswer& answer) {
 std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   std::vector<std::string> remarks;
   Denials denials;
-  std::set<RuleId> commands;  // the command's own denial is how it ends
+  std::set<RuleId> commands;  // denials of the command itself, which are reported as its error instead
   std::optional<WithdrawalRequested> collecting;
   std::map<InvestorId, PayoutHeld> waiting_payouts;
   std::set<IdempotencyKey> cancelled;
   std::map<InvestorId, Money> held_back;
   const char* const paid = any_event(answer.cascade, is_requested_transfer) ? "set aside " : "paid ";
-  const auto whose = [&](const auto& withdrawal) {  // empty where the command itself asked for it
+  const auto withdrawal_prefix = [&](const auto& withdrawal) {  // empty for the command's own withdrawal
     for (const Event& event : answer.cascade.front()->events)
-      if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key)
-        return std::string();
+      if (const auto* own = std::get_if<WithdrawFunds>(&event.body); own && own->key == withdrawal.key) return std::string();
     return "withdrawal for " + std::string(withdrawal.investor.text()) + ": ";
   };
   for (const EntryPtr& entry : answer.cascade) {
@@ -350,23 +351,24 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
       collecting.reset();
       waiting_payouts.erase(settled->investor);
       if (cancelled.contains(settled->key)) {
-        if (whose(*settled).empty()) remarks.emplace_back("cancelled. Nothing was paid");
+        if (withdrawal_prefix(*settled).empty()) remarks.emplace_back("cancelled. Nothing was paid");
         continue;
       }
       const char* cause =
           held_back[settled->investor] > Money{} ? " is held back or could not be released" : " could not be released";
       const Money missing = settled->asked - settled->paid;
-      remarks.push_back(whose(*settled) + paid + money_for_people(settled->paid) +
+      remarks.push_back(withdrawal_prefix(*settled) + paid + money_for_people(settled->paid) +
                         (missing == Money{} ? ""
                                             : " of " + money_for_people(settled->asked) + " requested. The remaining " +
                                                   money_for_people(missing) + cause));
     }
   }
   for (const auto& [investor, held] : waiting_payouts)
-    remarks.push_back(whose(held) + "not paid yet (" + std::string(held.rule.text()) + "): " + held.reason +
+    remarks.push_back(withdrawal_prefix(held) + "not paid yet (" + std::string(held.rule.text()) + "): " + held.reason +
                       ". It continues by itself, and the statement shows the result");
   if (collecting)
-    remarks.push_back(whose(*collecting) + "payment is pending while cash is released from the investor's subscriptions. " +
+    remarks.push_back(withdrawal_prefix(*collecting) +
+                      "payment is pending while cash is released from the investor's subscriptions. " +
                       "If the investor's equity is less than the " + money_for_people(collecting->amount) +
                       " requested, only the equity is paid. The statement shows the result");
   for (const DenialsOfRule& denied : denials.by_rule())
@@ -377,13 +379,13 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
     remarks.emplace_back("the trade is pending and will be retried. See tally subscription mismatches");
   if (exit_outlives_denied_entry(answer))
     remarks.emplace_back("only the new position was denied. The exit from the current position goes ahead");
-  std::set<EntityRef> stopped;  // each once, however much waits for it
+  std::set<EntityRef> stopped;  // report each entity once
   for (const Waiting& waiting : waits_in(answer))
     if (stopped.insert(waiting.entity).second)
       remarks.push_back(text_of(waiting.entity) +
                         " is stopped. Its part of the command is queued until you run tally entity resume " +
                         text_of(waiting.entity));
-  for (const IntentId& intent : unjudged(answer))
+  for (const IntentId& intent : intents_awaiting_risk_check(answer))
     remarks.push_back(text_of(intent) +
                       " is waiting to be netted and has not been risk-checked yet. To see the result, run tally trace " +
                       text_of(intent));

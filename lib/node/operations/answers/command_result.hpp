@@ -1,4 +1,4 @@
-// What came of a command that was handed in, for whoever answers a person or a program.
+// Submitting a command and interpreting its result, for the CLI and the API.
 #pragma once
 
 #include "node/account/access/node_access.hpp"
@@ -7,19 +7,19 @@ namespace tally {
 
 struct CommandResult {
   CommandAnswer answer;
-  bool repeated = false;  // it was answered before under its key: that answer
+  bool repeated = false;  // the idempotency key was used before, and `answer` is the original result
 };
 
-// Throws Refused where nothing was recorded, OutcomeUnknown where nobody knows.
+// Throws Refused if nothing was recorded, and OutcomeUnknown if the command may have been recorded.
 CommandResult submit_once(NodeAccess& node, const Message& message, const std::string& producer);
 
-// What a person must hear of an answer beside its entries: what was paid of a withdrawal, what was denied and why, who waits.
+// Returns notes for the user, such as the amount paid for a withdrawal, denials with their reasons, and pending steps.
 std::vector<std::string> remarks_on(const CommandAnswer& answer);
 
-// Stopped entities that have still to decide, those that stopped over the command itself with them.
+// Returns the stopped entities that have yet to process their part, including those that failed on this command.
 std::vector<Waiting> waits_in(const CommandAnswer& answer);
 
-// Throws Denied where the command was denied, Failure where it waits for a stopped entity: where this returns, it is booked.
+// Returns only if the command is booked. Throws Denied if it was denied, and Failure if it waits for a stopped entity.
 void require_booked(const CommandAnswer& answer, const Message& message);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// A plan that is copied from an investor, for the command line and the API.
+// An investment plan copied from an investor's current allocation, for the command line and the API.
 #pragma once
 
 #include "actors/treasury/treasury.hpp"
@@ -22,7 +22,8 @@ inline std::optional<InvestmentPlan> plan_recorded_under(AccountTrial& trial, co
   return plan;
 }
 
-// A retry keeps its first weights, because prices have moved since. Without `waits`, a changed plan keeps that setting.
+// A retry reuses the original weights, because prices have moved since. If `waits` is unset, an existing plan keeps its
+// `waits_for_signal`.
 inline InvestmentPlan copied_plan(AccountTrial& trial, const SetPlan& command, InvestorId investor, std::optional<bool> waits) {
   InvestmentPlan plan{command.plan.name, parts_of_investor(trial, investor)};
   const auto& offered = trial.reading().state<Treasury>(trial.account()).plans.offered;

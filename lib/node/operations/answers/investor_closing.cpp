@@ -15,7 +15,7 @@
 namespace tally {
 namespace {
 
-// Returns true if the closing has ended.
+// Applies an event to `result`. Returns true once the investor is closed.
 bool follow_closing(const Message& event, InvestorClosingResult& result) {
   const auto is_ours = [&](const auto* step) { return step && step->investor == result.investor; };
   if (is_ours(std::get_if<PayoutCleared>(&event))) result.pending = "foreign cash is being converted";
@@ -38,11 +38,11 @@ std::string period_since_last_close(const AccountBooks& books) {
 }
 
 struct AutomaticPayout {
-  IdempotencyKey key;        // empty: there is none
-  bool is_reported = false;  // another CloseInvestor has followed it
+  IdempotencyKey key;        // empty if there was no payout
+  bool is_reported = false;  // a later CloseInvestor command has already reported it
 };
 
-// The investor's last one up to the entry `last`.
+// Returns the investor's last automatic payout up to the entry `last`.
 AutomaticPayout last_automatic_payout(NodeAccess& node, const CloseInvestor& command, Offset last) {
   AutomaticPayout payout;
   for_each_entry(*node.journal(), node.account(), 1, last, [&](const Entry& entry) {
@@ -95,7 +95,7 @@ InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& comm
   InvestorClosingResult result{command.key, command.investor, denied && denied->rule == Code::UNKNOWN_INVESTOR};
   if (!result.closed) result.pending = denied ? "a later payout is under way" : "positions are still open";
   try {
-    IdempotencyKey payout = command.key;  // or that of a later command, which took the closing over
+    IdempotencyKey payout = command.key;  // replaced below if a later command completes the closing
     if (!result.closed)
       result.closed = await_event(node, from, timeout, [&](const Message& event) {
         if (!follow_closing(event, result)) return false;
@@ -113,8 +113,8 @@ InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& comm
     result.currency = books.account.currency;
     result.minimum_unit = books.account.minimum_unit;
     if (books.started_at != Time{}) result.period = period_since_last_close(books);
-  } catch (const Unreachable& gone) {
-    throw OutcomeUnknown(std::string(gone.what()) +
+  } catch (const Unreachable& unreachable) {
+    throw OutcomeUnknown(std::string(unreachable.what()) +
                          ". The closing is recorded. Retry with the same key: " + std::string(command.key.text()));
   }
   return result;

@@ -1,4 +1,4 @@
-// Closing an investor, and waiting for the result. The account continues by itself if the caller stops waiting.
+// Closing an investor's account and waiting for the result. The node completes it even if the caller stops waiting.
 #pragma once
 
 #include <chrono>
@@ -22,17 +22,17 @@ struct InvestorClosingResult {
   Money remaining{};  // as in InvestorClosed
   std::string currency{};
   Money minimum_unit{};
-  std::uint64_t transfer = 0;          // that tracks the payout; 0: none
-  std::string period{};                // of the final statement: everything since the last closed period
+  std::uint64_t transfer = 0;          // the transfer that tracks the payout; 0: none
+  std::string period{};                // the final statement's period: everything since the last closed period
   std::vector<UnsentPayout> unsent{};  // automatic later payouts, other than `transfer`
 };
 BOOST_DESCRIBE_STRUCT(InvestorClosingResult, (),
                       (key, investor, closed, pending, paid, remaining, currency, minimum_unit, transfer, period, unsent))
 
-// A retry with the same key reports on the first command. Throws as require_booked.
+// A retry with the same key reports the result of the first command. Throws like require_booked().
 //
-// Scripts close an investor again to pay out the rest, and send `paid`. If the account was faster, the first such command
-// reports that payout as its own, unless it has been sent.
+// A script may close an investor a second time to pay out a remainder, and then wire the amount in `paid`. If the node has
+// already made that payout automatically, the first such command reports it in `paid`, unless it has been sent.
 InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& command, const std::string& producer,
                                      std::chrono::milliseconds timeout);
 

@@ -12,7 +12,8 @@
 namespace tally {
 namespace {
 
-// A second form of one name would give a part of the investor's money to somebody else.
+// Maps the names in an imported table to investor ids. It rejects two spellings of one name, which would divide one person's
+// money between two investors.
 class TableInvestors {
  public:
   explicit TableInvestors(const AccountBooks& books) {
@@ -29,7 +30,7 @@ class TableInvestors {
       return a.words.size() == 1 && b.words.contains(*a.words.begin());
     };
     for (const auto& [text, other] : seen_) {
-      if (other.id.text() == text && added.id.text() == name) continue;  // the treasury compares ids
+      if (other.id.text() == text && added.id.text() == name) continue;  // both are ids, which the treasury checks
       if (other.words == added.words || abbreviates(other, added) || abbreviates(added, other))
         throw NameError(std::string("the investor name '")
                             .append(name)

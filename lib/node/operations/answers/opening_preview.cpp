@@ -18,12 +18,12 @@
 namespace tally {
 namespace {
 
-// The request also records the present prices. None if the broker does not respond.
+// The request also records the current prices. Returns nothing if the broker does not respond.
 std::optional<ReconciliationCompleted> reconcile_for_opening(NodeAccess& node, const std::string& producer) {
   return reconcile_and_wait(node, {fresh_key(), "opening balances"}, producer);
 }
 
-// It holds whatever is imported.
+// A simulated exchange adopts any imported holdings, so there is nothing to compare them with.
 bool has_simulated_exchange(const NodeAccess& node, const DataDirectory& data) try {
   return !node.venue().empty() || profile_in_force(data, node.account()).service.simulated_broker;
 } catch (const ProfileError&) {
@@ -40,7 +40,8 @@ bool fetch_broker_holdings(NodeAccess& node, const DataDirectory& data, const st
   return !completed->unverified && !has_simulated_exchange(node, data);
 }
 
-// Until the next reconciliation, the imported holdings are still listed as drifts, which block fees and payouts.
+// Updates `preview` after the import, and reconciles again. Until then the imported holdings remain listed as drifts
+// (reconciliation breaks), which block fees and payouts.
 void follow_import(NodeAccess& node, const IdempotencyKey& key, const std::string& producer, OpeningPreview& preview) {
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
@@ -51,8 +52,8 @@ void follow_import(NodeAccess& node, const IdempotencyKey& key, const std::strin
   if (preview.booked && !treasury.drifts.empty()) reconcile_for_opening(node, producer);
 }
 
-// A total in the column of unit costs, or a cost from before a split, is off by a large factor.
-void question_opening_costs(const OpeningBalance& balance, std::vector<std::string>& questions) {
+// Warns about a cost that is far from the market value. It may be a total entered as a unit cost, or a cost from before a split.
+void warn_of_implausible_costs(const OpeningBalance& balance, std::vector<std::string>& questions) {
   constexpr Int128 factor_max = 5;
   for (const OpeningHolding& holding : balance.holdings)
     for (const OpeningLot& lot : holding.lots) {
@@ -82,7 +83,7 @@ OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, cons
   OpeningPlan plan = plan_opening(treasury, command.rows, now);
   if (plan.refusal) throw Denied("denied " + std::string(plan.refusal->rule.text()) + ": " + plan.refusal->reason);
   preview.investors = std::move(plan.balances);
-  for (const OpeningBalance& balance : preview.investors) question_opening_costs(balance, preview.questions);
+  for (const OpeningBalance& balance : preview.investors) warn_of_implausible_costs(balance, preview.questions);
   const ReconciliationState& compared = reading.state<Reconciliation>(node.account());
   if (reported) {
     if (const std::string why = refusal_by_reference_price(compared, treasury, command.rows); !why.empty())
@@ -122,8 +123,8 @@ void book_opening(NodeAccess& node, const ImportBalances& command, const std::st
       if (const auto* imported = std::get_if<BalancesImported>(&event.body)) preview.investors = imported->rows;
   try {
     follow_import(node, command.key, producer, preview);
-  } catch (const Unreachable& gone) {
-    throw OutcomeUnknown(std::string(gone.what()) +
+  } catch (const Unreachable& unreachable) {
+    throw OutcomeUnknown(std::string(unreachable.what()) +
                          ". The import is recorded. Retry with the same key: " + std::string(command.key.text()));
   }
   if (!preview.booked && preview.transfer == 0)

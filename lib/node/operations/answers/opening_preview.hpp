@@ -1,4 +1,4 @@
-// What an import of opening balances would book, beside what the broker holds.
+// The import of opening balances, with a preview that compares them with the broker's holdings.
 #pragma once
 
 #include "files/lots/opening_file.hpp"
@@ -13,10 +13,10 @@ struct OpeningPreview {
   std::vector<OpeningBalance> investors{};
   std::vector<OpeningComparison> comparison{};
   bool differs = false;
-  bool repeated = false;  // the key has submitted a table already, so the lists are empty
+  bool repeated = false;  // a table was already submitted under this key, so the lists are empty
   bool booked = false;
   std::uint64_t transfer = 0;            // the request that waits for a second operator; 0: none
-  std::vector<std::string> questions{};  // signs of a typing error, and assumptions
+  std::vector<std::string> questions{};  // warnings about likely typing errors and assumptions
 };
 BOOST_DESCRIBE_STRUCT(OpeningPreview, (),
                       (currency, minimum_unit, investors, comparison, differs, repeated, booked, transfer, questions))
@@ -26,7 +26,7 @@ BOOST_DESCRIBE_STRUCT(OpeningPreview, (),
 OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, const ImportBalances& command,
                                const std::string& producer, std::optional<BrokerHoldings> broker = {});
 
-// Throws Denied if the table differs from the broker. `option` is how the user can allow that.
+// Throws Denied if the table differs from the broker's holdings. The message suggests `option` to accept the difference.
 void require_agreement(const OpeningPreview& preview, const std::string& option);
 
 // Submits the command, and replaces the previewed balances with the booked ones. Throws as require_booked, and Denied

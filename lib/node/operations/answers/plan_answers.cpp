@@ -44,7 +44,7 @@ Money cost_at_exchange(const VenueConfigured& venue, const TreasuryState& treasu
 
 std::string as_next_sentence(const std::string& text) { return text.empty() ? "" : ". " + text; }
 
-// Empty for an event that needs no sentence.
+// A visitor that describes a plan event to the operator. It returns an empty string if the event needs no mention.
 struct PlanSentence {
   ShardReading& reading;
   Symbol account;
@@ -90,17 +90,17 @@ struct PlanSentence {
   }
 
   std::string operator()(const InvestorLedgerUpdated& moved) const {
-    return moved.reason == LedgerReason::deposit && moved.amount > Money{} ? of_deposit(moved.investor, moved.key) : "";
+    return moved.reason == LedgerReason::deposit && moved.amount > Money{} ? deposit_sentence(moved.investor, moved.key) : "";
   }
 
   std::string operator()(const TransferUpdated& updated) const {
     const Transfer& transfer = updated.transfer;
     return transfer.is_recorded_deposit() && transfer.status == TransferStatus::confirmed
-               ? of_deposit(transfer.investor, transfer.key)
+               ? deposit_sentence(transfer.investor, transfer.key)
                : "";
   }
 
-  std::string of_deposit(InvestorId investor, const IdempotencyKey& key) const {
+  std::string deposit_sentence(InvestorId investor, const IdempotencyKey& key) const {
     const InvestmentPlan* plan = plan_of(treasury, investor);
     if (!plan) return "";
     if (is_kept_deposit(treasury.plans, investor, key)) return "The deposit stays free cash until the next rebalance";

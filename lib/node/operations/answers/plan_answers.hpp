@@ -1,4 +1,4 @@
-// The steps before and after a plan's commands that the command line and the API share.
+// Previews and result messages for investment plan commands, shared by the command line and the API.
 #pragma once
 
 #include "node/operations/answers/account_trial.hpp"
@@ -12,8 +12,8 @@ PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const 
 // parts_like() at the present prices. Throws NotFound if there are none.
 std::vector<PlanPart> parts_of_investor(AccountTrial& trial, InvestorId investor);
 
-// Sentences for an operator: when a deposit is invested, who differs from an edited plan, and whether a new subscription has
-// unusual terms. `reading` includes the answer. It is only needed if may_concern_plans().
+// plan_sentences() reports when a deposit is invested, who differs from an edited plan, and whether a new subscription has
+// unusual terms. `reading` must include the command's result. The call can be skipped unless may_concern_plans() is true.
 bool may_concern_plans(const Message& command);
 std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, const Message& command,
                                         const CommandAnswer& answer);

@@ -26,7 +26,7 @@ std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, cons
   return result;
 }
 
-// A request may join a reconciliation that began earlier, and a fill may disturb one.
+// Several attempts may be needed. A request may join a reconciliation that began earlier, and a fill may spoil the cash check.
 SealCheck reconcile_for_seal(NodeAccess& node, const std::string& reason, const std::string& producer) {
   constexpr int attempts_max = 5;
   SealCheck check{0, false, reason};

@@ -5,7 +5,7 @@
 
 namespace tally {
 
-// None if the broker does not respond within 15 seconds. The request then stays pending.
+// Returns nothing if the broker does not respond within 15 seconds. The request then stays pending.
 std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, const RequestReconciliation& request,
                                                           const std::string& producer);
 

@@ -1,11 +1,12 @@
-// Evidence that a deposit is a second payment, although it resembles one that is credited already.
+// The check whether an apparent duplicate deposit is really a second payment.
 #pragma once
 
 #include "node/operations/answers/command_result.hpp"
 
 namespace tally {
 
-// The command under the key that marks another payment. None if it has that key, or credits no deposit.
+// Returns a copy of the command whose key marks it as a separate payment. Returns nothing if it is already marked, or if this
+// type of command credits no deposit.
 std::optional<Message> as_another_payment(const Message& command);
 
 // Reconciles, and returns true if the broker's balance contains both payments.

@@ -17,49 +17,49 @@ namespace {
 
 using Lines = std::vector<std::string>;
 
-constexpr Offset entries_read_max = 100'000;  // half a second
+constexpr Offset entries_read_max = 100'000;  // about half a second of reading
 constexpr std::size_t lines_max = 8;
 
 std::string name(const auto& id) { return std::string(id.text()); }
 
-std::string terms_of(const SubscriptionUpdated& now) {
-  std::string text = name(now.subscription) + " follows " + name(now.source) + " on " + name(now.product) +
-                     " with risk fraction " + now.terms.risk_fraction.text() + ", maximum leverage " +
-                     now.terms.leverage_max.text();
-  if (now.terms.loss_max) text += ", risk amount for sizing capped at " + money_for_people(*now.terms.loss_max);
-  if (now.terms.notional_max) text += ", maximum notional " + money_for_people(*now.terms.notional_max);
-  if (now.loss_limit) text += ", loss limit at an equity of " + money_for_people(now.loss_limit->level);
-  if (now.auto_convert) text += ", converting currency before each entry and after each exit";
-  return text + (now.terms.active ? "" : " (inactive: opens no new positions)");
+std::string terms_of(const SubscriptionUpdated& updated) {
+  std::string text = name(updated.subscription) + " follows " + name(updated.source) + " on " + name(updated.product) +
+                     " with risk fraction " + updated.terms.risk_fraction.text() + ", maximum leverage " +
+                     updated.terms.leverage_max.text();
+  if (updated.terms.loss_max) text += ", risk amount for sizing capped at " + money_for_people(*updated.terms.loss_max);
+  if (updated.terms.notional_max) text += ", maximum notional " + money_for_people(*updated.terms.notional_max);
+  if (updated.loss_limit) text += ", loss limit at an equity of " + money_for_people(updated.loss_limit->level);
+  if (updated.auto_convert) text += ", converting currency before each entry and after each exit";
+  return text + (updated.terms.active ? "" : " (inactive: opens no new positions)");
 }
 
-std::string signal_of(const SignalReceived& heard) {
-  const char* way = heard.direction.value > 0 ? "long" : heard.direction.value < 0 ? "short" : "flat";
-  const std::size_t count = heard.subscriptions.size();
-  return name(heard.source) + " signals " + way + " on " + name(heard.product) + ": " +
+std::string signal_of(const SignalReceived& received) {
+  const char* direction_name = received.direction.value > 0 ? "long" : received.direction.value < 0 ? "short" : "flat";
+  const std::size_t count = received.subscriptions.size();
+  return name(received.source) + " signals " + direction_name + " on " + name(received.product) + ": " +
          (count == 0 ? "no subscription follows it"
                      : std::to_string(count) + (count == 1 ? " subscription follows it" : " subscriptions follow it"));
 }
 
-std::string limits_of(const LimitsChanged& now, bool budgets) {
+std::string limits_of(const LimitsChanged& updated, bool budgets) {
   std::string text;
   if (budgets) {
-    for (const SourceBudget& budget : now.budgets)
+    for (const SourceBudget& budget : updated.budgets)
       text += (text.empty() ? ": " : ", ") + name(budget.source) + ' ' + budget.weight.text();
-    return std::string("Budgets are ") + (now.budgets_on ? "on" : "off") + text;
+    return std::string("Budgets are ") + (updated.budgets_on ? "on" : "off") + text;
   }
-  for (const auto& [limit, value] : limits_as_text(now.limits, now.equity_limits, now.picker_key))
+  for (const auto& [limit, value] : limits_as_text(updated.limits, updated.equity_limits, updated.picker_key))
     text.append("\n  ").append(limit).append(" ").append(value);
   return "Limits are now:" + text;
 }
 
-// One sentence an event that a person asked for; empty for those that follow from it.
+// A visitor that describes an event in one sentence. It returns an empty string for events that are only side effects.
 struct Sentence {
-  const Message& asked;
+  const Message& command;
 
-  std::string operator()(const SubscriptionUpdated& now) const {
-    const bool of_group = std::holds_alternative<AddGroup>(asked) || std::holds_alternative<ChangeGroup>(asked);
-    return of_group || std::holds_alternative<BookFact>(asked) ? "" : terms_of(now);
+  std::string operator()(const SubscriptionUpdated& updated) const {
+    const bool of_group = std::holds_alternative<AddGroup>(command) || std::holds_alternative<ChangeGroup>(command);
+    return of_group || std::holds_alternative<BookFact>(command) ? "" : terms_of(updated);
   }
   std::string operator()(const AlertAcknowledged&) const { return "The alerts are acknowledged"; }
   std::string operator()(const InvestorCeilingSet& set) const {
@@ -79,13 +79,15 @@ struct Sentence {
     for (const std::string& one : instruction_sentences(applied.instructions)) text.append(text.empty() ? "" : ". ").append(one);
     return text.empty() ? "No standing instruction is in force" : text;
   }
-  std::string operator()(const SignalReceived& heard) const { return signal_of(heard); }
-  std::string operator()(const LimitsChanged& now) const { return limits_of(now, std::holds_alternative<ChangeBudgets>(asked)); }
-  std::string operator()(const IntentCreated& wish) const {
-    if (wish.reason == IntentReason::conversion)
-      return name(wish.intent.subscription) + (wish.close > Quantity{} ? " buys " : " sells ") + abs(wish.close).text() + ' ' +
-             name(wish.product);
-    return name(wish.intent.subscription) + " has a target position of " + wish.target.text() + ' ' + name(wish.product);
+  std::string operator()(const SignalReceived& received) const { return signal_of(received); }
+  std::string operator()(const LimitsChanged& updated) const {
+    return limits_of(updated, std::holds_alternative<ChangeBudgets>(command));
+  }
+  std::string operator()(const IntentCreated& created) const {
+    if (created.reason == IntentReason::conversion)
+      return name(created.intent.subscription) + (created.close > Quantity{} ? " buys " : " sells ") + abs(created.close).text() +
+             ' ' + name(created.product);
+    return name(created.intent.subscription) + " has a target position of " + created.target.text() + ' ' + name(created.product);
   }
   std::string operator()(const OrderCommanded& order) const {
     return "Order created: " + std::string(shape::enumerator_name(order.side)) + ' ' + order.quantity.text() + ' ' +
@@ -99,11 +101,11 @@ struct Sentence {
            (armed.peak ? ". The peak equity is reset to " + money_for_people(*armed.peak) : "");
   }
   std::string operator()(const DriftResolved& drift) const {
-    const std::string taker = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
-    if (!taker.empty() && drift.key.empty())  // a share
-      return taker + " is assigned " +
+    const std::string assignee = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
+    if (!assignee.empty() && drift.key.empty())  // one share of a drift that is divided among several owners
+      return assignee + " is assigned " +
              (drift.kind == DriftKind::cash ? money_for_people(drift.amount) : drift.quantity.text() + ' ' + name(drift.product));
-    return "Drift " + std::to_string(drift.drift) + " is resolved" + (taker.empty() ? "" : " and assigned to " + taker);
+    return "Drift " + std::to_string(drift.drift) + " is resolved" + (assignee.empty() ? "" : " and assigned to " + assignee);
   }
   std::string operator()(const FillCorrected& fill) const {
     return "Fill " + name(fill.execution) + " of " + name(fill.product) +
@@ -111,13 +113,14 @@ struct Sentence {
            ". Account cash changed by " + money_for_people(fill.cash);
   }
   std::string operator()(const EntityResumed& resumed) const { return text_of(resumed.entity) + " is resumed"; }
-  std::string operator()(const InputQuarantined& aside) const {
-    return "Journal entry " + std::to_string(aside.input) + " is quarantined: " + text_of(aside.entity) + " will not process it";
+  std::string operator()(const InputQuarantined& quarantined) const {
+    return "Journal entry " + std::to_string(quarantined.input) + " is quarantined: " + text_of(quarantined.entity) +
+           " will not process it";
   }
   std::string operator()(const auto&) const { return ""; }
 };
 
-// The sales that a plan's investor needs after a deposit was taken back.
+// If reversing a deposit overdraws an investor who follows a plan, describes the sales that are needed.
 void add_overdraft_lines(const CommandAnswer& answer, NodeAccess& node, Lines& lines) {
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
@@ -128,7 +131,7 @@ void add_overdraft_lines(const CommandAnswer& answer, NodeAccess& node, Lines& l
         ShardReading reading(*journal, node.account());
         if (const auto task = plan_overdraft_task(reading, node.account(), moved->investor, entry->at))
           lines.push_back(task->text + ' ' + task->remedy);
-      } catch (const Unreachable&) {  // the reversal stands, and the status lists the same task
+      } catch (const Unreachable&) {  // the reversal is booked, and `tally status` lists the same task
         return;
       }
     }
@@ -139,12 +142,12 @@ Lines money_of(InvestorId investor, const CommandAnswer& answer, NodeAccess& nod
   try {
     const auto journal = node.journal();
     const Offset end = journal->committed(node.account());
-    const bool has_it = answer.cascade.empty() || end >= answer.cascade.back()->offset;
-    if (end > entries_read_max || !has_it) return later;
+    const bool includes_result = answer.cascade.empty() || end >= answer.cascade.back()->offset;
+    if (end > entries_read_max || !includes_result) return later;
     const AccountStatement all = account_statement(*journal, node.account(), node.venue());
     const auto found = std::ranges::find(all.investors, investor, &InvestorStatement::investor);
     return found == all.investors.end() ? Lines{} : Lines{money_sentence(*found, all.currency, all.minimum_unit)};
-  } catch (const Unreachable&) {  // the node went away behind its answer, which stands
+  } catch (const Unreachable&) {  // the node went down after responding, so the command is still booked
     return later;
   }
 }

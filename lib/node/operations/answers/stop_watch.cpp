@@ -13,23 +13,23 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds look_again{50};
+constexpr std::chrono::milliseconds stop_watch_poll_interval{50};
 
-template <class Say>
-void of_order(StoppedOrders& orders, const ClientOrderId& id, Say&& say) {
-  if (const auto order = orders.find(id); order != orders.end()) say(order->second);
+template <class Modify>
+void update_watched_order(StoppedOrders& orders, const ClientOrderId& id, Modify&& modify) {
+  if (const auto order = orders.find(id); order != orders.end()) modify(order->second);
 }
 
 void take(StoppedOrders& orders, const Message& message) {
   if (const auto* fill = std::get_if<OrderFilled>(&message))
-    of_order(orders, fill->order, [&](StoppedOrder& order) {
+    update_watched_order(orders, fill->order, [&](StoppedOrder& order) {
       order.filled = fill->cumulative_quantity;
       if (fill->leaves_quantity == Quantity{}) order.outcome = "filled";
     });
   else if (const auto* canceled = std::get_if<OrderCanceled>(&message))
-    of_order(orders, canceled->order, [](StoppedOrder& order) { order.outcome = "cancelled"; });
+    update_watched_order(orders, canceled->order, [](StoppedOrder& order) { order.outcome = "cancelled"; });
   else if (const auto* rejected = std::get_if<OrderRejected>(&message))
-    of_order(orders, rejected->order, [](StoppedOrder& order) { order.outcome = "never worked"; });
+    update_watched_order(orders, rejected->order, [](StoppedOrder& order) { order.outcome = "never worked"; });
 }
 
 void trade(ClosedPositions& positions, const std::vector<SplitRow>& rows) {
@@ -56,14 +56,15 @@ void take(ClosedPositions& positions, const Message& message) {
     note_dust(positions, *released);
 }
 
-bool over(const StoppedOrders& orders) {
+bool all_watched_finished(const StoppedOrders& orders) {
   return std::ranges::none_of(orders, [](const auto& order) { return order.second.outcome.empty(); });
 }
-bool over(const ClosedPositions& positions) {
+bool all_watched_finished(const ClosedPositions& positions) {
   return std::ranges::all_of(positions, [](const auto& position) { return is_closed(position.second); });
 }
 
-// Whether one of those has stopped by whom a halt becomes a cancel: then the session does not know of all that it is to cancel.
+// Whether one of the entities that turn a halt into cancels is stopped. If so, the broker session may not know which orders to
+// cancel.
 bool misses_halts(const ShardReading& reading, Symbol account, ProductId product) {
   const auto& stopped = reading.core().stopped;
   return stopped.contains({BrokerSession::kind, account}) || stopped.contains({RiskAuthority::kind, account}) ||
@@ -75,9 +76,9 @@ bool opens_for(ShardReading& reading, Symbol account, const TradingScope& scope,
   const std::vector<Batch>& open = reading.state<NettingBook>(order.batch.product.symbol()).open;
   const auto batch = std::ranges::find(open, order.batch, &Batch::id);
   if (batch == open.end()) return false;
-  const std::vector<SubscriptionId> whose = subscriptions_in(reading.state<RiskAuthority>(account), scope);
+  const std::vector<SubscriptionId> in_scope = subscriptions_in(reading.state<RiskAuthority>(account), scope);
   return std::ranges::any_of(batch->members, [&](const Member& member) {
-    return member.wish.open != Quantity{} && std::ranges::find(whose, member.wish.intent.subscription) != whose.end();
+    return member.wish.open != Quantity{} && std::ranges::find(in_scope, member.wish.intent.subscription) != in_scope.end();
   });
 }
 
@@ -89,13 +90,13 @@ bool is_closed(const ClosedPosition& position) {
 
 StoppedOrders orders_to_cancel(ShardReading& reading, Symbol account, const std::vector<EntryPtr>& cascade) {
   std::set<BatchId> batches;
-  std::set<ClientOrderId> told;
+  std::set<ClientOrderId> cancels_sent;
   std::optional<TradingScope> halted;
   for (const EntryPtr& entry : cascade)
     for (const Event& event : entry->events) {
       if (const auto* halt = std::get_if<HaltTrading>(&event.body)) halted = halt->scope;
       if (const auto* request = std::get_if<CancelRequested>(&event.body)) batches.insert(request->batch);
-      if (const auto* command = std::get_if<OrderCancelCommanded>(&event.body)) told.insert(command->order);
+      if (const auto* command = std::get_if<OrderCancelCommanded>(&event.body)) cancels_sent.insert(command->order);
     }
   StoppedOrders found;
   const auto take = [&](const ClientOrderId& id, const Order& order) {
@@ -106,23 +107,23 @@ StoppedOrders orders_to_cancel(ShardReading& reading, Symbol account, const std:
     if (order.cancel_wanted ||
         (halted && misses_halts(reading, account, order.batch.product) && opens_for(reading, account, *halted, order)))
       take(id, order);
-  for (const auto& [id, order] : session.closed)  // since then
-    if (batches.contains(order.batch) || told.contains(id)) take(id, order);
+  for (const auto& [id, order] : session.closed)  // orders that have ended since the command
+    if (batches.contains(order.batch) || cancels_sent.contains(id)) take(id, order);
   return found;
 }
 
-bool await_offset(const JournalNow& journal, Symbol account, Offset offset, std::chrono::milliseconds patience) {
-  const auto until = std::chrono::steady_clock::now() + patience;
+bool await_offset(const JournalNow& journal, Symbol account, Offset offset, std::chrono::milliseconds timeout) {
+  const auto until = std::chrono::steady_clock::now() + timeout;
   while (journal()->committed(account) < offset) {
     if (std::chrono::steady_clock::now() >= until) return false;
-    std::this_thread::sleep_for(look_again);
+    std::this_thread::sleep_for(stop_watch_poll_interval);
   }
   return true;
 }
 
 template <class Watched>
-bool StopWatch::follow(Watched& watched, std::chrono::milliseconds patience) {
-  const auto until = std::chrono::steady_clock::now() + patience;
+bool StopWatch::follow(Watched& watched, std::chrono::milliseconds timeout) {
+  const auto until = std::chrono::steady_clock::now() + timeout;
   for (;;) {
     const auto journal = journal_();
     const Offset committed = journal->committed(account_);
@@ -133,13 +134,13 @@ bool StopWatch::follow(Watched& watched, std::chrono::milliseconds patience) {
         for (const Event& event : entry->events) take(watched, event.body);
       next_ = entries.back()->offset + 1;
     }
-    if (over(watched)) return true;
+    if (all_watched_finished(watched)) return true;
     if (std::chrono::steady_clock::now() >= until) return false;
-    std::this_thread::sleep_for(look_again);
+    std::this_thread::sleep_for(stop_watch_poll_interval);
   }
 }
 
-bool StopWatch::wait(StoppedOrders& orders, std::chrono::milliseconds patience) { return follow(orders, patience); }
-bool StopWatch::wait(ClosedPositions& positions, std::chrono::milliseconds patience) { return follow(positions, patience); }
+bool StopWatch::wait(StoppedOrders& orders, std::chrono::milliseconds timeout) { return follow(orders, timeout); }
+bool StopWatch::wait(ClosedPositions& positions, std::chrono::milliseconds timeout) { return follow(positions, timeout); }
 
 }  // namespace tally

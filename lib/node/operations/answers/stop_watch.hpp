@@ -1,4 +1,4 @@
-// What becomes of orders that are being cancelled and of positions that are being closed, as the journal tells it.
+// Tracking of order cancellations and position exits after a halt or a flatten, by following the journal.
 #pragma once
 
 #include <chrono>
@@ -14,45 +14,44 @@ struct StoppedOrder {
   Side side = Side::buy;
   Quantity quantity;
   Quantity filled;
-  std::string outcome;  // cancelled, filled, rejected; empty: it still works
+  std::string outcome;  // "cancelled", "filled" or "never worked" (rejected); empty while the order is open
 };
 using StoppedOrders = std::map<ClientOrderId, StoppedOrder>;
 
 struct ClosedPosition {
   ProductId product;
-  Quantity held;  // when it was told to close
+  Quantity held;  // the position when the exit was requested
   Quantity left;
-  Quantity lot{};        // of the product
+  Quantity lot{};        // the product's lot size
   Quantity dust{};       // a remainder that is below the venue's minimum order size
-  bool closing = false;  // the subscription was already told to be flat
+  bool closing = false;  // an exit had already been requested
 };
 // Whether nothing is left, or only dust that no order could sell.
 bool is_closed(const ClosedPosition& position);
 using ClosedPositions = std::map<SubscriptionId, ClosedPosition>;
 
-// Open orders that are to be cancelled, whoever wanted it, and those that ended since `cascade` wanted it. Where a stopped entity
-// has not heard of the halt that `cascade` begins with, those that it would cancel.
+// Returns the open orders with a pending cancel, and those that have ended since `cascade` (a command's journal entries)
+// cancelled them. If the command is a halt that a stopped entity has not processed, the orders it would cancel are included.
 StoppedOrders orders_to_cancel(ShardReading& reading, Symbol account, const std::vector<EntryPtr>& cascade);
 
-// The journal as it is when it is asked for: that of a node is a picture of one moment.
+// Returns a fresh view of the journal. A view from a running node is a snapshot, so each poll needs a new one.
 using JournalNow = std::function<std::shared_ptr<const Journal>()>;
 
-// Returns when the journal that is read has the entry: in a cluster the asked node may be behind its leader. False where it was
-// not in time.
-bool await_offset(const JournalNow& journal, Symbol account, Offset offset, std::chrono::milliseconds patience);
+// Waits until the journal has committed `offset`, because a cluster node may lag behind its leader. Returns false on timeout.
+bool await_offset(const JournalNow& journal, Symbol account, Offset offset, std::chrono::milliseconds timeout);
 
 class StopWatch {
  public:
-  // Follows what is committed after `from`.
+  // Follows the entries that are committed after `from`.
   StopWatch(JournalNow journal, Symbol account, Offset from) : journal_(std::move(journal)), account_(account), next_(from + 1) {}
 
-  // True when none works any more; false where `patience` was over before.
-  bool wait(StoppedOrders& orders, std::chrono::milliseconds patience);
-  bool wait(ClosedPositions& positions, std::chrono::milliseconds patience);
+  // Waits until all orders have ended or all positions are closed. Returns false on timeout.
+  bool wait(StoppedOrders& orders, std::chrono::milliseconds timeout);
+  bool wait(ClosedPositions& positions, std::chrono::milliseconds timeout);
 
  private:
   template <class Watched>
-  bool follow(Watched& watched, std::chrono::milliseconds patience);
+  bool follow(Watched& watched, std::chrono::milliseconds timeout);
 
   JournalNow journal_;
   Symbol account_;

@@ -29,19 +29,19 @@ void find_orders(Stopped& stopped, ShardReading& reading, Symbol account, const 
   stopped.orders = orders_to_cancel(reading, account, answer.cascade);
 }
 
-Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::string& producer, std::chrono::milliseconds patience) {
+Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::string& producer, std::chrono::milliseconds timeout) {
   const CommandAnswer answer = node.submit(halt, producer);
   Stopped stopped = told_of(halt, answer);
   const auto journal = [&node] { return node.journal(); };
   const Offset from = answer.cascade.back()->offset;
   try {
-    await_offset(journal, node.account(), from, patience);
+    await_offset(journal, node.account(), from, timeout);
     const auto now = journal();
     ShardReading reading(*now, node.account());
     find_orders(stopped, reading, node.account(), answer);
-    stopped.all = StopWatch(journal, node.account(), from).wait(stopped.orders, patience);
-  } catch (const Unreachable& gone) {
-    throw OutcomeUnknown("entry orders are halted, but the state of open orders is unknown: " + std::string(gone.what()));
+    stopped.all = StopWatch(journal, node.account(), from).wait(stopped.orders, timeout);
+  } catch (const Unreachable& unreachable) {
+    throw OutcomeUnknown("entry orders are halted, but the state of open orders is unknown: " + std::string(unreachable.what()));
   }
   return stopped;
 }
@@ -74,7 +74,7 @@ Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
     if (std::erase_if(flattened.positions, [](const auto& position) { return !position.second.closing; }) > 0)
       flattened.remarks.emplace_back("This key was already processed, so positions that were opened since then stay open.");
   }
-  for (const EntryPtr& entry : answer.cascade)  // what was held when it was heard
+  for (const EntryPtr& entry : answer.cascade)  // use the positions at the time when the command was processed
     for (const Event& event : entry->events)
       if (const auto* handled = std::get_if<SignalForcedFlatHandled>(&event.body); handled && handled->position != Quantity{}) {
         ClosedPosition& position = flattened.positions[handled->subscription];
@@ -84,15 +84,15 @@ Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
 }
 
 Flattened flatten_positions(NodeAccess& node, const FlattenPositions& command, ClosedPositions held, const std::string& producer,
-                            std::chrono::milliseconds patience) {
+                            std::chrono::milliseconds timeout) {
   const CommandAnswer answer = node.submit(command, producer);
   Flattened flattened = told_of(std::move(held), answer);
   const auto journal = [&node] { return node.journal(); };
   try {
-    flattened.all = StopWatch(journal, node.account(), answer.cascade.front()->offset).wait(flattened.positions, patience);
-  } catch (const Unreachable& gone) {
+    flattened.all = StopWatch(journal, node.account(), answer.cascade.front()->offset).wait(flattened.positions, timeout);
+  } catch (const Unreachable& unreachable) {
     throw OutcomeUnknown("the flatten command was recorded, but the remaining positions are unknown: " +
-                         std::string(gone.what()));
+                         std::string(unreachable.what()));
   }
   return flattened;
 }

@@ -1,5 +1,5 @@
-// Stop, and close everything, for whoever answers a person or a program: told to the account, then watched until nothing works
-// any more. Who watches otherwise than by the journal has the words from here all the same.
+// The halt and flatten operations of the CLI and the API. Each submits its command and waits until the orders have ended or the
+// positions are closed. Callers that track progress themselves can build the same results with told_of() and find_orders().
 #pragma once
 
 #include "node/operations/answers/stop_watch.hpp"
@@ -8,33 +8,35 @@
 namespace tally {
 
 struct Stopped {
-  StoppedOrders orders;              // that would have opened
-  std::string note;                  // what else is to be known: it was halted before, who cannot take it
-  std::vector<std::string> remarks;  // as remarks_on() has them
-  bool waits = false;                // a stopped entity has still to do its part
-  bool all = false;                  // none of them works any more
+  StoppedOrders orders;              // the entry orders being cancelled
+  std::string note;                  // set if trading was already halted, or the risk authority is stopped
+  std::vector<std::string> remarks;  // from remarks_on()
+  bool waits = false;                // a stopped entity has yet to process the command
+  bool all = false;                  // all orders have ended
 };
 // Throws Denied, Refused, OutcomeUnknown.
-Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::string& producer, std::chrono::milliseconds patience);
+Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::string& producer, std::chrono::milliseconds timeout);
 
-// What an answer to a halt says by itself: all but the orders. Throws Denied.
+// Builds the result of a halt from the command's response, without the orders. Throws Denied.
 Stopped told_of(const HaltTrading& halt, const CommandAnswer& answer);
-// The orders that it is to cancel, and whether the account can take it, as the account is once it has the answer's entries.
+// Adds the orders that the halt cancels, and a note if the risk authority is stopped. `reading` must include the response.
 void find_orders(Stopped& stopped, ShardReading& reading, Symbol account, const CommandAnswer& answer);
 
-// What the scope holds, by subscription. Throws NotFound where no subscription is of it.
+// Returns the open positions in the scope, by subscription. Throws NotFound if a scope other than the account matches none of the
+// subscriptions.
 ClosedPositions positions_held(ShardReading& reading, Symbol account, const TradingScope& scope);
 ClosedPositions positions_held(NodeAccess& node, const TradingScope& scope);
 
 struct Flattened {
   ClosedPositions positions;
-  std::vector<std::string> remarks;  // as remarks_on() has them
-  bool waits = false;                // a stopped entity has still to do its part
-  bool all = false;                  // all are closed
+  std::vector<std::string> remarks;  // from remarks_on()
+  bool waits = false;                // a stopped entity has yet to process the command
+  bool all = false;                  // all positions are closed
 };
-// What an answer says by itself. `held`: as positions_held() said before, for those that close at once.
+// Builds the result of a flatten from the command's response. `held` is positions_held() from before the command, so that
+// positions that close at once are still listed.
 Flattened told_of(ClosedPositions held, const CommandAnswer& answer);
 Flattened flatten_positions(NodeAccess& node, const FlattenPositions& command, ClosedPositions held, const std::string& producer,
-                            std::chrono::milliseconds patience);
+                            std::chrono::milliseconds timeout);
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// Signals whose stop ratio is not a number. They are sent with a ratio that is out of range, so the account takes their exit and
-// denies their entry. The sender gets the error about the ratio's text.
+// Handling of signals whose stop ratio is not a number. Such a signal is submitted with an out-of-range ratio, so the account
+// executes its exit and denies its entry. The sender receives the original parse error.
 #pragma once
 
 #include <boost/json/value.hpp>
