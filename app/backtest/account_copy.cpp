@@ -24,7 +24,7 @@ bool is_later_edit(const std::filesystem::path& local, const std::filesystem::pa
          read_file(local) != read_file(in_force);
 }
 
-// A stopped account takes the edits of its files at its next start, so the copy takes them too.
+// A stopped account applies edits to its files at the next start, so the copy includes those edits too.
 void copy_profile(const DataDirectory& data, const OpenedJournal& opened, Config& config) {
   const std::filesystem::path current = ConfigDirectory(data, opened.account).current();
   const std::filesystem::path local = profile_file({}, data.path, std::string(opened.account.text()));
@@ -46,7 +46,8 @@ void copy_profile(const DataDirectory& data, const OpenedJournal& opened, Config
   });
 }
 
-// The journal also has the changes of `tally risk set`. It gives way only to an edit that is not applied yet.
+// Uses the limits in the journal, which include changes by `tally risk set`. Only a profile edit that is not yet applied
+// overrides them.
 template <class Limits>
 void take_recorded_limits(const Limits& recorded, const Limits& applied, Limits& limits) {
   shape::for_each_member<Limits>([&](auto member) {
@@ -58,14 +59,14 @@ void copy_limits(const RiskState& risk, const Profile& applied, Profile& profile
   take_recorded_limits(risk.limits, applied.limits, profile.limits);
   take_recorded_limits(risk.equity_limits, applied.equity_limits, profile.equity_limits);
   if (profile.picker_key == applied.picker_key) profile.picker_key = risk.picker_key;
-  // A live account gets fresh prices between two bars.
+  // Lift the limit on the age of marks. A live account gets fresh prices between bars, but a backtest does not.
   if (profile.clock == ClockChoice::live) profile.limits.mark_age_ms_max = nonbinding_limits().mark_age_ms_max;
   if (!risk.budgets_on && !applied.budgets) return;
   profile.budgets = {risk.budgets_on, {}};
   for (const auto& [provider, weight] : risk.budgets) profile.budgets->sources.push_back({provider, weight});
 }
 
-// Each entry records the terms by which it was capped. The newest ones count.
+// Each position entry records the broker's quote and fee rate that capped its size. Apply them in time order, so the newest wins.
 void take_recorded_quotes(ShardReading& reading, BrokerSection& broker) {
   std::multimap<Time, std::pair<ProductId, BrokerQuote>> quotes;
   reading.for_each<Subscription>([&](Symbol, const Subscription::State& state) {
@@ -94,7 +95,8 @@ void copy_broker_terms(const DataDirectory& data, ShardReading& reading, Config&
     const auto& bounds = reading.state<NettingBook>(product.product.symbol()).bounds;
     if (!bounds) continue;
     broker.of(product.product).take_bounds(*bounds);
-    broker.allow_short = broker.allow_credit = true;  // it has connected, so the journal is newer than the file
+    // The account has connected to the broker, so the journal's flags supersede those in the saved file.
+    broker.allow_short = broker.allow_credit = true;
   }
   broker.allow_short = broker.allow_short && configured.allows_short && treasury.allows_short;
   broker.allow_credit = broker.allow_credit && configured.allows_credit && treasury.allows_credit;
@@ -105,7 +107,8 @@ void copy_broker_terms(const DataDirectory& data, ShardReading& reading, Config&
     config.notes.emplace_back("The broker's order sizes are unknown, because the account has not connected to it yet.");
 }
 
-// A subscription that has paid out more than it received counts with its equity. One that was emptied gets nothing.
+// Returns the starting capital of a copied subscription or group, which is its net deposits. If those are not positive, its
+// current equity is used. If its equity is below one unit, the result is zero.
 Money copied_capital(const Investor::State& investor, const std::function<bool(SubscriptionId, const Investor::Holding&)>& counts,
                      Money pool, Money unit) {
   Money paid_in = pool, present = pool;
@@ -165,7 +168,7 @@ void copy_protection(StandingInstructions recorded, const Profile& applied, Prof
   profile.protection.by = OperatorId("backtest");
 }
 
-// The profile and the strategies are hashed as files.
+// Hashes the copied settings. The profile and the strategies are left out, because their files are hashed separately.
 std::string hash_of_copy(const Config& config) {
   HashOfMessages hash;
   hash.add(limits_command(config.profile, {}, {}));

@@ -24,16 +24,16 @@ ModelOfRun model_of(const std::string& text, const std::filesystem::path& direct
   const std::size_t equals = text.find('=');
   if (equals == 0 || equals == std::string::npos || equals + 1 == text.size())
     throw CommandFailed(exit_usage, "--model: '" + text + "' is not in the form NAME=HASH, e.g. calm=a1b2c3");
-  const std::string beginning = text.substr(equals + 1);
-  const std::vector<ModelHash> meant = models_like(directory, beginning);
-  if (meant.empty())
-    throw CommandFailed(exit_not_found, "no model in " + directory.string() + " has a hash that starts with '" + beginning +
+  const std::string hash_prefix = text.substr(equals + 1);
+  const std::vector<ModelHash> matches = models_like(directory, hash_prefix);
+  if (matches.empty())
+    throw CommandFailed(exit_not_found, "no model in " + directory.string() + " has a hash that starts with '" + hash_prefix +
                                             "'. Use the hash that `tally model train` printed.");
-  if (meant.size() > 1)
-    throw CommandFailed(exit_usage, "--model: '" + beginning + "' matches " + std::to_string(meant.size()) +
+  if (matches.size() > 1)
+    throw CommandFailed(exit_usage, "--model: '" + hash_prefix + "' matches " + std::to_string(matches.size()) +
                                         " models. Pass more characters of the hash.");
   try {
-    return {text.substr(0, equals), load_model(directory, meant.front())};
+    return {text.substr(0, equals), load_model(directory, matches.front())};
   } catch (const advice::ModelError& error) {
     throw CommandFailed(exit_differs, error.what());
   }
@@ -43,16 +43,16 @@ bool damped_by(const StrategyChoice& choice, const std::string& model) {
   return choice.program->damper && choice.program->damper->model == model;
 }
 
-// A model and a series that a strategy damped by it trades.
+// One model's state on one bar series. It exists if a strategy that uses the model trades the series.
 struct AdviceRequest {
   const ModelOfRun* of;
   ProductId product;
   advice::Adviser adviser;
-  std::optional<Ratio> said{};
-  bool doubted = false;
+  std::optional<Ratio> last_prediction{};
+  bool would_be_suspended = false;
 };
 
-std::vector<std::vector<AdviceRequest>> asked_by_series(const Config& config) {
+std::vector<std::vector<AdviceRequest>> advice_requests_by_series(const Config& config) {
   std::vector<std::vector<AdviceRequest>> all(config.bars.size());
   for (const ModelOfRun& model : config.advised_by) {
     bool damps = false;
@@ -61,7 +61,7 @@ std::vector<std::vector<AdviceRequest>> asked_by_series(const Config& config) {
         for (std::size_t series = 0; series < config.bars.size(); ++series) {
           if (!damped_by(choice, model.name) || config.bars[series].product != bound.product) continue;
           damps = true;
-          const auto same = [&](const AdviceRequest& asked) { return asked.of == &model; };
+          const auto same = [&](const AdviceRequest& request) { return request.of == &model; };
           if (std::ranges::none_of(all[series], same))
             all[series].push_back({&model, bound.product, advice::Adviser(model.model)});
         }
@@ -76,7 +76,7 @@ std::vector<std::vector<AdviceRequest>> asked_by_series(const Config& config) {
   return all;
 }
 
-void refuse_seen(const ModelOfRun& of, const BarObserved& bar) {
+void require_out_of_sample(const ModelOfRun& of, const BarObserved& bar) {
   const advice::ModelFacts& facts = of.model->facts();
   if (bar.closed_at > facts.seen_until) return;
   throw CommandFailed(exit_denied, "MODEL_HAS_SEEN: " + of.name + " was trained on bars up to " + iso_time(facts.until) +
@@ -91,27 +91,28 @@ std::string in_cents(Money money) { return grouped(number_of(money), 2); }
 std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>& models, const std::filesystem::path& directory) {
   std::vector<StepBack> steps_back;
   for (const std::string& text : models) config.advised_by.push_back(model_of(text, directory));
-  std::vector<std::vector<AdviceRequest>> asked = asked_by_series(config);
+  std::vector<std::vector<AdviceRequest>> requests = advice_requests_by_series(config);
   const auto book = std::make_shared<strategy::AdviceBook>();
-  Config whole = config;  // features begin with the bars before the run
+  Config whole = config;  // the features warm up on the bars before the run's start
   whole.from.reset();
   MarketFeed feed(whole);
   for (MarketChunk chunk; feed.next(chunk, bars_at_once);)
     for (std::size_t i = 0; i < chunk.bars.size(); ++i)
-      for (AdviceRequest& one : asked[chunk.series[i]]) {
+      for (AdviceRequest& request : requests[chunk.series[i]]) {
         const BarObserved& bar = chunk.bars[i];
-        const bool of_run = !config.from || bar.opened_at >= *config.from;
-        if (of_run) refuse_seen(*one.of, bar);
-        const auto said = one.adviser.take(bar.closed_at.ns, strategy::anchor_bar_of(bar, 0).bar, of_run && !one.doubted);
-        if (const auto doubt = one.doubted ? std::nullopt : one.adviser.doubt()) {
-          one.doubted = true;
-          steps_back.push_back({one.of->name, one.product, bar.closed_at, *doubt});
+        const bool in_run = !config.from || bar.opened_at >= *config.from;
+        if (in_run) require_out_of_sample(*request.of, bar);
+        const auto prediction =
+            request.adviser.take(bar.closed_at.ns, strategy::anchor_bar_of(bar, 0).bar, in_run && !request.would_be_suspended);
+        if (const auto doubt = request.would_be_suspended ? std::nullopt : request.adviser.doubt()) {
+          request.would_be_suspended = true;
+          steps_back.push_back({request.of->name, request.product, bar.closed_at, *doubt});
         }
-        if (said == one.said) continue;
-        one.said = said;
-        const advice::Model& model = *one.of->model;
-        book->write(one.of->name, one.product,
-                    {bar.closed_at.ns, said, true, model.label().has_sides(), strategy::short_name(model.hash())});
+        if (prediction == request.last_prediction) continue;
+        request.last_prediction = prediction;
+        const advice::Model& model = *request.of->model;
+        book->write(request.of->name, request.product,
+                    {bar.closed_at.ns, prediction, true, model.label().has_sides(), strategy::short_name(model.hash())});
       }
   config.advice = book;
   return steps_back;
@@ -133,25 +134,26 @@ void Comparison::take(Run& advised) {
   const StrategySet& strategies = advised.engine().strategies();
   for (std::size_t i = 0; i < strategies.size(); ++i)
     if (const strategy::Damping* damping = strategies.at(i).damping())
-      weigh(*damping, std::string(config_.strategies[i].source().text()));
+      count_blocked_entries(*damping, std::string(config_.strategies[i].source().text()));
 }
 
-// A trade of the run without advice came of an opening that was withheld where it began before the rules were through with that.
-void Comparison::weigh(const strategy::Damping& damping, const std::string& strategy) {
+// Counts the blocked entries, and the trades that they led to in the run without models. A trade belongs to a blocked entry if it
+// has the same direction, and opened between that signal and the next record for the same role.
+void Comparison::count_blocked_entries(const strategy::Damping& damping, const std::string& strategy) {
   const std::vector<strategy::Missed>& missed = damping.missed();
   for (std::size_t i = 0; i < missed.size(); ++i) {
-    const strategy::Missed& opening = missed[i];
-    if (opening.direction == 0) continue;
-    ++withheld_.openings;
-    std::int64_t over = INT64_MAX;
-    for (std::size_t later = i + 1; later < missed.size() && over == INT64_MAX; ++later)
-      if (missed[later].role == opening.role) over = missed[later].closed_at;
+    const strategy::Missed& entry = missed[i];
+    if (entry.direction == 0) continue;
+    ++blocked_.signals;
+    std::int64_t ends_at = INT64_MAX;
+    for (std::size_t later = i + 1; later < missed.size() && ends_at == INT64_MAX; ++later)
+      if (missed[later].role == entry.role) ends_at = missed[later].closed_at;
     for (const RoundTrip& trip : trips_) {
-      if (trip.key.strategy != strategy || trip.key.symbol != opening.product.text() || trip.bought != (opening.direction > 0))
+      if (trip.key.strategy != strategy || trip.key.symbol != entry.product.text() || trip.bought != (entry.direction > 0))
         continue;
-      if (trip.opened_at.ns < opening.closed_at || trip.opened_at.ns >= over) continue;
-      ++withheld_.trades;
-      withheld_.earned += trip.net();
+      if (trip.opened_at.ns < entry.closed_at || trip.opened_at.ns >= ends_at) continue;
+      ++blocked_.trades;
+      blocked_.earned += trip.net();
     }
   }
 }
@@ -165,13 +167,13 @@ json::object Comparison::json() const {
   for (const StepBack& step : steps_back_)
     steps_back.push_back(
         json::object{{"model", step.model}, {"product", step.product.text()}, {"at", iso_time(step.at)}, {"why", step.why}});
-  return {{"models", std::move(models)},
-          {"steps_back", std::move(steps_back)},
-          {"without", outcome_json(without_)},
-          {"with", outcome_json(with_)},
-          {"withheld",
-           json::object{
-               {"openings", withheld_.openings}, {"trades", withheld_.trades}, {"would_have_earned", withheld_.earned.text()}}}};
+  return {
+      {"models", std::move(models)},
+      {"steps_back", std::move(steps_back)},
+      {"without", outcome_json(without_)},
+      {"with", outcome_json(with_)},
+      {"withheld",
+       json::object{{"openings", blocked_.signals}, {"trades", blocked_.trades}, {"would_have_earned", blocked_.earned.text()}}}};
 }
 
 std::string Comparison::text() const {
@@ -180,14 +182,14 @@ std::string Comparison::text() const {
   for (const ModelOfRun& model : config_.advised_by) names += (names.empty() ? "" : ", ") + model.name;
   const std::string& currency = config_.profile.account.currency;
   out << outcomes_text("MODEL " + names, currency, without_, with_);
-  if (withheld_.openings == 0) {
+  if (blocked_.signals == 0) {
     out << "The model blocked no entry signals.\n";
   } else {
-    out << withheld_.openings << (withheld_.openings == 1 ? " entry was" : " entries were")
-        << " blocked. Without the model, this gave " << withheld_.trades
-        << (withheld_.trades == 1 ? " trade, which " : " trades, which ") << (withheld_.earned < Money{} ? "lost " : "earned ")
-        << in_cents(abs(withheld_.earned)) << ' ' << currency << " after fees. Blocking "
-        << (withheld_.earned < Money{} ? "saved" : "cost") << " that amount.\n";
+    out << blocked_.signals << (blocked_.signals == 1 ? " entry was" : " entries were")
+        << " blocked. Without the model, this gave " << blocked_.trades
+        << (blocked_.trades == 1 ? " trade, which " : " trades, which ") << (blocked_.earned < Money{} ? "lost " : "earned ")
+        << in_cents(abs(blocked_.earned)) << ' ' << currency << " after fees. Blocking "
+        << (blocked_.earned < Money{} ? "saved" : "cost") << " that amount.\n";
   }
   for (const ModelOfRun& model : config_.advised_by) {
     const advice::ModelFacts& facts = model.model->facts();

@@ -1,7 +1,8 @@
-// `tally backtest --model NAME=HASH`: a run whose dampers are advised by models, beside the same run without them.
+// `tally backtest --model NAME=HASH`: a backtest in which trained models filter entry signals (through a strategy's `damper`),
+// compared with the same backtest without models.
 //
-// What a model says is a function of the bars alone: it is asked about all of them before the run begins. Of bars that it has
-// seen in training it is not asked at all: such a run is refused.
+// A model's predictions depend only on the bars, so they are all computed before the run starts. The run is refused if it
+// includes bars that the model has seen in training.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -14,7 +15,8 @@
 
 namespace tally::backtest {
 
-// Where a live model would have stepped back by itself. Here it goes on, so that all of the run tells of it.
+// The point at which a live model would have been suspended automatically. A backtest keeps using the model, so that the whole
+// run measures its effect.
 struct StepBack {
   std::string model;
   ProductId product;
@@ -22,36 +24,36 @@ struct StepBack {
   std::string why;
 };
 
-// Sets config.advised_by of "calm=a1b2c3" and config.advice. Throws CommandFailed: no such model, no damper of that name, or bars
-// that it has seen (MODEL_HAS_SEEN).
+// Loads the models ("calm=a1b2c3") into config.advised_by, and their predictions into config.advice. Throws CommandFailed if a
+// model does not exist, is not used by any strategy, or was trained on the run's bars (MODEL_HAS_SEEN).
 std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>& models, const std::filesystem::path& directory);
 
-// The same run without advice, whole, and what both came to.
+// Compares the results of the backtest with and without the models.
 class Comparison {
  public:
-  // Runs it. `chunk`: bars handed on at once.
+  // Runs the whole backtest without the models. `chunk` is the number of bars processed per batch.
   Comparison(const Config& config, std::vector<StepBack> steps_back, const std::string& run_id, std::size_t chunk,
              const std::function<bool()>& stop);
 
-  // The advised run, after its last bar.
+  // Collects the results of the run with the models. Call it after the last bar.
   void take(Run& advised);
 
   boost::json::object json() const;
-  std::string text() const;  // for people
+  std::string text() const;  // human-readable summary
 
  private:
-  struct Withheld {
-    std::uint64_t openings = 0;
-    std::uint64_t trades = 0;  // that the run without advice made of them
-    Money earned;              // by these, after fees
+  struct BlockedEntries {
+    std::uint64_t signals = 0;
+    std::uint64_t trades = 0;  // the trades that these signals led to in the run without models
+    Money earned;              // the P&L of those trades, after fees
   };
-  void weigh(const strategy::Damping& damping, const std::string& strategy);
+  void count_blocked_entries(const strategy::Damping& damping, const std::string& strategy);
 
   const Config& config_;
   std::vector<StepBack> steps_back_;
-  std::vector<RoundTrip> trips_;  // without
+  std::vector<RoundTrip> trips_;  // the trades of the run without models
   RunOutcome without_, with_;
-  Withheld withheld_;
+  BlockedEntries blocked_;
 };
 
 }  // namespace tally::backtest

@@ -30,13 +30,13 @@ std::string assumptions_text(const Config& config) {
 }
 
 void save_default_config(const Config& config, const OutputDirectory& directory) {
-  std::string way_back;
+  std::string path_prefix;
   for (const char c : std::filesystem::relative(".", std::filesystem::absolute(directory.path())).string() + '/')
-    way_back.append(c == '\'' ? 2 : 1, c);
+    path_prefix.append(c == '\'' ? 2 : 1, c);
   std::string text = config.made_up;
   for (const std::string_view key : {"file: '", "tape: '"})
     for (std::size_t at = text.find(key); at != std::string::npos; at = text.find(key, at + 1))
-      if (text[at + key.size()] != '/') text.insert(at + key.size(), way_back);
+      if (text[at + key.size()] != '/') text.insert(at + key.size(), path_prefix);
   directory.write("config.yaml", text);
 }
 

@@ -9,7 +9,7 @@ namespace tally::backtest {
 // One line with the capital, the position size and the costs.
 std::string assumptions_text(const Config& config);
 
-// Writes config.yaml, with paths that lead from the directory to the inputs.
+// Writes config.yaml. Relative input paths are rewritten to be relative to the output directory.
 void save_default_config(const Config& config, const OutputDirectory& directory);
 
 }  // namespace tally::backtest

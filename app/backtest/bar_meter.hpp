@@ -9,7 +9,7 @@
 
 namespace tally::backtest {
 
-// The fewest decimals that fit all numbers so far, which are in units of 1e-9.
+// Tracks the fewest decimal places that represent every number seen so far. The numbers are in units of 1e-9.
 class DecimalsMeter {
  public:
   explicit DecimalsMeter(int at_least) {
@@ -31,11 +31,12 @@ class DecimalsMeter {
 
   int decimals_ = 0;
   std::int64_t step_ = 1'000'000'000;
-  ExactDivisor divisor_{1'000'000'000};  // the same step, tested without a division
+  ExactDivisor divisor_{1'000'000'000};  // tests divisibility by step_ without a division
 };
 
 struct BarMeter {
-  DecimalsMeter prices{2};  // whole prices are no reason for a spread of two currency units
+  // At least two decimals. Otherwise integer prices would imply a tick of 1, and so a spread of two currency units.
+  DecimalsMeter prices{2};
   DecimalsMeter volumes{0};
   Price highest{};
   std::vector<std::int32_t> days{};  // UTC days since 1970-01-01 on which a bar begins

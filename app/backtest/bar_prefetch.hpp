@@ -1,4 +1,4 @@
-// A hint for loops that read every bar of a chunk. Another thread wrote the chunk, so it is not in this core's cache.
+// A prefetch hint for loops over every bar of a chunk. Another thread wrote the chunk, so it is not in this core's cache.
 #pragma once
 
 #include "messages/market.hpp"

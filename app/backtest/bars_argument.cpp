@@ -14,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int volume_decimals_max = 5;  // volumes with more decimals say nothing about the lot size
+constexpr int volume_decimals_max = 5;  // volumes with more decimals do not indicate the lot size
 
 [[noreturn]] void refuse_bars(const std::string& why) { throw CommandFailed(exit_usage, why); }
 
@@ -37,7 +37,7 @@ BarsArgument parse_bars_argument(const std::string& text) {
   return bars;
 }
 
-// The tick fits every price, and the lot is small enough at the highest price.
+// Chooses a tick that divides every price, and a lot that costs at most 1 % of the default deposit at the highest price.
 void apply_measurements(BarsArgument& bars, const BarMeter& meter) {
   bars.days = meter.days;
   bars.price_decimals = meter.prices.decimals();
@@ -47,15 +47,15 @@ void apply_measurements(BarsArgument& bars, const BarMeter& meter) {
   while (bars.volume_decimals < 9 && highest > lot_value_max * std::pow(10, bars.volume_decimals)) ++bars.volume_decimals;
 }
 
-void measure_file(BarsArgument& bars, TableOptions words, PriceFiles& files) {
-  words.product = bars.product;
-  const PriceFile& file = files.measure(bars.file, words);
+void measure_file(BarsArgument& bars, TableOptions table_options, PriceFiles& files) {
+  table_options.product = bars.product;
+  const PriceFile& file = files.measure(bars.file, table_options);
   if (file.distance_ns == 0) refuse_bars(bars.file + " has fewer than two bars with a price. Check the symbol and the dates");
   bars.distance_ns = file.distance_ns;
   apply_measurements(bars, file.meter);
 }
 
-// A tape's bars get the strategy's timeframe, unless the tape has only longer ones.
+// A tape (a market data recording) is read at the strategy's timeframe, or at its own resolution if that is coarser.
 void measure_tape(BarsArgument& bars, const std::string& symbol, std::int64_t anchor_ns) {
   bars.distance_ns = std::max(anchor_ns, tape_resolution_ns(bars.file, symbol, bars.product));
   const TapeBars read = read_tape_bars(bars.file, symbol, bars.product, bars.distance_ns);
@@ -92,13 +92,14 @@ std::vector<std::string> with_directories_listed(const std::vector<std::string>&
   return all;
 }
 
-BarsArgument measured_bars(const std::string& text, const TableOptions& words, std::int64_t anchor_ns, PriceFiles* files) {
+BarsArgument measured_bars(const std::string& text, const TableOptions& table_options, std::int64_t anchor_ns,
+                           PriceFiles* files) {
   BarsArgument bars = parse_bars_argument(text);
   PriceFiles without_memory(0, 0);
   if (bars.tape)
-    measure_tape(bars, words.symbol, anchor_ns);
+    measure_tape(bars, table_options.symbol, anchor_ns);
   else if (!bars.file.empty())
-    measure_file(bars, words, files ? *files : without_memory);
+    measure_file(bars, table_options, files ? *files : without_memory);
   return bars;
 }
 

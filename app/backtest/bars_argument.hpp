@@ -15,11 +15,11 @@ inline constexpr std::int64_t default_deposit = 100'000;
 
 struct BarsArgument {
   std::string product;
-  std::string file;  // empty: generated
+  std::string file;  // empty for synthetic bars
   std::string count = "4800", seed;
-  std::int64_t distance_ns = 0;  // the shortest between two bars
+  std::int64_t distance_ns = 0;  // the shortest interval between two bars
   int price_decimals = 0, volume_decimals = 0;
-  bool tape = false;
+  bool tape = false;               // `file` is a tape, which is a directory of recorded market data
   std::vector<std::int32_t> days;  // UTC days since 1970-01-01 on which a recorded bar begins
 };
 
@@ -28,7 +28,7 @@ std::vector<std::string> with_directories_listed(const std::vector<std::string>&
 
 // Parses the argument and reads its prices once. A tape is read in bars of `anchor_ns`. Throws CommandFailed and TextFileError.
 // If `files` is given, it keeps the bars for the run.
-BarsArgument measured_bars(const std::string& text, const TableOptions& words, std::int64_t anchor_ns,
+BarsArgument measured_bars(const std::string& text, const TableOptions& table_options, std::int64_t anchor_ns,
                            PriceFiles* files = nullptr);
 
 }  // namespace tally::backtest

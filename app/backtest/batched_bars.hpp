@@ -1,6 +1,8 @@
-// A source of bars that is read in batches. If hundreds of sources took turns at each bar, none would stay in the CPU's cache.
+// A wrapper that reads a bar source in batches. If hundreds of sources were read one bar at a time, none would stay in the CPU
+// cache.
 //
-// A batch ends at a note or an error, which is delayed until its bar is due. So their order among the sources does not change.
+// A batch ends at a note (a message for the user) or an error, which is held back until its bar is consumed. Batching therefore
+// does not change the order of notes and errors across sources.
 #pragma once
 
 #include <exception>
@@ -18,13 +20,14 @@ namespace tally::backtest {
 class BatchedBars {
  public:
   using Read = std::function<bool(BarObserved&, std::optional<BarQuoted>&)>;
-  using Say = std::function<void(const std::string&)>;
+  using Say = std::function<void(const std::string&)>;  // the callback for notes
 
   // `open` creates the source, which passes its notes to the given function.
-  BatchedBars(Say say, const std::function<Read(const Say&)>& open)
-      : say_(std::move(say)), read_(open(say_ ? [notes = notes_](const std::string& note) { notes->push_back(note); } : Say())) {}
+  BatchedBars(Say on_note, const std::function<Read(const Say&)>& open)
+      : on_note_(std::move(on_note)),
+        read_(open(on_note_ ? [notes = notes_](const std::string& note) { notes->push_back(note); } : Say())) {}
 
-  // As for any source, `bar` holds the previous bar.
+  // Reads the next bar, or returns false at the end. As with any source, `bar` must hold the previous bar on entry.
   bool operator()(BarObserved& bar, std::optional<BarQuoted>& quotes) {
     if (next_ == size_) read_batch(bar);
     bar = bars_[next_];
@@ -57,7 +60,7 @@ class BatchedBars {
   }
 
   bool end_batch() {
-    for (const std::string& note : std::exchange(*notes_, {})) say_(note);
+    for (const std::string& note : std::exchange(*notes_, {})) on_note_(note);
     if (error_) std::rethrow_exception(error_);
     return has_bar_;
   }
@@ -69,7 +72,7 @@ class BatchedBars {
   bool has_bar_ = true;
   std::shared_ptr<std::vector<std::string>> notes_ = std::make_shared<std::vector<std::string>>();
   std::exception_ptr error_;
-  Say say_;
+  Say on_note_;
   Read read_;
 };
 

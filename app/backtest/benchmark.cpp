@@ -8,7 +8,7 @@
 namespace tally::backtest {
 namespace {
 
-// Finds the newest point of a series for times that never decrease.
+// Finds the latest point of a series at or before a given time. The queried times must not decrease.
 class PointCursor {
  public:
   PointCursor() = default;
@@ -73,7 +73,7 @@ void Benchmark::take(const AccountFact& fact, Price close) {
     holding->shares.emplace_back(fact.effective_at, factor * (holding->shares.empty() ? 1 : holding->shares.back().second));
 }
 
-// Empty if a first price is not positive.
+// Returns the holdings that have had a bar. The result is empty if any first price is not positive.
 std::vector<const Benchmark::Holding*> Benchmark::holdings(FirstPrices first) const {
   std::vector<const Holding*> bought;
   for (const Holding& holding : holdings_) {
@@ -84,7 +84,8 @@ std::vector<const Benchmark::Holding*> Benchmark::holdings(FirstPrices first) co
   return bought;
 }
 
-// Until a product's first bar, its part of the money is cash. `price` and `rate` are null if there is none.
+// Returns the growth factor of a holding. Until the product's first bar, its allocation is held as cash. `price` and `rate` (the
+// FX rate) may be null.
 inline double Benchmark::growth(const Holding& holding, Time at, FirstPrices first, const double* price, const double* rate) {
   if (holding.settled && holding.settled->first < at) price = &holding.settled->second;
   if (!price) return 1;

@@ -1,4 +1,5 @@
-// The limits of a rehearsal's mock broker. Its backtest applies them too, so that the two can be compared exactly.
+// The restrictions of the mock broker in a rehearsal (a live run on historical bars). The reference backtest applies them too, so
+// that the two runs can be compared exactly.
 #pragma once
 
 #include <map>
@@ -10,7 +11,7 @@ namespace tally::backtest {
 
 struct BrokerModel {
   bool has_quotes = true;
-  // The nights, weekends and holidays in which it refuses orders: the next open, by product and close.
+  // The market closures (nights, weekends, holidays) in which orders are rejected. Maps (product, close time) to the next open.
   std::map<std::pair<ProductId, Time>, Time> closures{};
   std::set<ProductId> with_sessions{};  // the products whose market closes
 };

@@ -63,24 +63,25 @@ class AccountsReader {
     config_.groups.push_back(std::move(add));
   }
 
-  // The capital of a subscription that is left out stays with its investor, so limits in fractions of equity keep their size.
+  // Adopts the subscriptions copied from an account, and drops those without signals. The capital of a dropped subscription stays
+  // with its investor, so limits that are fractions of equity keep their size.
   void adopt_copies() {
-    std::set<SignalSourceId> silent;
-    const auto is_silent = [&](SignalSourceId source, ProductId product) {
+    std::set<SignalSourceId> sources_without_signals;
+    const auto lacks_signals = [&](SignalSourceId source, ProductId product) {
       const bool left_out = !signals(source, product);
-      if (left_out) silent.insert(source);
+      if (left_out) sources_without_signals.insert(source);
       return left_out;
     };
-    std::erase_if(config_.subscriptions, [&](const AddSubscription& add) { return is_silent(add.source, add.product); });
+    std::erase_if(config_.subscriptions, [&](const AddSubscription& add) { return lacks_signals(add.source, add.product); });
     std::set<SubscriptionId> members;
     for (AddGroup& add : config_.groups) {
-      std::erase_if(add.products, [&](ProductId product) { return is_silent(add.source, product); });
+      std::erase_if(add.products, [&](ProductId product) { return lacks_signals(add.source, product); });
       for (const ProductId product : add.products) members.insert(member_of_group(add.group, product));
       fit_to_bars(add);
     }
     std::erase_if(config_.groups, [](const AddGroup& add) { return add.products.empty(); });
     std::erase_if(config_.member_changes, [&](const auto& change) { return !members.contains(change.subscription); });
-    for (const SignalSourceId source : silent)
+    for (const SignalSourceId source : sources_without_signals)
       config_.notes.push_back("Subscriptions to '" + std::string(source.text()) + "' are left out, because no strategy gives " +
                               "their signals. To include them, pass --signals " + std::string(source.text()) + "=FILE.");
   }
@@ -150,7 +151,8 @@ class AccountsReader {
   std::map<InvestorId, Money> free_cash_;
 };
 
-// Each investor allots slots in a step of their own. Without a window, only the first one's entry would make the next open.
+// Sets a netting window for products that a group shares with other subscribers. Each investor assigns its group's slots in a
+// separate step, so without a window only the first investor's entry would fill at the next open.
 void open_windows_for_groups(Config& config) {
   for (ProductDefined& product : config.profile.products) {
     const auto groups = std::ranges::count_if(
@@ -172,7 +174,7 @@ void read_accounts(YamlSection& top, Config& config) {
                  "no subscription with capital follows a strategy of the account. Add one, or pass --signals SOURCE=FILE");
     return open_windows_for_groups(config);
   }
-  config.investors.clear();  // the file's own replace those of an account
+  config.investors.clear();  // the investors in the file replace those copied from an account
   config.subscriptions.clear();
   config.groups.clear();
   config.member_changes.clear();

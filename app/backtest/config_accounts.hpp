@@ -5,7 +5,7 @@
 
 namespace tally::backtest {
 
-// Needs the bars, books, strategies and signal files of `config`.
+// The bars, books, strategies and signal files of `config` must already be read.
 void read_accounts(YamlSection& top, Config& config);
 
 }  // namespace tally::backtest

@@ -1,5 +1,5 @@
-// A broker's terms, as the `broker` section of a backtest configuration lists them. `tally init` saves the same keys in the data
-// directory, so that they are known without the broker's keys and before the account's first start.
+// A broker's trading terms, as listed in the `broker` section of a backtest configuration. `tally init` saves the same settings
+// in the data directory, so that they are available without API keys and before the account's first start.
 #pragma once
 
 #include <filesystem>
@@ -11,13 +11,13 @@ namespace tally::backtest {
 
 inline constexpr const char* broker_terms_file = "broker-terms.yaml";
 
-// A bound of zero does not apply.
+// The broker's terms for one product. A minimum or maximum of zero means no limit.
 struct ProductAtBroker {
   ProductId product{};
   Quantity quantity_min{}, quantity_max{};
   Money notional_min{}, notional_max{};
-  std::optional<Ratio> fee_rate{};  // none: the broker does not report it
-  bool sessions = false;            // its market closes
+  std::optional<Ratio> fee_rate{};  // unset if the broker does not report it
+  bool sessions = false;            // the market has trading hours
 
   void take_bounds(const InstrumentReported& reported);
 };
@@ -30,11 +30,11 @@ struct BrokerSection {
   bool asks = false;  // its quotes include the ask
   std::vector<ProductAtBroker> products{};
 
-  ProductAtBroker& of(ProductId product);  // adds a missing one
+  ProductAtBroker& of(ProductId product);  // adds the product if it is missing
 };
 BOOST_DESCRIBE_STRUCT(BrokerSection, (), (simulated, allow_short, allow_credit, quotes, asks, products))
 
-// An omitted key keeps its value in `broker`. Throws ProfileError, like the next.
+// An omitted key keeps its value in `broker`. Both readers throw ProfileError.
 void read_broker_section(YamlSection section, BrokerSection& broker);
 std::optional<BrokerSection> saved_broker_terms(const std::filesystem::path& data_directory);
 

@@ -32,7 +32,7 @@ std::vector<std::string> cells_of(const std::string& list) {
   return cells;
 }
 
-// A contract's name as the resolver has it, from the columns that tell it apart.
+// Builds a contract's name from its identifying columns (expiry, strike, right), in the contract resolver's format.
 class ContractNames {
  public:
   ContractNames(const ContractBinding& binding, const instruments::Holidays& holidays, const BarRows& rows)
@@ -76,21 +76,21 @@ class ContractNames {
 struct ContractFile {
   std::filesystem::path path;
   std::optional<QuoteSide> side;
-  std::optional<UniverseSessions> universe{};  // its rows describe the session before their date
+  std::optional<UniverseSessions> universe{};  // set for a universe file, whose rows describe the session before their date
 };
 
 BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& binding, const instruments::Holidays& holidays,
                               std::int64_t length) {
-  TableOptions words;
-  if (file.universe) words.columns = "time=file_date";
-  BarRows rows(file.path, file.side, words);
+  TableOptions options;
+  if (file.universe) options.columns = "time=file_date";
+  BarRows rows(file.path, file.side, options);
   if (const auto usual = rows.usual_length_ns(); usual && *usual > length && !file.universe)
     throw TextFileError(file.path.string() +
                         ": its bars are longer than the backtest's timeframe. Use shorter bars or raise "
                         "'timeframe'.");
-  const Time machine = wall_time();
+  const Time now = wall_time();
   BarsByName all;
-  std::map<std::string, ContractBars*> known;  // by the cells, so that a name is made once
+  std::map<std::string, ContractBars*> known;  // keyed by the identifying cells, so that each name is built only once
   try {
     const ContractNames names(binding, holidays, rows);
     for (BarRow row; rows.next(row);) {
@@ -103,7 +103,7 @@ BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& b
         bar.closed_at = {(file.universe->session_of(row.at.ns / ns_per_day) + 1) * ns_per_day};
         bar.opened_at = bar.closed_at + -length;
       }
-      if (const auto why = boundary::refusal(bar, {{&binding.product, 1}, machine})) throw TextFileError(why->text());
+      if (const auto why = boundary::refusal(bar, {{&binding.product, 1}, now})) throw TextFileError(why->text());
       series->bars.push_back(bar);
       if (const auto quotes = quotes_of(row, bar)) series->quotes.push_back(*quotes);
     }
@@ -133,7 +133,7 @@ void add_series(Config& config, ProductId product, BarsOf of, ContractBars serie
   config.bars.push_back(std::move(source));
 }
 
-// In each bar the contract that was meant when it opened.
+// Builds the continuous series. Each bar comes from the contract that the rule selected at the bar's open.
 Bars read_by_role(const BarsByName& contracts, const instruments::ContractRule& rule) {
   Bars all;
   for (const auto& [name, series] : contracts)
@@ -160,7 +160,7 @@ bool is_known(const std::vector<ProductDefined>& products, ProductId product) {
 
 void read_contract_role(YamlSection section, const std::string& role, StrategyChoice& choice, Config& config) {
   const auto find = [&](const std::string& named) { return file_beside(config, named); };
-  // Daily bars are dated: their days are those of UTC.
+  // Daily bars carry only a date, which is treated as a UTC day.
   const bool daily = config.timeframe_ns == ns_per_day;
   ContractRoleChoice chosen;
   ContractBinding& binding = chosen.binding =
@@ -177,10 +177,10 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
   for (const StrategyBinding& other : choice.bind)
     if (other.product == underlying) section.refuse("underlying", "'" + name + "' is already bound to role " + other.role);
   chosen.rule = contract_rule_of(binding);
-  OptionChainFiles told;
-  told.chain = file.path;
+  OptionChainFiles chain_files;
+  chain_files.chain = file.path;
   const instruments::Holidays holidays = chosen.rule->holidays();
-  if (is_universe(told)) file.universe = UniverseSessions::of_file(file.path, holidays);
+  if (is_universe(chain_files)) file.universe = UniverseSessions::of_file(file.path, holidays);
   if (binding.is_option() && is_universe(binding.files))
     chosen.rule = selecting_between_sessions(chosen.rule, name, UniverseSessions::of_file(binding.files.chain, holidays));
 

@@ -1,13 +1,14 @@
-// Roles that are bound to an underlying and a rule: their contracts become series of the run, beside the products that `bars`
-// names.
+// Reads strategy roles that trade futures or options. Such a role is bound to an underlying and a contract selection rule. Its
+// contracts become bar series of the run, in addition to the products listed under `bars`.
 #pragma once
 
 #include "app/backtest/config.hpp"
 
 namespace tally::backtest {
 
-// Adds the role, the bars of all its contracts, and, of futures without bars of their own, the series that its rules read. Needs
-// the products, the timeframe and `bars`. Throws ProfileError and TextFileError.
+// Adds the role and the bars of all its contracts. For futures whose underlying has no bars, it also adds the continuous series
+// that the strategy's rules read. The products, the timeframe and `bars` must already be read. Throws ProfileError and
+// TextFileError.
 void read_contract_role(YamlSection section, const std::string& role, StrategyChoice& choice, Config& config);
 
 }  // namespace tally::backtest

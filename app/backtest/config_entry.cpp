@@ -37,7 +37,7 @@ std::string entry_name_of(Value value, const EntryNames<Value>& names) {
   return std::string(std::ranges::find(names, value, &EntryNames<Value>::value_type::second)->first);
 }
 
-// Seconds, or a duration such as 5m.
+// Parses a number of seconds, or a duration such as 5m.
 std::int64_t entry_timeout_ms(const std::string& text) {
   const bool has_unit = !text.empty() && (text.back() < '0' || text.back() > '9');
   std::int64_t seconds = 0;

@@ -9,10 +9,10 @@
 
 namespace tally::backtest {
 
-// Returns none for plain market orders. `in_book`: the product trades in a recorded order book. Throws ProfileError.
+// Returns nullopt for market orders. `in_book` is true if the product trades in a recorded order book. Throws ProfileError.
 std::optional<EntryTerms> read_entry_terms(YamlSection section, bool in_book);
 
-// A YAML mapping that read_entry_terms() reads.
+// Formats the terms as a YAML mapping that read_entry_terms() accepts.
 std::string entry_terms_text(const EntryTerms& entry);
 
 }  // namespace tally::backtest

@@ -12,7 +12,7 @@ namespace tally::backtest {
 // Throws ProfileError.
 void read_limit_overrides(YamlSection& top, RiskLimits& limits, EquityLimits& equity_limits);
 
-// Both sections with every limit, set so high that none restricts a solvent account.
+// Returns both sections as YAML, with every limit set so high that it does not restrict a solvent account.
 std::string default_limits_text();
 
 // The limits of a default backtest.

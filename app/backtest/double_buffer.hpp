@@ -23,7 +23,7 @@ class DoubleBuffer {
 
   Batch& filling() { return filling_; }
 
-  // Starts to write the filled batch. Throws what the previous write threw.
+  // Starts writing the filled batch. Rethrows any exception from the previous write.
   void submit() {
     wait();
     std::swap(filling_, writing_);
@@ -47,7 +47,7 @@ class DoubleBuffer {
     changed_.notify_all();
   }
 
-  // False if it was stopped first.
+  // Waits until busy_ equals `busy`. Returns false if a stop is requested first.
   bool await_busy(bool busy, const std::stop_token& stop = {}) {
     std::unique_lock lock(mutex_);
     return changed_.wait(lock, stop, [&] { return busy_ == busy; });
@@ -75,7 +75,7 @@ class DoubleBuffer {
   std::exception_ptr failure_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
-  bool busy_ = false;  // writing_ and failure_ belong to the thread
+  bool busy_ = false;  // while true, the writer thread owns writing_ and failure_
   std::jthread thread_;
 };
 

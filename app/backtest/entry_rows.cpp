@@ -7,26 +7,26 @@ using fast_path::Row;
 
 template <class KindOf>
 void EntryRows::begin(std::size_t values, const KindOf& kind_of) {
-  places_.resize(values);
+  columns_.resize(values);
   for (std::size_t i = 0; i < values; ++i) {
-    places_[i].before = i;
+    columns_[i].reference = i;
     for (std::size_t other = 0; other < i; ++other)
-      if (kind_of(other) == kind_of(i)) places_[i].before = other;
+      if (kind_of(other) == kind_of(i)) columns_[i].reference = other;
   }
 }
 
 std::uint8_t* EntryRows::write(const Row& row, std::uint8_t* to) {
-  if (places_.size() != row.size()) begin(row.size(), [&](std::size_t i) { return row.kind(i); });
+  if (columns_.size() != row.size()) begin(row.size(), [&](std::size_t i) { return row.kind(i); });
   std::size_t i = 0;
-  for (Place& place : places_) {
+  for (ColumnState& column : columns_) {
     if (row.kind(i) == As::text) {
       to += row.store(i++, to);
       continue;
     }
     auto distance = static_cast<Number>(row.number(i));
-    if (place.before != i++) distance -= static_cast<Number>(row.number(place.before));
-    const auto growth = static_cast<Int128>(distance - place.distance);
-    place.distance = distance;
+    if (column.reference != i++) distance -= static_cast<Number>(row.number(column.reference));
+    const auto growth = static_cast<Int128>(distance - column.distance);
+    column.distance = distance;
     const auto narrow = static_cast<std::int64_t>(growth);
     if (growth == 0)
       *to++ = 0;
@@ -37,7 +37,7 @@ std::uint8_t* EntryRows::write(const Row& row, std::uint8_t* to) {
 }
 
 void EntryRows::read(StoreReader& in, std::span<const As> kinds, Row& row) {
-  if (places_.size() != kinds.size()) begin(kinds.size(), [&](std::size_t i) { return kinds[i]; });
+  if (columns_.size() != kinds.size()) begin(kinds.size(), [&](std::size_t i) { return kinds[i]; });
   row.clear();
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     if (kinds[i] == As::text) {
@@ -46,10 +46,10 @@ void EntryRows::read(StoreReader& in, std::span<const As> kinds, Row& row) {
       row.add(in.take_text(size));
       continue;
     }
-    Place& place = places_[i];
-    place.distance += static_cast<Number>(unzigzag(in.take_wide_varint()));
-    const Number before = place.before == i ? 0 : static_cast<Number>(row.number(place.before));
-    row.add(kinds[i], static_cast<Int128>(before + place.distance));
+    ColumnState& column = columns_[i];
+    column.distance += static_cast<Number>(unzigzag(in.take_wide_varint()));
+    const Number reference = column.reference == i ? 0 : static_cast<Number>(row.number(column.reference));
+    row.add(kinds[i], static_cast<Int128>(reference + column.distance));
   }
 }
 

@@ -1,8 +1,8 @@
-// Delta encoding of the rows of one form in a backtest's journal file.
+// Delta encoding of the rows in a backtest's journal file. One object handles all rows that have the same layout.
 //
-// Numbers of the same kind in a row (counts, signed, wide) tend to move together, such as a time and its deadline. Each number is
-// therefore stored as the change, since the previous row, of its distance from the preceding number of that kind. This is a
-// signed wide varint, usually one byte. A string is prefixed with its length.
+// Numbers of the same kind in a row (counts, signed, wide) tend to move together, such as a time and its deadline. The encoder
+// therefore subtracts the preceding number of that kind, and stores only how this difference has changed since the previous row.
+// The result is a signed 128-bit varint, usually one byte. A string is prefixed with its length.
 #pragma once
 
 #include <vector>
@@ -14,24 +14,25 @@ namespace tally::backtest {
 
 class EntryRows {
  public:
-  static constexpr std::size_t size_max = fast_path::Row::values_max * fast_path::Row::room;  // of a row, and what it scribbles
+  // The buffer size that write() needs for one row, including scratch bytes that it may overwrite beyond the row's end.
+  static constexpr std::size_t size_max = fast_path::Row::values_max * fast_path::Row::room;
 
-  // Both go on from the row before. Returns the end.
+  // Encodes `row` relative to the previously written row. Returns the end of the output.
   std::uint8_t* write(const fast_path::Row& row, std::uint8_t* to);
-  // Throws StoredError where there is no such row.
+  // Decodes the next row relative to the previously read row. Throws StoredError if the input is not a valid row.
   void read(StoreReader& in, std::span<const fast_path::As> kinds, fast_path::Row& row);
 
  private:
-  using Number = unsigned __int128;  // which wraps round, and so comes back
-  struct Place {
-    Number distance = 0;     // in the last row
-    std::size_t before = 0;  // the place of the number before, of its kind; its own: there is none
+  using Number = unsigned __int128;  // unsigned, so that overflow wraps and decoding restores the value
+  struct ColumnState {
+    Number distance = 0;        // the difference from the reference column in the previous row
+    std::size_t reference = 0;  // the nearest earlier column of the same kind, or this column if there is none
   };
 
   template <class KindOf>
   void begin(std::size_t values, const KindOf& kind_of);
 
-  std::vector<Place> places_;
+  std::vector<ColumnState> columns_;
 };
 
 }  // namespace tally::backtest

@@ -21,12 +21,12 @@ bool is_stamped_with_last_day(const StampedBar& bar) {
   return span_length_of(bar) > ns_per_day && bar.stamp_ns > bar.span.start + span_length_of(bar) / 2;
 }
 
-// A bar of four weeks or thirty days passes for a calendar month.
+// Detects bars of four weeks or thirty days that were mistaken for calendar months. Their timestamps drift into mid-month.
 bool is_stamped_within_month(const StampedBar& bar) {
   return bar.stamp_ns > bar.span.start + 5 * ns_per_day && bar.stamp_ns < bar.span.end - 6 * ns_per_day;
 }
 
-// How long after midnight UTC the days of a daily or longer bar start, as far as its timestamp shows.
+// Returns the offset from midnight UTC at which a daily or longer bar's days start, as inferred from its timestamp.
 std::int64_t day_offset_of(const StampedBar& bar) {
   if (bar.stamp_ns <= bar.span.start) return bar.stamp_ns - bar.span.start;
   if (bar.local_ns % ns_per_day == 0) return bar.stamp_ns - bar.local_ns;
@@ -34,7 +34,7 @@ std::int64_t day_offset_of(const StampedBar& bar) {
   return is_stamped_with_last_day(bar) && of_day >= 11 * signal_hour_ns ? of_day - ns_per_day : 0;
 }
 
-// Neither a gap nor a shortened bar.
+// Returns the typical interval between bars. The lower quartile ignores both gaps and shortened bars.
 std::int64_t usual_distance_of(std::span<const StampedBar> bars) {
   std::vector<std::int64_t> steps;
   for (std::size_t i = 1; i < bars.size(); ++i) steps.push_back(bars[i].span.start - bars[i - 1].span.start);
@@ -43,7 +43,8 @@ std::int64_t usual_distance_of(std::span<const StampedBar> bars) {
   return *quartile;
 }
 
-// Daily signals have up to three: in summer, in winter, and that of the latest quote.
+// Whether the signals are intraday. Daily signals have at most three UTC times of day: summer time, winter time, and the time of
+// the latest quote.
 bool have_many_times_of_day(std::span<const SignalFileRow> rows) {
   std::set<std::int64_t> times;
   for (const SignalFileRow& row : rows)
@@ -75,7 +76,8 @@ FinerSignals::FinerSignals(std::span<const SignalFileRow> rows, std::int64_t gri
 }
 
 void FinerSignals::find_starts() {
-  // Signals from the first timestamp into the last bar show that a time such as 05:00 UTC is no close.
+  // If the signals start at the first bar's timestamp and end within the last bar, a timestamp such as 05:00 UTC is a bar's
+  // start.
   const bool stamps_are_starts = are_dense_ && step_ns_ == ns_per_day && times_.front() == bars_.front().stamp_ns &&
                                  times_.back() > bars_.back().stamp_ns && times_.back() < bars_.back().stamp_ns + step_ns_;
   for (std::size_t i = 0; i < bars_.size(); ++i) {
@@ -92,7 +94,7 @@ bool FinerSignals::has_signal_in(std::int64_t from_ns, std::int64_t until_ns) co
   return first != times_.end() && *first < until_ns;
 }
 
-// A signal on the date of a long bar has that bar's timestamp, in whichever zone.
+// For bars longer than a day, a signal on the bar's date counts as having the bar's timestamp, in any time zone.
 bool FinerSignals::has_signal_between_stamps() const {
   const std::int64_t margin_ns = step_ns_ > ns_per_day ? 23 * signal_hour_ns : 0;
   for (std::size_t i = 1; i < bars_.size(); ++i)
@@ -144,7 +146,7 @@ FinerSignals::Doubt FinerSignals::doubt() const {
 }
 
 Time FinerSignals::moved_time_of(const SignalFileRow& row) const {
-  // A date may be one of UTC or of the signals' zone. The later reading cannot look ahead.
+  // A bar's date may be in UTC or in the signals' zone. Assume the later signal time, which cannot cause look-ahead.
   const std::int64_t known_ns = row.at.ns + (bars_are_dates_ ? std::max<std::int64_t>(row.east_ns, 0) : 0) + delay_ns_;
   const auto next = static_cast<std::size_t>(std::ranges::lower_bound(starts_, known_ns) - starts_.begin());
   const std::size_t own = next == 0 ? 0 : next - 1;

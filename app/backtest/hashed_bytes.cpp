@@ -15,7 +15,7 @@ HashedBytes::Window HashedBytes::load(std::uint64_t offset) {
   return window;
 }
 
-// The reader gets each window before it is hashed.
+// Runs on the background thread. Each window is queued for the reader before it is hashed.
 void HashedBytes::hash_from(Window window, const std::stop_token& stop) try {
   Sha256 hash;
   for (std::uint64_t offset = capacity_;; offset += capacity_) {

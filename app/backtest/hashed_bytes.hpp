@@ -24,7 +24,7 @@ class HashedBytes final : public FileBytes {
   explicit HashedBytes(const std::filesystem::path& file);
 
   std::size_t read(std::uint64_t offset, std::span<char> out) override;
-  // Empty for a large file.
+  // Returns the whole content of a small file, or an empty view for a large file.
   std::string_view whole() const { return begin_ == 0 && !has_more() ? *window_ : std::string_view(); }
   // Reads the rest of the file, and returns its SHA-256 in hex. Call it once.
   std::string finish();
@@ -39,7 +39,7 @@ class HashedBytes final : public FileBytes {
   bool has_more() const { return window_->size() == capacity_; }
 
   std::size_t capacity_;
-  std::uint64_t begin_ = 0;  // of window_ in the file
+  std::uint64_t begin_ = 0;  // the file offset of window_
   Window window_;
 
   std::mutex mutex_;  // guards ahead_ and failure_

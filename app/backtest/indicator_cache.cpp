@@ -64,7 +64,7 @@ class RecordedIndicator final : public indicators::Indicator {
 }  // namespace
 
 std::size_t IndicatorCache::bytes_of(std::size_t outputs) const {
-  constexpr std::size_t overhead = 320;  // of the map's node and the key
+  constexpr std::size_t overhead = 320;  // bytes for the map node and its key
   return outputs * time_steps_ * sizeof(double) + overhead;
 }
 

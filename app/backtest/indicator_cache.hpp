@@ -40,10 +40,10 @@ class IndicatorCache {
     Lease& operator=(const Lease&) = delete;
     ~Lease();  // discards the recordings of a run that failed or was stopped
 
-    // Null if the run has to compute it itself. The indicator supports no checkpoints.
+    // Returns null if the run must compute the indicator itself. The returned indicator does not support checkpoints.
     std::unique_ptr<indicators::Indicator> indicator(std::size_t strategy_index, const strategy::Program& program,
                                                      const strategy::Computed& computed);
-    // Call it after the run's last bar.
+    // Makes this run's recordings available to other runs. Call it after the run's last bar.
     void publish();
 
    private:

@@ -22,7 +22,8 @@ double capital_per_position(const Config& config) {
   return config.subscriptions.empty() ? 0 : number_of(config.subscriptions.front().capital);
 }
 
-// The lots of contracts and of an account's products are not inferred, so they have no bound.
+// Returns the price above which one lot is large enough for a warning. Contracts and an account's products have no such price,
+// because their lots are not inferred.
 Price price_of_large_lot(const Config& config, const ProductDefined& product) {
   const double price =
       capital_per_position(config) / lots_per_position_min / number_of(notional(Price::whole(1), product.lot, 1));

@@ -25,7 +25,8 @@ class InputChecks {
   std::vector<std::pair<Price, Price>> usual_prices_;
   std::optional<std::string> wide_spread_, large_lot_;
 
-  // Only the two ends of a session tell a bar's open from the previous bar's close.
+  // Within a session, a bar's open time equals the previous close time. So only signals at a session's open or close reveal which
+  // of the two their timestamps mean.
   std::optional<Time> last_close_;
   bool signals_at_session_open_ = false;
   bool signals_at_session_close_ = false;
