@@ -7,7 +7,7 @@
 namespace tally::backtest {
 namespace {
 
-// Modulo 2^64, by Newton's method.
+// Returns the multiplicative inverse modulo 2^64, by Newton's method.
 std::uint64_t inverse_of_odd(std::uint64_t odd) {
   std::uint64_t inverse = odd;
   while (odd * inverse != 1) inverse *= 2 - odd * inverse;
@@ -26,7 +26,7 @@ PackedColumn pack_column(std::span<const std::int64_t> values, char* bytes, std:
     most = std::max(most, value);
   }
   const auto lowest = static_cast<std::uint64_t>(least), range = static_cast<std::uint64_t>(most) - lowest;
-  // Starts again with a smaller step at each value that does not fit. The first few values usually settle it.
+  // Restart with a smaller step whenever a value is not a multiple of it. The first few values usually determine the final step.
   for (std::uint64_t step = range;;) {
     const int zeros = std::countr_zero(step);
     const std::uint64_t inverse = inverse_of_odd(step >> zeros), steps_max = range / step;

@@ -17,7 +17,7 @@ namespace tally::backtest {
 struct PackedColumn {
   std::uint64_t lowest = 0, step = 0;
   std::uint16_t offset = 0;                 // in the block's bytes
-  std::uint8_t width = 0, unused_bits = 0;  // bytes per value, and the rest of 64 bits
+  std::uint8_t width = 0, unused_bits = 0;  // bytes per value, and 64 - 8 * width
 
   [[gnu::always_inline]] std::int64_t value_at(const char* bytes) const {
     std::uint64_t steps = 0;

@@ -1,4 +1,4 @@
-// What an order paid beside the fee, in a bar: how much worse it traded than where the market stood.
+// The implicit costs of a fill in a bar: how much worse than the market price it traded. Fees are not included.
 #pragma once
 
 #include <optional>
@@ -9,11 +9,11 @@
 namespace tally::backtest {
 
 struct PriceCosts {
-  Money spread;    // half of it, once a fill
-  Money slippage;  // the rest: ticks, share of the price, impact
+  Money spread;    // half the bid-ask spread per fill
+  Money slippage;  // the remaining cost: tick slippage, proportional slippage and market impact
 };
 
-// Of a fill at `at` in that bar; `quantity` is signed. None where the venue would not have traded then.
+// Returns the costs of a fill at time `at` in `bar`, or nullopt if the venue would not have traded then. `quantity` is signed.
 // A resting limit order that filled at a better price than the market's has no costs. `quotes` may be null.
 std::optional<PriceCosts> price_costs_of(const VenueConfigured& settings, const ProductDefined& product, const BarObserved& bar,
                                          Price price, Quantity quantity, Time at, const BarQuoted* quotes = nullptr);

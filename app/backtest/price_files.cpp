@@ -65,21 +65,21 @@ class PriceRowMeter {
   BarMeter meter_;
 };
 
-PriceFile read_price_rows(BarRows& rows, std::size_t room, bool measures) {
+PriceFile read_price_rows(BarRows& rows, std::size_t bytes_max, bool measures) {
   rows.prefer_plain();
   PriceRowMeter meter(rows);
-  auto held = room > 0 ? std::make_shared<HeldBars>(rows) : nullptr;
+  auto held = bytes_max > 0 ? std::make_shared<HeldBars>(rows) : nullptr;
   for (BarRow row; (held || measures) && rows.next(row);) {
     if (measures && row.priced) meter.see(row);
-    if (held && (!held->add(rows, row) || held->bytes() > room)) held.reset();
+    if (held && (!held->add(rows, row) || held->bytes() > bytes_max)) held.reset();
   }
   PriceFile file = meter.result();
   if (held) held->finish(rows);
-  if (held && held->bytes() <= room) file.bars = std::move(held);
+  if (held && held->bytes() <= bytes_max) file.bars = std::move(held);
   return file;
 }
 
-std::optional<PriceFile> read_with_calendar(KnownCalendar& known, std::string_view text, std::size_t room, bool measures) {
+std::optional<PriceFile> read_with_calendar(KnownCalendar& known, std::string_view text, std::size_t bytes_max, bool measures) {
   const std::span<const PlainBar> numbers = known.text.numbers_of(text);
   if (numbers.empty()) return std::nullopt;
   PriceFile file{{.days = known.file.meter.days}, known.file.distance_ns};
@@ -89,7 +89,7 @@ std::optional<PriceFile> read_with_calendar(KnownCalendar& known, std::string_vi
       file.meter.volumes.see(bar.volume.units());
     }
   file.bars = std::make_shared<HeldBars>(known.file.bars->with_numbers(numbers));
-  if (file.bars->bytes() > room) file.bars.reset();
+  if (file.bars->bytes() > bytes_max) file.bars.reset();
   return file;
 }
 
@@ -101,28 +101,29 @@ std::shared_ptr<HashedBytes> hashed_bytes_of(const std::string& file) try {
 }
 
 PriceFile read_price_file(const std::string& file, const std::shared_ptr<HashedBytes>& bytes, std::optional<QuoteSide> side,
-                          const TableOptions& options, std::size_t room, bool measures, std::shared_ptr<KnownCalendar>& known) {
+                          const TableOptions& options, std::size_t bytes_max, bool measures,
+                          std::shared_ptr<KnownCalendar>& known) {
   if (!bytes) {
     BarRows rows(file, side, options);
     return read_price_rows(rows, 0, measures);
   }
-  std::optional<PriceFile> read = known ? read_with_calendar(*known, bytes->whole(), room, measures) : std::nullopt;
+  std::optional<PriceFile> read = known ? read_with_calendar(*known, bytes->whole(), bytes_max, measures) : std::nullopt;
   try {
     if (!read) {
       BarRows rows(file, side, options, BarRows::Late::unexpected, bytes);
-      read = read_price_rows(rows, room, measures);
+      read = read_price_rows(rows, bytes_max, measures);
       if (read->bars && read->bars->is_plain())
         if (auto text = PriceTemplate::of(bytes->whole(), rows.table(), read->bars->size()))
           known = std::make_shared<KnownCalendar>(KnownCalendar{std::move(*text), *read});
     }
-  } catch (const std::exception&) {  // OrderNotIncreasing, or an error that may be another one after sorting
+  } catch (const std::exception&) {  // retry with sorting, which fixes OrderNotIncreasing and may change other errors
     BarRows rows(file, side, options, BarRows::Late::refused, bytes);
-    read = read_price_rows(rows, room, measures);
+    read = read_price_rows(rows, bytes_max, measures);
   }
   return std::move(*read);
 }
 
-// Nothing needs these bars before the run, so a second thread can parse them during it. That takes less time than parsing first.
+// In this case the bars are not needed before the run, so it is faster to parse them on a second thread during the run.
 bool is_one_run_on_one_large_file(const Config& config) {
   if (config.bars.size() != 1 || !config.sweep.empty() || config.walk_forward || !config.fact_files.empty()) return false;
   std::error_code unreadable;
@@ -153,22 +154,23 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   if (const auto known = files_.find(key); known != files_.end() && (!measures || known->second.distance_ns != 0))
     return known->second;
   options.say = {};  // the run prints the notes
-  std::size_t room = std::max(room_, small_bytes_);
-  if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > room) room = 0;
-  if (room == 0 && !measures) return files_[key];
+  std::size_t bytes_max = std::max(bytes_left_, small_bytes_);
+  if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > bytes_max)
+    bytes_max = 0;
+  if (bytes_max == 0 && !measures) return files_[key];
   const auto bytes = hashed_bytes_of(file);
   Key any_file = key;
   any_file.first[0].clear();
   any_file.first[1] = options.product.empty() ? "" : "any product";
-  PriceFile read = read_price_file(file, bytes, side, options, room, measures, calendars_[{any_file, measures}]);
+  PriceFile read = read_price_file(file, bytes, side, options, bytes_max, measures, calendars_[{any_file, measures}]);
   if (bytes) read.sha256 = bytes->finish();
-  if (read.bars) room_ -= std::min(room_, read.bars->bytes());
+  if (read.bars) bytes_left_ -= std::min(bytes_left_, read.bars->bytes());
   return files_[key] = std::move(read);
 }
 
 void PriceFiles::attach_to(Config& config) {
   if (files_.empty() && is_one_run_on_one_large_file(config)) return;
-  if (config.mode == Mode::matches_only) room_ = std::min(room_, matches_only_budget);
+  if (config.mode == Mode::matches_only) bytes_left_ = std::min(bytes_left_, matches_only_budget);
   for (BarSource& source : config.bars) {
     if (source.made || source.file.empty()) continue;
     try {

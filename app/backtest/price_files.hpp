@@ -1,4 +1,4 @@
-// The price files of one backtest. A single pass measures a file, hashes it and keeps its bars.
+// A cache of one backtest's price files. A single pass infers a file's timeframe, tick and lot, hashes it and keeps its bars.
 //
 // The bars of all files share a memory budget. A file is streamed by the run instead if it does not fit, is a pipe, or has an
 // error. The results, notes and errors are the same either way.
@@ -30,7 +30,7 @@ class PriceFiles {
 
   // A file whose bars take at most `small_bytes` is held even beyond the budget, because streaming it would take more memory.
   explicit PriceFiles(std::size_t budget_bytes = full_budget, std::size_t small_bytes = stream_buffer_bytes)
-      : room_(budget_bytes), small_bytes_(small_bytes) {}
+      : bytes_left_(budget_bytes), small_bytes_(small_bytes) {}
 
   // Reads all rows, unless that has been done with these options. Prints no notes. Throws TextFileError.
   const PriceFile& measure(const std::string& file, const TableOptions& options);
@@ -43,9 +43,10 @@ class PriceFiles {
 
   const PriceFile& load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool measures);
 
-  std::size_t room_, small_bytes_;
+  std::size_t bytes_left_, small_bytes_;
   std::map<Key, PriceFile> files_;
-  std::map<std::pair<Key, bool>, std::shared_ptr<KnownCalendar>> calendars_;  // the latest, by options and by `measures`
+  // The timestamps of the latest parsed file, for reuse by files with the same dates. Keyed by the options and by `measures`.
+  std::map<std::pair<Key, bool>, std::shared_ptr<KnownCalendar>> calendars_;
 };
 
 }  // namespace tally::backtest

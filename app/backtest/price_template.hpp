@@ -12,16 +12,17 @@ namespace tally::backtest {
 
 class PriceTemplate {
  public:
-  // `table` has delivered `bars` plain bars of `text`. Returns none unless its columns are time, open, high, low, close and
+  // `table` must have read `bars` plain bars from `text`. Returns nullopt unless the columns are time, open, high, low, close and
   // volume.
   static std::optional<PriceTemplate> of(std::string_view text, const TableFile& table, std::size_t bars);
 
-  // Empty if anything but the numbers differs, or BarRows would not read a row as plain. Valid until the next call.
+  // Parses the prices and volumes of another file. The result is valid until the next call. It is empty if anything but the
+  // numbers differs, or if BarRows would not read a row as a PlainBar.
   std::span<const PlainBar> numbers_of(std::string_view text);
 
  private:
   std::string header_;
-  std::string stamps_;  // each with its comma
+  std::string stamps_;  // the concatenated time cells, each with its comma
   std::size_t stamp_size_ = 0;
   std::vector<PlainBar> numbers_;
 };

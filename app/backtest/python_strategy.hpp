@@ -1,4 +1,4 @@
-// A Python file that is tested without a strategy file, and the position size of strategy programs.
+// Support for backtesting a Python file directly, without a strategy YAML file.
 #pragma once
 
 #include "app/backtest/config.hpp"
@@ -13,7 +13,8 @@ bool is_python_file(const std::filesystem::path& file);
 strategy::ProgramPtr python_strategy(const std::filesystem::path& file, const std::vector<std::string>& roles,
                                      const std::string& anchor, std::uint32_t lookback, const ParameterChoices& parameters);
 
-// Whether the strategies' entries have stop ratios. Rules declare that, but a program must be run, here until it has entered.
+// Whether the strategies' entries have stop ratios, which determine position sizing. Rule-based strategies declare this, but a
+// program does not, so this function runs the strategies until their first entry.
 bool entries_have_stops(const Config& config);
 
 }  // namespace tally::backtest

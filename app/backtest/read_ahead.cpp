@@ -21,7 +21,7 @@ void ReadAhead::read(const Config& config, std::size_t chunk_bars) {
       history_ = feed.history();
     }
     for (MarketChunk chunk; feed.next(chunk, chunk_bars);) {
-      if (!parses) chunk.find_closes();  // otherwise this thread is busier than the run
+      if (!parses) chunk.find_closes();  // if this thread parses files, it is the bottleneck and leaves this to the run
       if (!hand_over(chunk)) break;
     }
     left_out_ = feed.left_out();

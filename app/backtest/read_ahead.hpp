@@ -22,7 +22,7 @@ class ReadAhead {
   ReadAhead(const ReadAhead&) = delete;
   ReadAhead& operator=(const ReadAhead&) = delete;
 
-  // As in MarketFeed.
+  // These two behave like the MarketFeed functions of the same names.
   std::shared_ptr<const std::vector<MarketChunk>> history();
   bool next(MarketChunk& chunk);
 
@@ -40,7 +40,7 @@ class ReadAhead {
   std::shared_ptr<const std::vector<MarketChunk>> history_;
   std::deque<MarketChunk> ready_;
   std::size_t bars_ready_ = 0;
-  MarketChunk spare_;  // its memory is used again
+  MarketChunk spare_;  // a consumed chunk whose memory is reused
   std::exception_ptr error_;
   std::uint64_t left_out_ = 0;
   bool ended_ = false, stopped_ = false;

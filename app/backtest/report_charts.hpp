@@ -1,4 +1,4 @@
-// The graphics of the HTML report. Each function returns a section of the page, or nothing if there is no data to show.
+// The charts of the HTML report. Each *_section function returns HTML, or an empty string if there is no data to show.
 #pragma once
 
 #include "app/backtest/run_files.hpp"
@@ -8,7 +8,7 @@ namespace tally::backtest {
 // The value of the initial equity in an equally weighted buy-and-hold portfolio. Empty if the run has no benchmark.
 std::vector<ThinPoint> benchmark_curve(const Recorder& record);
 
-// Whether the report shows a series. Of the contracts that a role may trade, it shows only those that were traded.
+// Whether the report shows a series. Futures and option contracts are shown only if they were traded.
 bool is_charted(const Config& config, const Recorder& record, std::size_t series);
 
 std::string equity_section(const Config& config, const Run& run);  // with the benchmark and the drawdown

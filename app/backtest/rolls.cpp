@@ -7,22 +7,22 @@
 
 namespace tally::backtest {
 
-void Rolls::take(const StrategyIntent& said) {
-  Roll* under_way = nullptr;
+void Rolls::take(const StrategyIntent& intent) {
+  Roll* in_progress = nullptr;
   for (Roll& roll : rolls_)
-    if (!roll.over && roll.strategy == said.strategy && roll.role == said.role) under_way = &roll;
-  const bool rolls = said.rule == "roll";
-  if (under_way && rolls && said.direction.value != 0 && under_way->to.empty()) {
-    under_way->to = said.product;
+    if (!roll.over && roll.strategy == intent.strategy && roll.role == intent.role) in_progress = &roll;
+  const bool rolls = intent.rule == "roll";
+  if (in_progress && rolls && intent.direction.value != 0 && in_progress->to.empty()) {
+    in_progress->to = intent.product;
     return;
   }
-  if (under_way) under_way->over = true;
-  if (!rolls || said.direction.value != 0) return;
+  if (in_progress) in_progress->over = true;
+  if (!rolls || intent.direction.value != 0) return;
   Roll roll;
-  roll.strategy = said.strategy;
-  roll.role = said.role;
-  roll.from = said.product;
-  roll.decided_at = said.anchor_closed_at;
+  roll.strategy = intent.strategy;
+  roll.role = intent.role;
+  roll.from = intent.product;
+  roll.decided_at = intent.anchor_closed_at;
   rolls_.push_back(std::move(roll));
 }
 

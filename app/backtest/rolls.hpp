@@ -1,5 +1,5 @@
-// What it cost to go from one contract to the next: fees, half the spread and slippage of both trades. What the two contracts'
-// prices differ by is no cost: nobody gains or loses by it.
+// The contract rolls of a backtest and their costs: the fees, half spread and slippage of both trades. The price difference
+// between the two contracts is not a cost, because it causes no gain or loss.
 #pragma once
 
 #include <optional>
@@ -15,32 +15,32 @@ struct Roll {
   SignalSourceId strategy;
   std::string role;
   ProductId from;
-  ProductId to;  // empty: nothing was opened again
+  ProductId to;  // empty if no new position was opened
   Time decided_at;
-  Quantity left, entered;                   // signed: what was sold is below zero
-  std::optional<Time> left_at, entered_at;  // the last fills
+  Quantity left, entered;                   // signed quantities traded in the old and the new contract; sells are negative
+  std::optional<Time> left_at, entered_at;  // the times of the last fill in each contract
   Money fees;
   Money spread_and_slippage;
-  bool over = false;  // the strategy said something else since: what it trades from then on is no part of it
+  bool over = false;  // the strategy has sent another signal, so later fills are not part of this roll
 
   Money cost() const { return fees + spread_and_slippage; }
 };
 
-// Openings and rolls for which the resolver found no contract, by the rule that was broken.
+// Counts the entries and rolls for which no contract was found, per underlying and rule code.
 struct NoContract {
   ProductId underlying;
   RuleId rule;
   std::uint64_t times = 0;
-  Time at;             // the last time
-  std::string reason;  // of then
+  Time at;             // the time of the latest failure
+  std::string reason;  // the reason for the latest failure
 };
 
 class Rolls {
  public:
-  // A direction that was said in a contract, in order.
-  void take(const StrategyIntent& said);
+  // Records a strategy's signal on a contract. Call it in time order.
+  void take(const StrategyIntent& intent);
   void take(const InstrumentRejected& rejected);
-  // A strategy's part of a fill.
+  // Records the part of a fill that was allocated to a strategy.
   void take(SignalSourceId strategy, ProductId contract, Time at, Quantity quantity, Money fee,
             const std::optional<PriceCosts>& costs);
 

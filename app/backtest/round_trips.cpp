@@ -10,7 +10,7 @@
 namespace tally::backtest {
 namespace {
 
-// fee x part / whole, towards zero. What is divided last is below whole x part, so that it fits whatever the fee.
+// Returns fee * part / whole, rounded toward zero. The intermediate product is below whole * part, so no fee can overflow it.
 Money part_of(Money fee, Quantity part, Quantity whole) {
   const Int128 units = fee.units(), of = whole.units();
   return Money::from_units(units / of * part.units() + units % of * part.units() / of);
@@ -44,13 +44,13 @@ void RoundTrips::adjust(Held& held, const TripAdjustment& adjustment, double rat
   adjustments_.push_back(adjustment);
 }
 
-// A trade at the moment in which a bar closes comes after it: the bar saw what was held before.
+// A trade at a bar's close time is processed after that bar, so the bar applies to the previous position.
 void RoundTrips::pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& closed) {
   std::ranges::fill(seen_, 0);
   Time past{INT64_MIN};
   for (const Pending& trade : pending_) {
     past = std::max(past, trade.at);
-    see(bars, closes, trade.held->series, std::min(past, until));
+    update_extremes(bars, closes, trade.held->series, std::min(past, until));
     if (trade.adjustment < 0)
       book(trade, closed);
     else
@@ -58,24 +58,26 @@ void RoundTrips::pass(std::span<const BarObserved> bars, const strategy::Closes&
   }
   pending_.clear();
   adjustments_.clear();
-  for (std::size_t series = 0; series < seen_.size(); ++series) see(bars, closes, series, until);
+  for (std::size_t series = 0; series < seen_.size(); ++series) update_extremes(bars, closes, series, until);
 }
 
-// A series is looked at when what is held of it changes: all its bars since, in one go.
-void RoundTrips::see(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series, Time until) {
-  const strategy::Closes::Series* const its = closes.of(static_cast<std::uint32_t>(series));
-  if (!its) return;
-  const std::size_t from = seen_[series], to = seen_[series] = its->first_after(from, until);
+// Updates the price extremes of a series' open positions with all bars since the last call. It runs only when a position changes
+// or the chunk ends.
+void RoundTrips::update_extremes(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series,
+                                 Time until) {
+  const strategy::Closes::Series* const series_closes = closes.of(static_cast<std::uint32_t>(series));
+  if (!series_closes) return;
+  const std::size_t from = seen_[series], to = seen_[series] = series_closes->first_after(from, until);
   if (open_in_[series] == 0) return;
-  const std::size_t ahead = 16 * seen_.size();  // where its bar of a later moment stands, mostly
+  const std::size_t ahead = 16 * seen_.size();  // the usual distance to this series' bar 16 time steps later
   for (Held* held : held_in_[series]) {
     if (held->position == Quantity{}) continue;
-    // No branches: nobody foresees which bar is the highest so far. The last one that passed all before it counts.
+    // The loop is branchless, because new extremes are unpredictable. It finds the last bar that set a new high or low.
     std::int64_t highest = held->highest.price.units(), lowest = held->lowest.price.units();
     std::size_t after_highest = 0, after_lowest = 0;
     const Time changed_at = held->changed_at;
     for (std::size_t i = from; i < to;) {
-      const BarObserved& bar = bars[its->place(i++)];
+      const BarObserved& bar = bars[series_closes->place(i++)];
       strategy::prefetch_ahead(&bar, ahead);
       const bool whole = changed_at <= bar.opened_at;
       const std::int64_t high = (whole ? bar.high : bar.close).units(), low = (whole ? bar.low : bar.close).units();
@@ -84,8 +86,8 @@ void RoundTrips::see(std::span<const BarObserved> bars, const strategy::Closes& 
       highest = std::max(highest, high);
       lowest = std::min(lowest, low);
     }
-    if (after_highest > 0) held->highest = {Price::from_units(highest), Time{its->closed_at[after_highest - 1]}};
-    if (after_lowest > 0) held->lowest = {Price::from_units(lowest), Time{its->closed_at[after_lowest - 1]}};
+    if (after_highest > 0) held->highest = {Price::from_units(highest), Time{series_closes->closed_at[after_highest - 1]}};
+    if (after_lowest > 0) held->lowest = {Price::from_units(lowest), Time{series_closes->closed_at[after_lowest - 1]}};
   }
 }
 
@@ -96,8 +98,8 @@ std::vector<OpenTrip> RoundTrips::open_trips() const {
   for (const auto& [key, original] : held_) {
     if (original.position == Quantity{}) continue;
     Held held = original;
-    judge(held, held.highest);
-    judge(held, held.lowest);
+    update_excursions(held, held.highest);
+    update_excursions(held, held.lowest);
     open.push_back({std::move(held.trip), held.position, held.flow});
   }
   return open;
@@ -105,9 +107,9 @@ std::vector<OpenTrip> RoundTrips::open_trips() const {
 
 void RoundTrips::book(const Pending& trade, const OnClosed& closed) {
   Held& held = *trade.held;
-  const bool turns = held.position != Quantity{} && (held.position > Quantity{}) != (trade.quantity > Quantity{}) &&
-                     abs(trade.quantity) > abs(held.position);
-  if (!turns) {
+  const bool reverses = held.position != Quantity{} && (held.position > Quantity{}) != (trade.quantity > Quantity{}) &&
+                        abs(trade.quantity) > abs(held.position);
+  if (!reverses) {
     change(held, trade);
     if (held.position == Quantity{}) end(held, trade, closed);
     return;
@@ -132,8 +134,8 @@ void RoundTrips::apply(const Pending& pending, const OnClosed& closed) {
   RoundTrip& trip = held.trip;
   trip.income += adjustment.income;
   if (adjustment.quantity == Quantity{} && adjustment.proceeds == Money{}) return;
-  judge(held, held.highest);
-  judge(held, held.lowest);
+  update_excursions(held, held.highest);
+  update_excursions(held, held.lowest);
   held.position += adjustment.quantity;
   held.flow += adjustment.proceeds;
   held.changed_at = adjustment.at;
@@ -161,8 +163,8 @@ void RoundTrips::change(Held& held, const Pending& trade) {
     ++open_in_[held.series];
     if (open_++ == 0) open_since_ = newest_of(open_until_, trade.at);
   } else {
-    judge(held, held.highest);
-    judge(held, held.lowest);
+    update_excursions(held, held.highest);
+    update_excursions(held, held.lowest);
   }
   held.flow -= notional(trade.price, trade.quantity, held.multiplier);
   held.position += trade.quantity;
@@ -172,7 +174,7 @@ void RoundTrips::change(Held& held, const Pending& trade) {
   }
   held.changed_at = trade.at;
   held.highest = held.lowest = {trade.price, trade.at};
-  judge(held, held.highest);
+  update_excursions(held, held.highest);
   trip.fees += trade.fee;
   trip.rate = trade.rate;
   if (held.position == Quantity{} && trip.entry_price != 0)
@@ -195,7 +197,7 @@ void RoundTrips::end(Held& held, const Pending& last, const OnClosed& closed) {
   closed(held.trip);
 }
 
-void RoundTrips::judge(Held& held, const Extreme& seen) {
+void RoundTrips::update_excursions(Held& held, const Extreme& seen) {
   const Money result = held.flow + notional(seen.price, held.position, held.multiplier);
   if (result > held.trip.best.result) held.trip.best = {seen.at, result};
   if (result < held.trip.worst.result) held.trip.worst = {seen.at, result};

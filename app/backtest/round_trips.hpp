@@ -1,11 +1,13 @@
-// Round trips: what a strategy did in a product from flat to flat, over however many orders, fills and lots. Exact.
+// Round trips: a strategy's trades in one product from flat to flat, across any number of orders, fills and lots. Amounts are
+// exact.
 //
-// Laws
-//   pieces        a trip does not depend on how many fills an order took at one price
-//   through zero  a trade that turns a position ends one trip and begins the next; its fee is split by quantity, to the last unit
-//   conservation  the trips' net results, open ones included, are all that the trades took in less their fees, plus their income
-//   chunks        how bars are cut into chunks changes nothing
-// Memory is that of the open trips, and of the trades within one chunk.
+// Invariants:
+// - A trip does not depend on how many partial fills an order had at one price.
+// - A trade that reverses a position ends one trip and begins the next. Its fee is divided by quantity, without a remainder.
+// - The net P&L of all trips, open ones included, equals the trades' proceeds, less their fees, plus income.
+// - The results do not depend on how the bars are divided into chunks.
+//
+// Memory use is bounded by the open trips and the trades within one chunk.
 #pragma once
 
 #include <functional>
@@ -17,7 +19,7 @@
 
 namespace tally::backtest {
 
-// What a trip had made by then, before fees.
+// A trip's P&L before fees at a point in time.
 struct TripMoment {
   Time at;
   Money result;
@@ -25,25 +27,27 @@ struct TripMoment {
 
 struct RoundTrip {
   BookKey key;
-  std::size_t book = 0;  // its number, in the order in which books had their first trade
-  bool bought = false;   // began with a purchase: long
+  std::size_t book = 0;  // the index of `key`, in the order of each key's first trade
+  bool bought = false;   // true for a long trip
   Quantity quantity;     // the largest position, > 0
   std::uint64_t fills = 0;
   Time opened_at;
   Time closed_at;
   Money gross;
   Money fees;
-  TripMoment best;          // at a price of its own trades, or of a bar: high and low of one over which the position was held
-  TripMoment worst;         // unchanged, else the close
+  // Maximum favourable and adverse excursion (MFE, MAE), measured at the trip's own trade prices and on the bars. A bar counts
+  // with its high and low if the position was unchanged throughout it, and otherwise only with its close.
+  TripMoment best;
+  TripMoment worst;
   double stop_ratio = 0;    // the entry signal's stop_loss_ratio; 0 if it had none
   double entry_price = 0;   // average
   double adverse_move = 0;  // the largest move against the position, as a fraction of the entry price
-  double exit_loss = 0;     // the same at the price of its last trade
+  double exit_loss = 0;     // the adverse move at the price of the last trade
 
   Money income{};                  // dividends, funding and borrow fees while it was open; a cost is negative
-  std::string currency{};          // of its amounts; empty: the account's
-  double rate = 1;                 // of that currency, at its last trade
-  std::string_view exit_reason{};  // of its last trade
+  std::string currency{};          // the currency of the amounts; empty for the account's currency
+  double rate = 1;                 // the FX rate of that currency at the last trade
+  std::string_view exit_reason{};  // the exit reason of the last trade
 
   Money net() const { return gross - fees + income; }
 };
@@ -62,7 +66,7 @@ struct TripAdjustment {
   Quantity quantity{};  // signed change of the position
   Money proceeds{};     // cash, and the market value of delivered shares, before fees
   Money fee{};
-  Price mark{};             // afterwards; zero if the position is unchanged
+  Price mark{};             // the price after the adjustment; zero if the position is unchanged
   double price_factor = 1;  // old / new shares of a split
 };
 
@@ -72,18 +76,18 @@ class RoundTrips {
 
   explicit RoundTrips(std::size_t series) : held_in_(series), open_in_(series), seen_(series) {}
 
-  // What is held of a book, which trades in that series. It stays where it is.
+  // The position of one strategy in one product. of() creates it on first use, and its address is stable.
   struct Held;
   Held& of(const BookKey& key, Multiplier multiplier, std::size_t series, const std::string& currency = {});
-  // A trade, in the order in which they became known. It counts from the next pass() on.
+  // Queues a trade for the next pass(). Add trades in the order in which they were reported.
   void add(Held& held, const Trade& trade, double stop_ratio = 0, double rate = 1);
-  // Ignored unless a trip is open then, or the adjustment opens one.
+  // Queues an adjustment. It is ignored unless a trip is open at its time, or it opens a trip.
   void adjust(Held& held, const TripAdjustment& adjustment, double rate = 1);
   void add(const Trade& trade, std::size_t series) { add(of(trade.key, trade.multiplier, series), trade); }
-  // The bars that have closed by `until`, and all trades since the last pass. `closes`: of these bars.
+  // Processes the queued trades, and the bars that have closed by `until`. `closes` is the close-time index of `bars`.
   void pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& closed);
 
-  // For how long any strategy held something, up to `now`.
+  // Returns the total time up to `now` during which any strategy had a position.
   std::int64_t held_ns(Time now) const;
   std::vector<OpenTrip> open_trips() const;  // as of the last pass()
 
@@ -108,29 +112,29 @@ class RoundTrips {
   void apply(const Pending& pending, const OnClosed& closed);
   void change(Held& held, const Pending& trade);
   void end(Held& held, const Pending& last, const OnClosed& closed);
-  void see(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series, Time until);
-  static void judge(Held& held, const Extreme& seen);
+  void update_extremes(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series, Time until);
+  static void update_excursions(Held& held, const Extreme& seen);
 
   std::map<BookKey, Held> held_;
   std::vector<std::vector<Held*>> held_in_;  // by series
-  std::vector<std::uint32_t> open_in_;       // how many of them hold something
-  std::vector<std::size_t> seen_;            // by series: how many of its bars in the chunk were looked at
+  std::vector<std::uint32_t> open_in_;       // by series: the number of open positions
+  std::vector<std::size_t> seen_;            // by series: the number of bars processed in the current chunk
   std::vector<Pending> pending_;
   std::vector<TripAdjustment> adjustments_;
   std::size_t open_ = 0;
-  Time open_since_;  // while open_ > 0
-  Time open_until_;  // the last time that nothing was held any more
+  Time open_since_;  // the start of the current period with a position; valid while open_ > 0
+  Time open_until_;  // the end of the previous such period
   std::int64_t held_ns_ = 0;
 };
 
 struct RoundTrips::Held {
   RoundTrip trip;
   Quantity position;  // signed
-  Money flow;         // what its trades took in, before fees
+  Money flow;         // the net proceeds of the trip's trades, before fees
   Multiplier multiplier;
   std::size_t series = 0;
   Time changed_at;
-  Extreme highest, lowest;  // since then
+  Extreme highest, lowest;  // the price extremes since changed_at
 };
 
 }  // namespace tally::backtest

@@ -1,4 +1,4 @@
-// The scheduled inputs of a Run: facts, and signals from files.
+// The scheduled inputs of a Run: facts (corporate actions and non-trade payments), and signals from files.
 #include <algorithm>
 #include <iostream>
 
@@ -16,7 +16,7 @@ std::optional<Time> Run::next_input() const {
   return next;
 }
 
-// Signals come first, like those of a strategy at a close.
+// File signals are processed before facts, as a strategy's signals are at a bar's close.
 void Run::take_inputs(Time now) {
   take_signals(now);
   for (; next_fact_ < config_.facts.size() && config_.facts[next_fact_].due <= now; ++next_fact_)
@@ -57,7 +57,7 @@ void Run::send(const ScheduledSignal& scheduled, Time now) {
   engine_.pair().submit(signal, now, "signal file");
 }
 
-// Nobody can hold a product that has had no price, or a contract that no role has selected.
+// No position can exist in a product that has had no price, or in a contract that no strategy has selected.
 bool Run::can_be_held(ProductId product) const {
   const bool priced = last_bar(product) || restated_.contains(product);
   return priced && (config_.bars_of(product)->of != BarsOf::contract || defined_contracts_.contains(product));
@@ -73,7 +73,7 @@ void Run::book(const ScheduledFact& scheduled, Time now) {
     fact.price = close;
   if (split) restated_[fact.product] = {now, price_after_split(close, fact.new_shares, fact.old_shares)};
   if (record_.happened().liquidations > 0) return;
-  constexpr std::size_t facts_per_line = 50'000;  // a few seconds
+  constexpr std::size_t facts_per_line = 50'000;  // prints a progress line every few seconds
   if (++record_.happened().facts % facts_per_line == 0)
     std::cerr << "tally: " + std::to_string(next_fact_ + 1) + " of " + std::to_string(config_.facts.size()) + " facts\n";
   const IdempotencyKey key("fact-" + std::to_string(next_fact_ + 1));

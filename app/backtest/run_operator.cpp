@@ -1,4 +1,5 @@
-// The operator of a Run, who submits the scheduled commands and resumes halts. They act between two bars, after the signals.
+// The simulated operator of a Run. Each "visit" submits the scheduled commands and resumes trading after a halt. Visits happen
+// between two bars, after the signals.
 #include <algorithm>
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -29,7 +30,7 @@ void Run::visit(Time now) {
   plan_visit(now);
 }
 
-// The steps that `tally status` advises: resume with a new peak, and then make the entries that the halt has prevented.
+// Follows the advice of `tally status`: resume with a new equity peak, and then enter the positions that the halt blocked.
 void Run::resume(Time now) {
   DeterministicHost& account = engine_.pair().account();
   const auto risk = [&]() -> const RiskState& { return account.state<RiskAuthority>(config_.profile.account.account.text()); };

@@ -13,7 +13,7 @@ struct RunOutcome {
   std::vector<Figure> figures{};
 };
 
-RunOutcome outcome_of(Run& run);  // after its last bar
+RunOutcome outcome_of(Run& run);  // call it after the run's last bar
 // Runs the configuration without writing files. `chunk` is the number of bars that are read at once.
 RunOutcome outcome_of(const Config& config, const std::string& run_id, std::size_t chunk, Run::Listeners listeners);
 

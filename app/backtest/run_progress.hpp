@@ -15,7 +15,7 @@ class RunProgress {
 
   struct Options {
     std::FILE* out = stderr;
-    bool terminal = false;   // a bar appears after a second. Otherwise a line is printed every ten seconds
+    bool terminal = false;   // show a progress bar after a second, instead of a line every ten seconds
     bool requested = false;  // --progress: no delay
     bool json = false;       // a program reads the output, so no lines are printed unless they are requested
   };

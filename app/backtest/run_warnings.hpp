@@ -9,10 +9,10 @@
 
 namespace tally::backtest {
 
-// A warning if `liquidation` was caused by a high or low that lies far from the bar's open and close.
+// A warning if `liquidation` was caused by a high or low that is far from the bar's open and close.
 std::optional<std::string> wick_warning(const VenueFactReported& liquidation, const BarObserved& bar);
 
-// A warning if a future expired while it was held, and `bar`, its last one, is from days before.
+// A warning if a future expired while it was held, and its last bar (`bar`) closed more than four days earlier.
 std::optional<std::string> stale_settlement_warning(const PositionsSettled& settled, const BarObserved& bar);
 
 // One warning for each contract that is still held at `end` although it has expired, or although a roll should have closed it.
@@ -25,7 +25,7 @@ std::optional<std::string> netting_window_warning(const Config& config);
 // States that signal files were not checked for look-ahead bias, and counts the signals that could have no effect.
 std::vector<std::string> signal_file_warnings(const Config& config, Time began, Time end);
 
-// For each product of a group that is still held although its bars have ended.
+// One warning for each product of a subscription group that is still held although its bars have ended.
 std::vector<std::string> stranded_member_warnings(const Config& config, const Recorder& record, const Recorder::BarOf& last_bar,
                                                   Time end);
 

@@ -16,7 +16,8 @@
 namespace tally::backtest {
 namespace {
 
-// The only product, or the longest one with which the file's name begins, as in AAPL_dividends.csv. Empty if there is none.
+// Infers the product of a facts file: the backtest's only product, or the longest product name that begins the file name, as in
+// AAPL_dividends.csv. Returns "" if there is none.
 std::string product_of_fact_file(const Config& config, const std::string& file_name) {
   const std::string name = product_name_of(file_name);
   std::string_view best;
@@ -28,7 +29,7 @@ std::string product_of_fact_file(const Config& config, const std::string& file_n
   return std::string(best);
 }
 
-// The account validates a fact when it is due. These checks concern the backtest, or facts before its first bar.
+// The account validates each fact when it is due. This adds the backtest's own checks, and covers facts before the first bar.
 void check_fact_row(const Config& config, const FactFileSource& source, const FactRow& row) {
   const auto fail = [&](const std::string& why) { throw InputError(InputProblem::no_value, source.file, row.line, why); };
   const AccountFact& fact = row.fact;
@@ -71,14 +72,14 @@ void align_with_daily_bars(std::vector<SourcedFact>& facts, const PriceHistory* 
   }
 }
 
-// Reads only the beginning of the file.
+// Whether a price file has corporate action columns. Reads only the beginning of the file.
 bool lists_actions(const std::string& file, const TableOptions& options) try {
   return PriceHistory::has_action_columns(TableFile(file, bar_table, options));
 } catch (const std::exception&) {
-  return true;  // the reader of bars reports the error in its own terms
+  return true;  // the bar reader will report the error with a better message
 }
 
-// None unless the price file has columns of actions, or its bars are `needed`.
+// Returns nullopt unless the price file has corporate action columns, or its bars are `needed`.
 std::optional<PriceHistory> price_history_of(const Config& config, const BarSource& bars, bool needed) {
   if (bars.made || bars.file.empty()) return std::nullopt;
   TableOptions options = bars.table_options();
@@ -104,8 +105,9 @@ void price_spin_off(const Config& config, AccountFact& fact) {
       Price::from_units(std::llround(1e9 * (row > 0 ? delivered->rows()[row - 1].close : delivered->rows().front().open)));
 }
 
-// Converts between pence and pounds. A default configuration does not know the currency of its prices, so the first fact that has
-// one names it. Returns true if some amounts are in pounds, while nothing states that the prices are too.
+// Converts the facts between pence and pounds to match the prices. A default configuration does not know the prices' currency, so
+// it takes that of the first fact with a currency. Returns true if some amounts are in pounds, and the prices are only assumed to
+// be.
 bool convert_to_price_unit(const Config& config, const BarSource& bars, std::vector<SourcedFact>& facts) {
   const ProductDefined* const product = config.product(bars.product);
   const std::string own = product && !product->currency.empty() ? product->currency : config.profile.account.currency;
@@ -121,7 +123,7 @@ bool convert_to_price_unit(const Config& config, const BarSource& bars, std::vec
         bars.words.say(one.origin + ": the prices are taken to be in " + quoted + ", like this row");
     }
     convert_minor_units(one.fact, quoted);
-    if (one.fact.currency != quoted) continue;  // the account denies it
+    if (one.fact.currency != quoted) continue;  // the account will deny a fact in another currency
     one.fact.currency = own;
     assumed = has_minor_quotes(quoted) && !mapping.of("prices");
   }
@@ -172,7 +174,7 @@ Time due_time_of(const AccountFact& fact, std::int64_t bar_ns) {
 
 void load_facts(Config& config) try {
   std::string problems;
-  auto code = exit_failed;  // of an invalid bar, as if the run had reached it
+  auto code = exit_failed;  // the exit code for an invalid bar, as if the run had reached it
   const auto report = [&](const std::string& lines) { problems.append(problems.empty() ? "" : "\n").append(lines); };
   auto by_product = listed_facts_of(config);
   for (const BarSource& bars : config.bars) {

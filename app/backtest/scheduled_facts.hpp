@@ -1,4 +1,4 @@
-// The facts of a backtest, from its facts files and from the columns of its price files.
+// Loads a backtest's facts (corporate actions and non-trade payments) from its facts files and from its price files' columns.
 #pragma once
 
 #include "app/backtest/config.hpp"
@@ -8,7 +8,7 @@ namespace tally::backtest {
 // Fills Config::facts. Throws TextFileError, and CommandFailed if the files contradict each other.
 void load_facts(Config& config);
 
-// The zone in which a product's dates begin. Daily bars are dated, and their days are those of UTC.
+// Returns the time zone of a product's dates. Daily bars carry only a date, which is treated as a UTC day.
 Zone exchange_zone_of(const Config& config, ProductId product);
 
 // `argument` is FILE or PRODUCT=FILE.

@@ -1,5 +1,5 @@
-// The facts and the external signals of a backtest: their keys in the configuration, and their merge into two lists in time
-// order.
+// Reads the configuration of a backtest's facts (corporate actions and non-trade payments) and external signals, and loads each
+// kind into a list in time order.
 #pragma once
 
 #include "app/backtest/config.hpp"

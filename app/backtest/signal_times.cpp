@@ -29,7 +29,7 @@ std::int64_t stamp_ns_of(const SignalFileRow& row) { return row.day ? *row.day *
 // The date of a row that has only a date, or a midnight in the file's own zone.
 std::optional<std::int64_t> stated_day_of(const SignalFileRow& row) { return row.day ? row.day : row.midnight_of; }
 
-// Any other timestamp may be a midnight in a zone east of UTC.
+// Returns the latest date that a row can mean. A timestamp without an explicit date may be a midnight in a zone east of UTC.
 std::int64_t latest_day_of(const SignalFileRow& row) {
   return stated_day_of(row).value_or(whole_days_of(row.at.ns + zone_offset_ns_max));
 }
@@ -39,7 +39,7 @@ bool holds_for_most_signals(SignalRows rows, Test test) {
   return std::ranges::count_if(rows, test) * 5 >= std::ssize(rows) * 4;
 }
 
-// The distance of the rows if they lie on a regular grid, and otherwise 0. Daylight saving time is rounded away.
+// Returns the interval between the rows if it is regular, and otherwise 0. Daylight saving shifts are rounded away.
 std::int64_t signal_grid_ns(SignalRows rows) {
   std::vector<std::int64_t> steps;
   for (std::size_t i = 1; i < rows.size(); ++i)
@@ -54,7 +54,7 @@ std::int64_t signal_grid_ns(SignalRows rows) {
   return regular ? shortest : 0;
 }
 
-// Whether a Sunday on which daylight saving time starts or ends in some market may lie between the two rows.
+// Whether a Sunday on which daylight saving time starts or ends in some market may fall between the two rows.
 bool may_span_clock_change(const SignalFileRow& earlier, const SignalFileRow& later) {
   namespace chrono = std::chrono;
   const chrono::sys_days first{chrono::days(whole_days_of(earlier.at.ns))}, last{chrono::days(latest_day_of(later))};
@@ -67,7 +67,7 @@ bool may_span_clock_change(const SignalFileRow& earlier, const SignalFileRow& la
   return false;
 }
 
-// The longest period that divides all steps, or 0 if signals of single units could share it by accident.
+// Returns the greatest common divisor of the steps, or 0 if random multiples of `unit_ns` could share it by chance.
 std::int64_t common_period_ns(std::span<const std::int64_t> steps, std::int64_t unit_ns) {
   constexpr double chance_max = 0.001;
   std::int64_t period_ns = 0;
@@ -77,11 +77,12 @@ std::int64_t common_period_ns(std::span<const std::int64_t> steps, std::int64_t 
   return chance < chance_max ? period_ns : 0;
 }
 
-// The grid of a file that keeps only some of its rows, such as the changes of direction. It is 0 if there is none.
+// Returns the underlying interval of a file that keeps only some rows, such as the changes of direction, or 0 if there is none.
 std::int64_t sparse_signal_grid_ns(SignalRows rows, std::int64_t bar_ns) {
   const bool by_day =
       bar_ns >= ns_per_day || std::ranges::all_of(rows, [](const auto& row) { return stated_day_of(row).has_value(); });
-  std::vector<std::int64_t> steps, undisturbed;  // by a clock change, or by the latest quote in the last row
+  // `undisturbed` omits steps across a clock change, and the last step, whose row may be the latest quote.
+  std::vector<std::int64_t> steps, undisturbed;
   for (std::size_t i = 1; i < rows.size(); ++i) {
     const std::int64_t step = stamp_ns_of(rows[i]) - stamp_ns_of(rows[i - 1]);
     if (step <= 0) continue;
@@ -93,7 +94,8 @@ std::int64_t sparse_signal_grid_ns(SignalRows rows, std::int64_t bar_ns) {
   return period_ns != 0 ? period_ns : common_period_ns(undisturbed, unit_ns);
 }
 
-// What the rows appear to label with its start, if that is longer than a bar. Otherwise null.
+// If the rows seem to be stamped with the starts of periods longer than a bar, returns the periods' name ("weeks"). Otherwise
+// returns null.
 const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_the_bars, bool label_bars) {
   namespace chrono = std::chrono;
   const auto date = [](const SignalFileRow& row) { return chrono::sys_days(chrono::days(latest_day_of(row))); };
@@ -162,7 +164,7 @@ class SignalTimes {
            stamp_ns_of(rows[1]) >= bars_.front().stamp_ns && stamp_ns_of(rows.back()) < bars_.back().stamp_ns;
   }
 
-  // True if each row has the timestamp of the last intraday bar before a night. No period starts there.
+  // True if each row has the timestamp of a session's last intraday bar. Such a timestamp cannot be the start of a period.
   bool end_sessions(SignalRows rows) const {
     return !daily_ && !midnights_are_dates_ && std::ranges::all_of(rows, [&](const SignalFileRow& row) {
       const StampedBar* bar = row.day ? nullptr : bar_by(row.at.ns);
@@ -176,7 +178,7 @@ class SignalTimes {
     const auto starts_next_day = [](const SignalFileRow& row, const StampedBar& bar) {
       return stated_day_of(row) == whole_days_of(bar.span.start) - 1;
     };
-    if (std::ranges::equal(rows, bars_, starts_next_day)) return true;  // the only sign in a market without weekends
+    if (std::ranges::equal(rows, bars_, starts_next_day)) return true;  // the only evidence in a market that trades every day
     const auto has_bar = [&](std::int64_t day) {
       return std::ranges::binary_search(bars_, day * ns_per_day, {}, [](const StampedBar& bar) { return bar.span.start; });
     };
@@ -192,7 +194,7 @@ class SignalTimes {
   }
 
  private:
-  // The last bar whose timestamp is not later; null if there is none.
+  // Returns the last bar stamped at or before `stamp_ns`, or null if there is none.
   const StampedBar* bar_by(std::int64_t stamp_ns) const {
     const auto later = std::ranges::upper_bound(bars_, stamp_ns, {}, &StampedBar::stamp_ns);
     return later == bars_.begin() ? nullptr : &*std::prev(later);
@@ -204,7 +206,7 @@ class SignalTimes {
     if (!bar) return at;
     if (bar->stamp_ns == stamp_ns)
       return at.ns <= bar->span.start || (at_open_ && at.ns > bar->span.end) ? Time{bar->span.start + ns_per_day} : at;
-    if (shares_stamps_ && bar->stamp_ns < bar->span.start)  // a day without a bar is stamped like those with one
+    if (shares_stamps_ && bar->stamp_ns < bar->span.start)  // apply the bars' timestamp offset to a day that has no bar
       return std::max(at, Time{bar->span.start + (whole_days_of(stamp_ns - bar->stamp_ns + ns_per_day / 2) + 1) * ns_per_day});
     if (shares_stamps_ || !at_open_ || stated_day_of(row) || latest_day_of(row) == whole_days_of(stamp_ns)) return at;
     if (calendar_.timeframe() == "1d") return Time{calendar_.period_of(stamp_ns).end};
@@ -219,7 +221,7 @@ class SignalTimes {
   bool daily_, at_open_, midnights_are_dates_;
   bool shares_stamps_ = false;
   std::span<const StampedBar> bars_;
-  BarCalendar calendar_;  // of the signals, if no bar has their timestamps
+  BarCalendar calendar_;  // inferred from the signals, if no bar has their timestamps
 };
 
 void add_signal_note(Config& config, const SignalFileSource& source, const std::string& text) {
@@ -233,8 +235,8 @@ bool has_index_as_times(const SignalFileSource& source) {
   return std::filesystem::is_regular_file(source.file, unreadable) && signal_time_column(source.file, source.options) == "index";
 }
 
-// The open of one period is the close of the previous one, so such times may mean either. Prices only sharpen the warning: they
-// prove nothing, and a fill must not depend on later prices.
+// Warns of signal times on period boundaries, which may mean one period's open or the previous period's close. Prices only affect
+// the wording of the warning, because they prove nothing and a fill must not depend on later prices.
 void check_event_times(Config& config, const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
   const std::int64_t bar_ns = config.timeframe_ns;
   const char* periods = longer_periods_of(rows, bar_ns, false, true);

@@ -9,9 +9,8 @@
 
 namespace tally::backtest {
 
-// `rows` are all signals of one product, in time order. Returns a signal for each. Throws InputError if the source states that
-// they have their bars' timestamps, but they appear to label other periods, or are finer than bars that may be
-// stamped with their ends.
+// Schedules `rows`, which are all signals of one product, in time order. With `stamp: open`, it throws InputError if the signals
+// seem to label other periods than the bars, or are finer than bars whose timestamps may be end times.
 std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource source, std::span<const SignalFileRow> rows);
 
 }  // namespace tally::backtest

@@ -22,13 +22,13 @@ std::map<ProductId, std::vector<Time>> explained_jumps_of(const Config& config) 
 }
 
 SplitDetector::SplitDetector(const Config& config, const BarSource& source, std::vector<Time> explained)
-    : say_(source.words.say), explained_(std::move(explained)) {
+    : print_warning_(source.words.say), explained_(std::move(explained)) {
   constexpr double allowance = 0.97;  // the price also moves on the day of a split
   factor_ = allowance * static_cast<double>(config.profile.account.price_jump_factor.units()) / 1e9;
   const ProductDefined& product = *config.product(source.product);
   const bool adjusted = source.adjusted.value_or(PriceAdjustment::none) != PriceAdjustment::none;
   if (product.contract || product.negative_prices) factor_ = std::numeric_limits<double>::infinity();
-  if (!say_ || adjusted) warnings_left_ = 0;
+  if (!print_warning_ || adjusted) warnings_left_ = 0;
   from_ = config.from.value_or(Time{INT64_MIN});
 }
 
@@ -45,8 +45,8 @@ void SplitDetector::warn(Price previous_close, Time previous_at, const BarObserv
   auto ratio = share_ratio_near(jump, 0.07, 1);
   if (!ratio) ratio = share_ratio_near(jump, 0.07, 2);
   --warnings_left_;
-  say_(move + ", which looks like " + (ratio ? "a " + ratio->text() : "a") +
-       " split. If it is one, the results are wrong. List it in a file for --facts, or use adjusted prices");
+  print_warning_(move + ", which looks like " + (ratio ? "a " + ratio->text() : "a") +
+                 " split. If it is one, the results are wrong. List it in a file for --facts, or use adjusted prices");
 }
 
 }  // namespace tally::backtest

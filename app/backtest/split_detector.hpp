@@ -1,16 +1,17 @@
-// A warning about a price jump between two bars that no fact explains, because it would be traded as a crash or a rally.
+// Warns of a price jump between two bars that no corporate action explains. An unlisted split would be traded as a crash or a
+// rally.
 #pragma once
 
 #include "app/backtest/config.hpp"
 
 namespace tally::backtest {
 
-// The times of the facts that can explain a jump, by product.
+// Returns the times of the corporate actions that can explain a jump, by product.
 std::map<ProductId, std::vector<Time>> explained_jumps_of(const Config& config);
 
 class SplitDetector {
  public:
-  // Warnings go to the source's TableOptions::say.
+  // Warnings go to the source's message callback, TableOptions::say.
   SplitDetector(const Config& config, const BarSource& source, std::vector<Time> explained);
 
   bool is_jump(Price previous_close, Price open) const {
@@ -26,10 +27,10 @@ class SplitDetector {
  private:
   void warn(Price previous_close, Time previous_at, const BarObserved& bar);
 
-  std::function<void(const std::string&)> say_;
+  std::function<void(const std::string&)> print_warning_;
   double factor_ = 0;
   int warnings_left_ = 5;
-  Time from_;  // a jump in the warm-up is not traded
+  Time from_;  // the run's start; earlier jumps are not traded, and so are ignored
   std::vector<Time> explained_;
 };
 

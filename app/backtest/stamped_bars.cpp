@@ -55,7 +55,9 @@ bool StampedBars::have_rows_of(std::span<const SignalFileRow> signals) const {
 }
 
 bool StampedBars::are_foreseen_by(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {
-  double changes = 0, after = 0, before = 0;  // agreements less disagreements
+  // `after` and `before` count the direction changes that agree with the following or preceding price move, minus those that
+  // disagree.
+  double changes = 0, after = 0, before = 0;
   for (std::size_t i = 1; i < signals.size(); ++i) {
     if (signals[i].direction == signals[i - 1].direction) continue;
     const std::size_t first = count_before(signals[i].at.ns);

@@ -1,4 +1,4 @@
-// The rows of a price file with their timestamps as written, and the evidence that they give about the times of signals.
+// The bars of a price file with their original timestamps. They are used to infer the meaning of a signal file's timestamps.
 #pragma once
 
 #include "app/backtest/config.hpp"
@@ -13,7 +13,7 @@ struct StampedBar {
   double open = 0, close = 0;
 };
 
-// All `signals` are those of one product, in time order.
+// Every `signals` argument holds the signals of one product, in time order.
 class StampedBars {
  public:
   StampedBars() = default;
@@ -24,10 +24,10 @@ class StampedBars {
 
   // Whether there are signals within the bars' range, and each has the timestamp of a bar.
   bool have_stamps_of(std::span<const SignalFileRow> signals) const;
-  // Whether each bar from the first signal to the last has one with its timestamp or date, and there are no others.
+  // Whether the signals match consecutive bars one to one, by timestamp or date.
   bool have_rows_of(std::span<const SignalFileRow> signals) const;
-  // Whether at least four in five changes of direction agree with the price move in the period after them, or oppose it, and
-  // neither chance nor a trend explains that. It takes at least 25 changes.
+  // Tests for look-ahead bias. True if at least four in five direction changes agree with the price move in the following period
+  // (or four in five oppose it), and neither chance nor a trend explains that. It needs at least 25 changes.
   bool are_foreseen_by(std::span<const SignalFileRow> signals, std::int64_t period_ns) const;
 
  private:

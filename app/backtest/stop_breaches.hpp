@@ -10,12 +10,12 @@
 namespace tally::backtest {
 
 struct StopBreaches {
-  std::uint64_t positions = 0;  // that had a stop ratio, open ones included
+  std::uint64_t positions = 0;  // all positions with a stop ratio, including open ones
   std::uint64_t breached = 0;
-  std::uint64_t still_open = 0;     // of the breached ones
-  std::uint64_t closed_beyond = 0;  // were closed with a loss larger than the stop ratio
-  double excess_sum = 0;            // of the adverse moves beyond the stop ratios
-  std::optional<RoundTrip> worst;   // with the largest excess
+  std::uint64_t still_open = 0;     // breached positions that are still open
+  std::uint64_t closed_beyond = 0;  // positions closed with a loss larger than the stop ratio
+  double excess_sum = 0;            // the sum of the adverse moves beyond the stop ratios
+  std::optional<RoundTrip> worst;   // the position with the largest excess
   bool worst_is_open = false;
 
   void add(const RoundTrip& trip, bool open);
@@ -24,7 +24,7 @@ struct StopBreaches {
 
 bool is_beyond_stop(const RoundTrip& trip);
 
-// For the summary and the report. Requires at least one breach.
+// Describes the breaches for the summary and the report. Requires at least one breach.
 std::string text_of(const StopBreaches& breaches);
 
 }  // namespace tally::backtest

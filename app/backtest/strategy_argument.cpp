@@ -9,7 +9,7 @@
 namespace tally::backtest {
 namespace {
 
-// Gives the roles without a product of their own name the remaining products, in order.
+// Assigns the remaining products, in order, to the roles that did not match a product by name.
 Assignment with_other_roles(Assignment run, const StrategyDefinition& definition, std::vector<std::string> products,
                             const char* option) {
   std::vector<std::string> roles;

@@ -8,17 +8,18 @@
 
 namespace tally::backtest {
 
-// The file of that name, or else the bundled example.
+// Returns the file `named` if it exists, and otherwise the bundled example strategy of that name.
 std::filesystem::path strategy_file(const std::string& named);
 
+// One instance of a strategy. Roles are the placeholders for products in a strategy file.
 struct Assignment {
-  std::string name;  // the source of its signals
-  bool renamed = false;
-  std::map<std::string, std::string> bind;
+  std::string name;                         // the name of its signal source
+  bool renamed = false;                     // the product was appended to the strategy's name
+  std::map<std::string, std::string> bind;  // the product of each role
 };
 
-// A strategy with one role runs on each product separately, and one with several roles on all of them together. `option` names
-// the products in an error.
+// A strategy with one role runs on each product separately. A strategy with several roles runs on all products together. `option`
+// is the command-line option that lists the products, for error messages.
 std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<std::string>& products,
                                        bool grouped, const char* option);
 

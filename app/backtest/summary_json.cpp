@@ -27,15 +27,15 @@ json::array periods_json(const std::vector<statistics::PeriodReturn>& periods) {
   return all;
 }
 
-json::array falls_json(const std::vector<statistics::Fall>& falls) {
+json::array drawdown_list_json(const std::vector<statistics::Fall>& falls) {
   json::array all;
-  for (const statistics::Fall& fall : falls) {
-    json::object one{{"depth", fall.depth},
-                     {"peak_date", fall.peak ? date_text(*fall.peak) : "start"},
-                     {"trough_date", date_text(fall.trough)},
+  for (const statistics::Fall& drawdown : falls) {
+    json::object one{{"depth", drawdown.depth},
+                     {"peak_date", drawdown.peak ? date_text(*drawdown.peak) : "start"},
+                     {"trough_date", date_text(drawdown.trough)},
                      {"recovered_date", nullptr},
-                     {"days", fall.days}};
-    if (fall.recovered) one["recovered_date"] = date_text(*fall.recovered);
+                     {"days", drawdown.days}};
+    if (drawdown.recovered) one["recovered_date"] = date_text(*drawdown.recovered);
     all.push_back(std::move(one));
   }
   return all;
@@ -142,7 +142,7 @@ json::object summary_object(const Summary& summary) {
           {"last_fill", summary.last_fill},
           {"months", periods_json(summary.months)},
           {"years", periods_json(summary.years)},
-          {"drawdowns", falls_json(summary.falls)},
+          {"drawdowns", drawdown_list_json(summary.falls)},
           {"warnings", json::array(summary.warnings.begin(), summary.warnings.end())},
           {"stop_breaches", stop_breaches_json(summary.stop_breaches)},
           {"open_positions", open_positions_json(summary.open_positions)},

@@ -1,19 +1,19 @@
-// What a run came to, as tables for people: the same rows in a terminal and in the report.
+// Human-readable tables of a backtest's results. The terminal and the HTML report use the same rows.
 #pragma once
 
 #include "app/backtest/run_files.hpp"
 
 namespace tally::backtest {
 
-// The first row is the heads.
+// The first row holds the column headings.
 using Rows = std::vector<std::vector<std::string>>;
 
-// A row a year: its months, then the year; per cent. Empty where there are no statistics of equity.
+// One row per year, with the monthly returns and the yearly return in percent. It has no data rows without equity statistics.
 Rows month_rows(const Summary& summary);
 // The deepest drawdowns of daily closes.
 Rows fall_rows(const Summary& summary);
 
-// "-1.25 %"; a dash where there is no value.
+// Formats a fraction as "-1.25 %", or as a dash if it is NaN.
 std::string percent(double share);
 
 // The display name of a statistic: "average MFE" for the key average_best_moment.

@@ -9,7 +9,7 @@
 namespace tally::backtest {
 namespace {
 
-// A count is a number. Any other value is text, because JSON has neither NaN nor infinity.
+// Counts are written as JSON numbers. Doubles are written as strings, because JSON has neither NaN nor infinity.
 boost::json::object exact_figures(const std::vector<Figure>& figures) {
   boost::json::object exact;
   for (const Figure& figure : figures) {

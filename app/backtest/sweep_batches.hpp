@@ -13,10 +13,11 @@ namespace tally::backtest {
 // "2/5" is the second of five batches. Throws std::invalid_argument.
 SweepBatch sweep_batch_of(const std::string& text);
 
-// Differs between two machines if their versions, data, strategies or profiles do, or if their runs lack each other's statistic.
+// Identifies a sweep's setup. It differs between machines if their versions, data, strategies, profiles or computed statistics
+// do.
 std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, const std::string& statistic);
 
-// It includes the configured values of the parameters, which a constraint may use.
+// Serializes a batch's result. It includes the configured parameter values, which a constraint may use.
 std::string batch_result(const Config& config, const std::vector<Trial>& trials, SweepBatch batch,
                          const std::string& fingerprint);
 

@@ -1,4 +1,4 @@
-// The calendar day that a bar's result belongs to. A bar that ends at midnight belongs to the day that it covers.
+// The calendar day that a bar's P&L belongs to. A bar that ends at midnight belongs to the day that it covers.
 #pragma once
 
 #include "app/backtest/config.hpp"

@@ -1,8 +1,8 @@
-// The trading sessions that a universe file describes. Its rows of one `file_date` hold the prices of the session before that
-// date.
+// The trading sessions of a universe file (daily snapshots of an option chain). The rows of one `file_date` hold the prices of
+// the session before that date.
 //
-// After a weekend or a holiday, that session lies several days back. If it were dated later, an order that was decided on its
-// close could trade at its open.
+// After a weekend or a holiday, that session is several days earlier. If it were dated later, an order decided on the session's
+// close could trade at the same session's open.
 #pragma once
 
 #include <filesystem>
@@ -32,7 +32,7 @@ class UniverseSessions {
   instruments::Holidays holidays_;
 };
 
-// The same rule, but while the market is closed it selects from the chain that describes the last session.
+// Wraps `rule` so that, while the market is closed, it selects from the option chain of the last session.
 std::shared_ptr<const instruments::ContractRule> selecting_between_sessions(std::shared_ptr<const instruments::ContractRule> rule,
                                                                             std::string underlying, UniverseSessions sessions);
 

@@ -20,7 +20,7 @@ std::filesystem::path file_below(const std::vector<std::filesystem::path>& folde
     const std::filesystem::path root = std::filesystem::canonical(folder, missing);
     if (missing) continue;
     std::filesystem::path file = std::filesystem::canonical(root / named, missing);
-    // A missing file gets the same message, which therefore does not reveal the files outside.
+    // A missing file outside the folder gets the same error as an existing one, so the error does not reveal which files exist.
     if (!is_offered_file(root, missing ? (root / named).lexically_normal() : file))
       is_forbidden = true;
     else if (!missing && std::filesystem::is_regular_file(file, missing))

@@ -14,10 +14,11 @@ namespace tally::backtest {
 // The series of each role, in the order of the strategy's universe.
 std::vector<std::uint32_t> series_of_roles(const Config& config, const StrategyChoice& choice);
 
-// Builds the weekly or monthly bars of a strategy as a node does. It is empty if the run's bars have the anchor's length.
+// Builds a strategy's weekly or monthly bars as live trading does. Empty if the run's bars already have the strategy's base
+// timeframe (its anchor).
 BarCombiner bar_combiner(const Config& config, const StrategyVersionAdopted& version);
 
-// The anchor bars that those of `chunks` complete by `start`.
+// Combines the bars of `chunks` that close by `start`, and appends the completed anchor bars to `bars`.
 void combine_until(const BarCombiner& combine, std::span<const MarketChunk> chunks, Time start, std::vector<AnchorBar>& bars);
 
 // Passes the bars of `chunks` that close by `start` to a strategy that has just adopted its version.
@@ -29,10 +30,11 @@ class WarmUpCheck {
  public:
   WarmUpCheck(strategy::ProgramPtr program, std::vector<std::uint32_t> series_of_role, BarCombiner combine);
 
-  // The next bars, in time order. `in_run` is false for those before the run.
+  // Processes the next bars, in time order. `in_run` is false for bars before the run's start.
   void take(const MarketChunk& chunk, bool in_run);
 
-  // A warning if the rules never had a value. With `expects_history`, also if they had none at the run's first bar.
+  // Returns a warning if the warm-up never finished. With `expects_history`, it also warns if it finished after the run's first
+  // bar.
   std::optional<std::string> warning(bool expects_history) const;
 
  private:
@@ -41,7 +43,7 @@ class WarmUpCheck {
   strategy::ProgramPtr program_;
   std::vector<std::uint32_t> series_of_role_;
   BarCombiner combine_;
-  std::optional<strategy::Memory> memory_;  // none for a strategy program, which needs its lookback
+  std::optional<strategy::Memory> memory_;  // unset for an external program, whose warm-up is its lookback
   std::uint64_t bars_before_ = 0;           // time steps before the run
   std::uint64_t cold_bars_ = 0;             // time steps of the run at which a rule had no value
   std::optional<Time> ready_at_;
