@@ -2,7 +2,7 @@ foreach(folder console gateway training)
   add_subdirectory(${folder})
 endforeach()
 
-# The stage on which scenarios play is pure, so tests of entities can link it too.
+# The scenario harness ("stage") is pure, so entity tests can link it too.
 tally_library(stage "-Og job/scenarios/stage.cpp job/scenarios/play.cpp")
 target_link_libraries(tally_stage PUBLIC tally_entities tally_persistence)
 precompiled_header(messages tally_stage)
@@ -11,18 +11,18 @@ precompiled_header(messages tally_stage)
 tally_library(arguments "COLD commands/command.cpp commands/command_text.cpp commands/completion.cpp commands/manual.cpp exit_code.cpp")
 target_link_libraries(tally_arguments PUBLIC tally_node)
 
-# All that `tally demo` needs of this folder.
+# The sources in this folder that `tally demo` needs.
 tally_library(demo "COLD commands/command_line.cpp commands/job_commands.cpp commands/stale_notice.cpp commands/table_options.cpp
                     job/closing_note.cpp job/p*.cpp job/s*.cpp job/job.cpp")
 target_link_libraries(tally_demo PUBLIC tally_arguments)
 
-# All that tallyd needs of this folder. It contains no command and no drill, and runs no backtest.
+# The sources in this folder that tallyd needs. They exclude CLI commands, failover drills and the backtest runner.
 tally_library(service
   "COLD notify/*.cpp backtest/config_broker.cpp"
   "COLD service/*.cpp cluster/*.cpp broker/*.cpp commands/account_notice.cpp free_address.cpp standalone_node.cpp")
 target_link_libraries(tally_service PUBLIC tally_arguments tally_gateway tally_fix)
 
-# Each main() is in a library, because a program's own objects would precede the optimized ones (programs.cmake).
+# Each main() is in a library. Otherwise a program's own objects would be linked before the optimized ones (see programs.cmake).
 tally_library(tally_main "COLD tally.cpp")
 target_link_libraries(tally_tally_main PUBLIC tally_app)
 tally_library(tallyd_main "COLD tallyd.cpp")

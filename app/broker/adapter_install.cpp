@@ -28,7 +28,7 @@ bool have_same_bytes(const std::filesystem::path& first, const std::filesystem::
 
 }  // namespace
 
-// An installation keeps its sources. One without them is the user's own, and is never replaced.
+// A bundled adapter is installed with its sources. An adapter without them is the user's own, and is never replaced.
 bool is_adapter_outdated(const std::string& name) try {
   const std::filesystem::path installed = adapters_directory() / name;
   if (!std::filesystem::exists(installed / name / "package.json")) return false;
@@ -37,7 +37,7 @@ bool is_adapter_outdated(const std::string& name) try {
     for (const auto& file : std::filesystem::directory_iterator(sources / folder))
       if (file.is_regular_file() && !have_same_bytes(file.path(), installed / folder / file.path().filename())) return true;
   return false;
-} catch (const std::exception&) {  // this program has no sources for it
+} catch (const std::exception&) {  // this release has no sources for the adapter
   return false;
 }
 

@@ -17,13 +17,13 @@ std::filesystem::path install_adapter(const std::string& name);
 
 bool is_adapter_installed(const std::string& name);
 
-// Whether the installed adapter was built from other sources than this program's. False if that cannot be told.
+// Whether the installed adapter was built from other sources than this release's. False if that cannot be determined.
 bool is_adapter_outdated(const std::string& name);
-std::string outdated_adapter_of(const BrokerConfig& config);  // its name, or else empty
+std::string outdated_adapter_of(const BrokerConfig& config);  // the adapter's name if it is outdated, otherwise empty
 std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config);
 
-// Installs the adapter if it is missing or outdated. A failed update only prints a
-// warning, because the earlier installation still works.
+// Installs the adapter if it is missing or outdated. A failed update only prints a warning, because the earlier installation
+// still works.
 void provide_adapter(const std::string& name);
 
 // Whether the adapter is installed, or this machine has the Node.js and npm to install it. If not, the cause and the remedy are

@@ -17,8 +17,8 @@ std::unique_ptr<BrokerAdapter> make_fix(const BrokerConfig& config, const std::f
   return std::make_unique<FixAdapter>(read_fix_settings(config.settings, config.folder), std::move(symbols), directory);
 }
 
-std::optional<std::string> repair_fix(BrokerAdapter& adapter, const SessionRepair& asked, BrokerDesk& desk) {
-  const SequenceRepair repair{asked.next_in, asked.next_out, asked.drop_copy, asked.by, asked.reason};
+std::optional<std::string> repair_fix(BrokerAdapter& adapter, const SessionRepair& request, BrokerDesk& desk) {
+  const SequenceRepair repair{request.next_in, request.next_out, request.drop_copy, request.by, request.reason};
   return dynamic_cast<FixAdapter&>(adapter).repair(repair, desk);
 }
 
@@ -53,9 +53,10 @@ const BrokerKind& broker_kind(const std::string& name) {
     if (kind.name == name) return kind;
     names.push_back(kind.name);
   }
-  const std::string like(nearest_name(name, names));
-  throw ProfileError("unknown broker adapter '" + name + "'" +
-                     (like.empty() ? ". Run `tally broker --help` for the names." : ". Did you mean '" + like + "'?"));
+  const std::string suggestion(nearest_name(name, names));
+  throw ProfileError(
+      "unknown broker adapter '" + name + "'" +
+      (suggestion.empty() ? ". Run `tally broker --help` for the names." : ". Did you mean '" + suggestion + "'?"));
 }
 
 std::unique_ptr<BrokerAdapter> make_adapter(const BrokerConfig& config, const std::filesystem::path& directory) {

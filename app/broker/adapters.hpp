@@ -1,4 +1,4 @@
-// Which brokers there are: one line each. From it follow the command `tally broker NAME` and what `broker:` may say.
+// The registry of broker adapters. Each entry defines a `tally broker NAME` command and a valid value of the `broker:` setting.
 #pragma once
 
 #include <functional>
@@ -12,28 +12,29 @@
 
 namespace tally {
 
-// An operator's word about the numbers of a session that the other side refuses.
+// An operator's request to reset the sequence numbers of a FIX session that the broker refuses.
 struct SessionRepair {
-  std::optional<int> next_in;   // the broker's next number, as it is expected here; none: it stays
-  std::optional<int> next_out;  // ours
-  bool drop_copy = false;       // of that session
+  std::optional<int> next_in;   // the next expected incoming sequence number; unchanged if unset
+  std::optional<int> next_out;  // the next outgoing sequence number; unchanged if unset
+  bool drop_copy = false;       // repair the drop copy session instead of the order session
   std::string by;
   std::string reason;
 };
 
 struct BrokerKind {
   std::string name;
-  std::string what;  // for --help
-  // Reads the adapter's own section. `directory` is the broker's own: what the adapter must keep may lie there. Throws
-  // ProfileError.
+  std::string what;  // the description in --help
+  // Creates the adapter from its configuration section. It may keep persistent state in `directory`, the broker process's data
+  // directory. Throws ProfileError.
   std::function<std::unique_ptr<BrokerAdapter>(const BrokerConfig&, const std::filesystem::path& directory)> make;
-  // Of an adapter that was not started. Notes what it did; nothing: done, else why not. None where no session counts messages.
+  // Repairs the sequence numbers of an adapter that is not started, and records the change. Returns nullopt on success, and
+  // otherwise the reason. Null if the broker's protocol has no sequence numbers.
   std::function<std::optional<std::string>(BrokerAdapter&, const SessionRepair&, BrokerDesk&)> repair = nullptr;
 };
 
 const std::vector<BrokerKind>& broker_kinds();
 
-// Throw ProfileError, also where there is no such broker.
+// Both functions throw ProfileError, for example if the broker is unknown.
 const BrokerKind& broker_kind(const std::string& name);
 std::unique_ptr<BrokerAdapter> make_adapter(const BrokerConfig& config, const std::filesystem::path& directory);
 

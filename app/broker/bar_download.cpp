@@ -72,7 +72,7 @@ class BarDownloader {
     }
   }
 
-  // Earlier bars collect in a file of their own, so that this part can be resumed too.
+  // Earlier bars are downloaded to a separate file first, so that this step can be resumed too.
   void prepend(DownloadedFile& file, Time from) {
     const auto path = std::filesystem::path(file.path()).replace_extension("from-" + std::to_string(from.ns / ns_per_s));
     DownloadedFile earlier(path);
@@ -86,7 +86,7 @@ class BarDownloader {
   HistoryClient& history_;
   const BarDownload& download_;
   const std::function<void(std::size_t, Time)>& progress_;
-  std::int64_t length_;  // of a bar
+  std::int64_t length_;  // the bar length in nanoseconds
   BarDownloadResult result_;
 };
 

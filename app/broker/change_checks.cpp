@@ -20,7 +20,7 @@ using BrokerChecks = std::vector<BrokerCheck>;
 
 bool has_failed_check(const BrokerCheck& check) { return check.verdict == BrokerCheck::Verdict::missing; }
 
-// Without a broker file, only the bars of feeds and synthetic prices are known here.
+// Runs the checks that need no connection. Without a broker file, the only known bar sources are feeds and synthetic prices.
 BrokerChecks checks_of_files(const DataDirectory& data, Profile profile) {
   const bool has_file = !profile.service.broker_file.empty();
   if (!has_file && profile.feeds.empty() && profile.service.synthetic_bars.empty()) return {};
@@ -47,7 +47,8 @@ BrokerChecks checks_at_broker(const DataDirectory& data, const Profile& profile,
   profile_checks(config, profile);            // marks the products without a margin
   const auto adapter = make_adapter(config, config.data_directory);
   BrokerChecks checks = adapter->check();
-  if (!checks.empty() && checks.back().what == "adapter" && has_failed_check(checks.back())) return checks;  // no traits
+  // An adapter that failed to start has no traits to check.
+  if (!checks.empty() && checks.back().what == "adapter" && has_failed_check(checks.back())) return checks;
   VenueGuard guard(starting_point(journal, config.account.symbol()).trades, journal, profile);
   if (std::string objection = guard.objection(traits_of(config, adapter->traits())); !objection.empty())
     checks.push_back({"trade history", BrokerCheck::Verdict::missing, std::move(objection)});
@@ -61,7 +62,7 @@ void refuse_new_failures(BrokerChecks checks, const std::function<BrokerChecks()
   if (checks.empty()) return;
   for (const BrokerCheck& old : checks_before()) {
     const auto same = std::ranges::find(checks, old.what, &BrokerCheck::what);
-    // Other texts may differ for the same cause, by a path, a time or a list that has become shorter.
+    // Compare texts only for strategy checks. Other texts can vary for the same cause, by a path, a time or a shortened list.
     if (!has_failed_check(old) || same == checks.end() || (old.what.starts_with("strategy ") && old.text != same->text)) continue;
     spdlog::warn("the check '{}' fails with and without the change, so it may hide a mistake. Run `tally broker check`",
                  old.what);

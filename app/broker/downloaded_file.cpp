@@ -13,7 +13,7 @@ namespace tally {
 namespace {
 
 constexpr std::string_view download_header = "ts_utc,open,high,low,close,volume\n";
-constexpr std::size_t download_end_bytes = 1'024;  // holds the header and a row, or a row and a part of one
+constexpr std::size_t download_end_bytes = 1'024;  // enough for the header and a row, or for a row and a partial row
 
 std::string bytes_at(const std::filesystem::path& file, std::uintmax_t offset) {
   std::ifstream in(file, std::ios::binary);

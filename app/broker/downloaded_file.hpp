@@ -12,7 +12,7 @@ namespace tally {
 
 class DownloadedFile {
  public:
-  // Creates the file if it is missing. Throws CommandFailed if another process has it, or if it is not a downloaded file.
+  // Creates the file if it is missing. Throws CommandFailed if another process has locked it, or if no download wrote it.
   explicit DownloadedFile(std::filesystem::path path);
   // Removes the file if it has no bars.
   ~DownloadedFile();
@@ -20,7 +20,7 @@ class DownloadedFile {
   DownloadedFile& operator=(const DownloadedFile&) = delete;
 
   const std::filesystem::path& path() const { return path_; }
-  // These have an open time and four prices only.
+  // The file's first and last bar. Rely only on their open times and their four prices.
   const std::optional<BarObserved>& first() const { return first_; }
   const std::optional<BarObserved>& last() const { return last_; }
 

@@ -18,7 +18,7 @@ bool add_live_file(LiveFiles& files, const fs::path& name, const fs::path& sourc
   return files.emplace(inside, source).second;
 }
 
-// Such as keys, certificates and an adapter's script.
+// Adds every existing file that a YAML value names, such as keys, certificates and an adapter's script.
 void add_files_named_in(LiveFiles& files, const YAML::Node& node, const fs::path& folder) {
   if (node.IsScalar()) add_live_file(files, node.Scalar(), folder / node.Scalar());
   for (const auto& item : node)
@@ -32,7 +32,7 @@ LiveFiles live_account_files(const DataDirectory& paper, Symbol paper_account, P
   const fs::path bundle = ConfigDirectory(paper, paper_account).current();
   for_each_named_file(live, [&](const std::string& name, BundleFileKind kind) {
     const bool is_broker = name == live.service.broker_file;
-    if (!is_broker && !fs::exists(paper.path / name) && fs::exists(name)) return;  // both accounts find it where it is
+    if (!is_broker && !fs::exists(paper.path / name) && fs::exists(name)) return;  // both accounts can use the file in place
     const fs::path in_force = unpacked_file(bundle, name);
     const fs::path source = is_broker ? broker_file : fs::exists(in_force) ? in_force : paper.path / name;
     if (!add_live_file(files, name, source)) return;

@@ -1,4 +1,4 @@
-// The files that `tally broker go-live` copies into the new data directory, because relative paths start there.
+// The files that `tally broker go-live` copies into the new data directory, because relative paths are resolved against it.
 #pragma once
 
 #include <map>

@@ -31,19 +31,19 @@ struct Neighbour {
   bool has_authority() const { return fs::exists(data.authority() / authority_key_file); }
 };
 
-// Nodes of the same cluster whose directories stand beside this one's. Another user's are not believed.
+// Finds the nodes of the same cluster in sibling data directories. Directories owned by another user are not trusted.
 std::vector<Neighbour> neighbours(const ClusterSettings& settings, const DataDirectory& data) {
   std::vector<Neighbour> found;
   const fs::path own = fs::absolute(data.path).lexically_normal();
-  const fs::path beside = (own.has_filename() ? own : own.parent_path()).parent_path();
+  const fs::path parent = (own.has_filename() ? own : own.parent_path()).parent_path();
   std::error_code unreadable;
-  for (const fs::directory_entry& entry : fs::directory_iterator(beside, unreadable)) {
+  for (const fs::directory_entry& entry : fs::directory_iterator(parent, unreadable)) {
     struct stat owner {};
     if (::stat(entry.path().c_str(), &owner) != 0 || owner.st_uid != ::geteuid() || fs::equivalent(entry.path(), own)) continue;
     try {
       if (auto other = read_cluster_settings({entry.path()}); other && other->cluster == settings.cluster)
         found.push_back({{entry.path()}, std::move(*other)});
-    } catch (const Failure&) {  // a file that is no cluster's
+    } catch (const Failure&) {  // skip a directory whose cluster settings are invalid
     }
   }
   return found;
@@ -51,7 +51,7 @@ std::vector<Neighbour> neighbours(const ClusterSettings& settings, const DataDir
 
 void make_certificate(ClusterSettings& settings, const DataDirectory& data, const fs::path& authority) {
   const fs::path out = fs::absolute(data.certificates());
-  fs::remove(out / cluster::node_file);  // of a node that was here before
+  fs::remove(out / cluster::node_file);  // left by an earlier node in this directory
   Validity validity = valid_for(generated_certificate_days);
   validity.not_after_s =
       std::min(validity.not_after_s, cluster::facts_of(read_file(authority / cluster::authority_file)).not_after_s);
@@ -59,14 +59,14 @@ void make_certificate(ClusterSettings& settings, const DataDirectory& data, cons
   settings.certificates = out;
 }
 
-// So that any of these nodes can go, and others still join.
+// Copies the certificate authority to this node, so that new nodes can still join after any one node is removed.
 void keep_authority(const DataDirectory& data, const fs::path& from) {
   fs::create_directories(data.authority());
   write_private_file_atomically(data.authority() / authority_key_file, read_file(from / authority_key_file));
   write_file_atomically(data.authority() / cluster::authority_file, read_file(from / cluster::authority_file));
 }
 
-// The one authority of them all; none where there is none. Throws CommandFailed where they have several.
+// Returns the certificate authority that the nodes share, or nullopt if none has one. Throws CommandFailed if there are several.
 std::optional<fs::path> common_authority(const std::vector<Neighbour>& nodes) {
   std::map<std::string, fs::path> found;
   for (const Neighbour& node : nodes)
@@ -84,9 +84,9 @@ std::optional<fs::path> common_authority(const std::vector<Neighbour>& nodes) {
 void found_authority(ClusterSettings& settings, const DataDirectory& data) {
   with_certificates([&] {
     const fs::path authority = data.authority();
-    const bool there = fs::exists(authority / cluster::authority_file) &&
-                       cluster::facts_of(read_file(authority / cluster::authority_file)).cluster == settings.cluster;
-    if (!there) create_authority(authority, settings.cluster, valid_for(generated_certificate_days));
+    const bool already_exists = fs::exists(authority / cluster::authority_file) &&
+                                cluster::facts_of(read_file(authority / cluster::authority_file)).cluster == settings.cluster;
+    if (!already_exists) create_authority(authority, settings.cluster, valid_for(generated_certificate_days));
     make_certificate(settings, data, authority);
   });
 }
@@ -97,10 +97,10 @@ void certify(ClusterSettings& settings, const DataDirectory& data, const fs::pat
 
 bool certify_as_others(ClusterSettings& settings, const DataDirectory& data) {
   std::vector<Neighbour> nodes = neighbours(settings, data);
-  const auto asked = std::find_if(nodes.begin(), nodes.end(), [&](const Neighbour& node) {
+  const auto contact = std::find_if(nodes.begin(), nodes.end(), [&](const Neighbour& node) {
     return std::find(settings.via.begin(), settings.via.end(), node.settings.listen) != settings.via.end();
   });
-  if (asked != nodes.end()) nodes = {*asked};
+  if (contact != nodes.end()) nodes = {*contact};
   if (!nodes.empty() &&
       std::all_of(nodes.begin(), nodes.end(), [](const Neighbour& node) { return node.settings.certificates.empty(); }))
     return false;
@@ -136,7 +136,7 @@ void admit_through_neighbour(const ClusterSettings& settings, const DataDirector
         member->ask({{"op", "cluster_admit"}, {"certificate", public_certificate(settings.certificates)}});
       if (const auto list = read_if_there(members_file(node.data))) write_private_file_atomically(members_file(data), *list);
       return;
-    } catch (const Failure&) {  // it was removed or is cut off
+    } catch (const Failure&) {  // that member was removed or is unreachable
       continue;
     }
   }

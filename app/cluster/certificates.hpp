@@ -1,11 +1,12 @@
-// The certificates that a cluster makes itself: its authority stands in the data directory of the node that founded it, from
-// which every node that joins on this machine gets one. Without them any user of the machine could join, and give orders.
+// Automatically generated cluster certificates. The certificate authority (CA) is stored in the data directory of the cluster's
+// first node, and issues a certificate to every node that joins on the same machine. Without certificates, any user of the
+// machine could join the cluster and place orders.
 //
-//   <data>/authority/      ca.pem, ca.key: whoever reads the key can let nodes in
-//   <data>/certificates/   ca.pem, node.pem
+// - <data>/authority/ has ca.pem and ca.key. Anyone who can read the key can admit nodes.
+// - <data>/certificates/ has ca.pem and node.pem.
 //
-// Nodes of one machine find it beside their own directories; for another machine a certificate is made by hand
-// (docs/reference/clusters.md). All throw CommandFailed.
+// Nodes on one machine find the CA in a sibling data directory. For another machine, issue a certificate manually
+// (docs/reference/clusters.md). All functions throw CommandFailed.
 #pragma once
 
 #include <filesystem>
@@ -15,15 +16,14 @@
 
 namespace tally {
 
-// Makes the cluster's authority, where `data` has none, and this node's certificate; `settings` names it then.
+// Creates the cluster's CA unless `data` has it, issues this node's certificate, and stores its directory in `settings`.
 void found_authority(ClusterSettings& settings, const DataDirectory& data);
 
-// Makes this node's certificate from an authority.
+// Issues this node's certificate from the CA in `authority`.
 void certify(ClusterSettings& settings, const DataDirectory& data, const std::filesystem::path& authority);
 
-// The same for a node that joins: from the authority of a node beside `data`, the one that listens on `settings.via` where
-// several clusters are there. False where that cluster has no certificates, as those of before. Throws where there is none to be
-// found.
+// Issues a joining node's certificate from the CA of a node in a sibling directory. If there are several clusters, it uses the
+// node that listens on `settings.via`. Returns false for an older cluster that uses no certificates. Throws if no CA is found.
 bool certify_as_others(ClusterSettings& settings, const DataDirectory& data);
 
 // The node certificate in a file or certificate directory, without its private key.
@@ -32,7 +32,7 @@ std::string public_certificate(const std::filesystem::path& path);
 // If the cluster requires invitations, asks a running member in a directory beside `data` to admit this node.
 void admit_through_neighbour(const ClusterSettings& settings, const DataDirectory& data);
 
-// For a node of a cluster that was founded without: from an authority beside it, or a new one.
+// Issues a certificate in a cluster that was created without certificates. Uses a sibling node's CA, or creates a new CA.
 void certify_late(ClusterSettings& settings, const DataDirectory& data);
 
 }  // namespace tally

@@ -68,7 +68,7 @@ std::optional<Profile> finish_conversion(const DataDirectory& data, const Cluste
   }
   try {
     return read_profile(file);
-  } catch (const ProfileError& error) {  // the node must still vote
+  } catch (const ProfileError& error) {  // even with an invalid profile, the node must start and vote in elections
     spdlog::error("{}", error.what());
     return std::nullopt;
   }

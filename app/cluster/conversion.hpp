@@ -11,8 +11,7 @@ namespace tally {
 // starts again as a cluster node.
 ControlServer::Operation cluster_conversion(const DataDirectory& data, std::function<void()> stop);
 
-// Moves the single node's profile to its place in a cluster, unless that is done, and returns it. Returns nothing if it is
-// invalid.
+// Moves the single node's profile to its location in a cluster, if necessary, and returns it. Returns nullopt if it is invalid.
 std::optional<Profile> finish_conversion(const DataDirectory& data, const ClusterSettings& settings);
 
 }  // namespace tally
