@@ -16,7 +16,7 @@
 namespace tally {
 namespace {
 
-// A new command is announced until it is listed here.
+// Lists the commands that print no account notice. Any other command prints it, so a new command does by default.
 bool leaves_account_alone(const std::string& command) {
   const auto words = {"audit",
                       "backup",
@@ -73,7 +73,7 @@ std::vector<Symbol> accounts_in_files(const DataDirectory& data) {
   return accounts;
 }
 
-// As HostedHealth::mode. Empty if the account has not connected to its broker, or if that cannot be read now.
+// Returns a value of HostedHealth::mode, or "" if the account has not connected to its broker or the mode cannot be read now.
 std::string connected_mode(const DataDirectory& data, Symbol account) try {
   constexpr int timeout_s = 1;
   if (auto node = ControlClient::connect(data.socket(), timeout_s)) {

@@ -6,12 +6,12 @@
 
 namespace tally {
 
-// If standard error is a terminal, prints the account, its directory and its kind of money, unless `command` is known to change
-// nothing. `command` is a full name such as "tally risk set". It does not throw, and waits at most a few seconds for a node, so
-// that it cannot prevent a halt.
+// If standard error is a terminal, prints the account, its directory and whether it trades real money, unless `command` is known
+// to change nothing. `command` is a full name such as "tally risk set". It does not throw, and waits at most a few seconds for a
+// node, so that it cannot prevent a halt.
 void announce_account(const std::string& command, const Where& where);
 
-// Empty unless `data` has the account that tallyd creates if it finds none.
+// Returns a warning if `data` holds the demo account that tallyd creates by default, and otherwise an empty string.
 std::string demo_account_warning(const DataDirectory& data);
 
 }  // namespace tally

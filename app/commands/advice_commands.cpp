@@ -1,4 +1,4 @@
-// Commands for the models that advise a running node's strategies.
+// Commands for the trained models that filter the entry signals of a running node's strategies.
 #include "app/commands/advice_commands.hpp"
 
 #include <boost/json.hpp>

@@ -4,7 +4,8 @@
 
 namespace tally {
 
-// adopt, list, switch and rollback, of the group `tally model`: the models that advise the strategies of a node.
+// `tally model adopt`, `list`, `switch` and `rollback`. They manage the models that filter the entry signals of a node's
+// strategies.
 void add_advice_commands(Command group, CommandLine& line);
 
 }  // namespace tally

@@ -49,7 +49,7 @@ AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   return alerts;
 }
 
-// Empty if no node reports it.
+// Returns an empty report if no node is running, or if the node is too old to report its health.
 NodeHealth health_if_running(const Where& where) {
   auto node = ControlClient::connect(data_directory(where).socket());
   try {
@@ -59,7 +59,7 @@ NodeHealth health_if_running(const Where& where) {
   }
 }
 
-// The journal cannot record this alert while it lasts.
+// This alert is built here, because nothing can be written to the journal while there is no leader.
 AlertTriggered no_leader_alert(const AccountHealth& status) {
   const Time since = status.leader_lost_at != 0 ? Time{status.leader_lost_at} : wall_time();
   return {Code::NO_LEADER, Severity::critical, status.account, no_leader_text(status), since};
@@ -117,7 +117,7 @@ NotifySettings notify_settings_of(const AlertArguments& arguments) {
   return settings;
 }
 
-// Enters the data directory if the settings are the account's, because their paths and commands start there.
+// Changes to the data directory if the settings are the account's, because their paths and commands are relative to it.
 NotifySettings settings_to_test(const Where& where, AlertArguments arguments) {
   namespace fs = std::filesystem;
   if (!arguments.webhook.empty() || !arguments.command.empty()) return notify_settings_of(arguments);
@@ -212,7 +212,7 @@ void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<A
     NotifySettings settings = notify_settings_of(*arguments);
     if (arguments->only_on_leader) settings.only_on_leader = true;
     settings.supervised = arguments->supervised;
-    if (settings.supervised) std::signal(SIGPIPE, SIG_IGN);  // its log ends with tallyd
+    if (settings.supervised) std::signal(SIGPIPE, SIG_IGN);  // the log pipe closes when tallyd exits
     Where where = line.where;
     where.on_stale = nullptr;
     const StopSignal stop;

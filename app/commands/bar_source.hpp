@@ -1,4 +1,4 @@
-// Where a role's bars come from, as it is typed behind --bars.
+// Parses the source part of a --bars argument, and adds its bars to a strategy's feed.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace tally {
 
-// "generate:PRODUCT[:COUNT[:SEED]]", or "trending:" for prices with a drift; else a file or a tape directory.
-// `anchor`: the timeframe that is wanted.
+// `source` is a file, a tape directory (recorded market data), or "generate:PRODUCT[:COUNT[:SEED]]" for synthetic bars. The
+// prefix "trending:" instead of "generate:" adds a drift to the prices. `anchor` is the required timeframe.
 void add_bar_source(AnchorFeed& feed, std::uint32_t role, const std::string& source, const std::string& anchor, BarStamp stamp);
 
 }  // namespace tally

@@ -40,9 +40,9 @@ struct BrokerOptions {
   std::optional<std::int64_t> next_in, next_out;
 };
 
-BrokerConfig configuration(const BrokerOptions& asked) {
+BrokerConfig configuration(const BrokerOptions& arguments) {
   try {
-    return read_broker_config(asked.config);
+    return read_broker_config(arguments.config);
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
@@ -65,7 +65,7 @@ DataDirectory broker_directory(const CommandLine& line, const std::filesystem::p
   return {configured};
 }
 
-void tell_dry_run(const CommandLine& line, const OrderCommanded& order, const std::string& words) {
+void print_dry_run_order(const CommandLine& line, const OrderCommanded& order, const std::string& words) {
   if (line.json)
     print_json(json::object{{"dry_run", order.order.text()}, {"would_send", words}});
   else
@@ -73,31 +73,31 @@ void tell_dry_run(const CommandLine& line, const OrderCommanded& order, const st
   std::cout.flush();
 }
 
-void run_broker(const CommandLine& line, const std::string& broker, const BrokerOptions& asked) {
-  const BrokerConfig config = configuration(asked);
+void run_broker(const CommandLine& line, const std::string& broker, const BrokerOptions& arguments) {
+  const BrokerConfig config = configuration(arguments);
   const DataDirectory data = broker_directory(line, config.data_directory);
   if (config.broker != broker)
-    throw CommandFailed(
-        exit_usage, asked.config + " configures the broker '" + config.broker + "'. Run it with: tally broker " + config.broker);
-  if (!asked.live && (!asked.by.empty() || !asked.reason.empty()))
+    throw CommandFailed(exit_usage, arguments.config + " configures the broker '" + config.broker +
+                                        "'. Run it with: tally broker " + config.broker);
+  if (!arguments.live && (!arguments.by.empty() || !arguments.reason.empty()))
     throw CommandFailed(exit_usage, "--by and --reason record who approved live trading. Use them together with --live.");
-  std::signal(SIGPIPE, SIG_IGN);  // its log may go through a pipe whose reader ends
+  std::signal(SIGPIPE, SIG_IGN);  // the log may go to a pipe whose reader exits
   spdlog::set_level(spdlog::level::info);
   if (const auto warning = outdated_adapter_warning(config)) spdlog::warn("{}", *warning);
   const StopSignal stop;
-  BrokerProcess::Options options{asked.listen, asked.live, asked.by, asked.reason, {}};
-  options.would_send = [&](const OrderCommanded& order, const std::string& words) { tell_dry_run(line, order, words); };
+  BrokerProcess::Options options{arguments.listen, arguments.live, arguments.by, arguments.reason, {}};
+  options.would_send = [&](const OrderCommanded& order, const std::string& words) { print_dry_run_order(line, order, words); };
   enable_clock_check();
   const BrokerProcess process(data, config, adapter_of(config, data), options);
   if (line.json)
     print_json(json::object{{"venue", config.venue.text()},
                             {"account", config.account.text()},
                             {"address", process.address()},
-                            {"live", asked.live},
+                            {"live", arguments.live},
                             {"pid", ::getpid()}});
   else
     std::cout << config.venue.text() << " listens on " << process.address() << " for account " << config.account.text()
-              << (asked.live ? ". LIVE: orders are sent to the broker.\n" : ". Dry run: no orders are sent.\n");
+              << (arguments.live ? ". LIVE: orders are sent to the broker.\n" : ". Dry run: no orders are sent.\n");
   std::cout.flush();
   while (!stop.asked()) ::poll(nullptr, 0, 500);
 }
@@ -113,9 +113,9 @@ BrokerConfig service_config_to_check(const Where& where) {
   return config;
 }
 
-void check_broker(CommandLine line, const BrokerOptions& asked) {
-  if (asked.config.empty()) line.where.data = data_directory(line.where).path;
-  BrokerConfig config = asked.config.empty() ? service_config_to_check(line.where) : configuration(asked);
+void check_broker(CommandLine line, const BrokerOptions& arguments) {
+  if (arguments.config.empty()) line.where.data = data_directory(line.where).path;
+  BrokerConfig config = arguments.config.empty() ? service_config_to_check(line.where) : configuration(arguments);
   std::vector<BrokerCheck> checks;
   try {
     checks =
@@ -125,7 +125,8 @@ void check_broker(CommandLine line, const BrokerOptions& asked) {
   }
   const auto adapter = adapter_of(config, {config.data_directory});
   const auto history_row = std::ssize(checks);
-  if (config.data_directory.empty() && broker_kind(config.broker).repair)  // a session's numbers lie there
+  // FIX sequence numbers are stored in the data directory.
+  if (config.data_directory.empty() && broker_kind(config.broker).repair)
     checks.push_back(
         {"broker data directory", BrokerCheck::Verdict::missing, "set dataDirectory in the broker's configuration file"});
   else
@@ -160,7 +161,7 @@ void check_broker(CommandLine line, const BrokerOptions& asked) {
                                           std::to_string(checks.size()) + " checks failed. Fix the items marked MISSING.");
 }
 
-// With --config, the operator has stopped the broker process. Otherwise the leader stops its own for a moment.
+// With --config, the operator has already stopped the broker process. Otherwise the leader briefly stops the one that it runs.
 json::object amend_broker_record(const CommandLine& line, const BrokerOptions& options, json::object request) {
   request.insert({{"op", "broker_amend"}, {"by", options.by}, {"reason", options.reason}});
   if (options.config.empty()) return ask_broker_service(line, request).at("result").as_object();
@@ -181,30 +182,31 @@ void print_amendment(const CommandLine& line, const BrokerOptions& options, cons
   std::cout << text << (options.config.empty() ? " in a moment.\n" : " when the broker adapter starts.\n");
 }
 
-void repair_session(const CommandLine& line, const BrokerOptions& asked) {
-  json::object request{{"action", "repair"}, {"drop_copy", asked.drop_copy}};
-  if (asked.next_in) request["next_in"] = *asked.next_in;
-  if (asked.next_out) request["next_out"] = *asked.next_out;
-  print_amendment(line, asked, amend_broker_record(line, asked, request), "Sequence numbers saved. The session will use them");
+void repair_session(const CommandLine& line, const BrokerOptions& arguments) {
+  json::object request{{"action", "repair"}, {"drop_copy", arguments.drop_copy}};
+  if (arguments.next_in) request["next_in"] = *arguments.next_in;
+  if (arguments.next_out) request["next_out"] = *arguments.next_out;
+  print_amendment(line, arguments, amend_broker_record(line, arguments, request),
+                  "Sequence numbers saved. The session will use them");
 }
 
 struct TradeOptions {
   std::string order, execution, quantity, price, fee, at;
 };
 
-void enter_trade(const CommandLine& line, const BrokerOptions& asked, const TradeOptions& said) {
+void enter_trade(const CommandLine& line, const BrokerOptions& arguments, const TradeOptions& trade_options) {
   json::object request{{"action", "trade"},
-                       {"order", said.order},
-                       {"execution", parsed<ExecutionId>(said.execution, "EXECUTION").text()},
-                       {"quantity", parsed<Quantity>(said.quantity, "QUANTITY").text()},
-                       {"price", parsed<Price>(said.price, "PRICE").text()},
-                       {"fee", parsed<Money>(said.fee.empty() ? "0" : said.fee, "--fee").text()}};
+                       {"order", trade_options.order},
+                       {"execution", parsed<ExecutionId>(trade_options.execution, "EXECUTION").text()},
+                       {"quantity", parsed<Quantity>(trade_options.quantity, "QUANTITY").text()},
+                       {"price", parsed<Price>(trade_options.price, "PRICE").text()},
+                       {"fee", parsed<Money>(trade_options.fee.empty() ? "0" : trade_options.fee, "--fee").text()}};
   try {
-    request["at"] = time_of_iso(said.at).ns;
+    request["at"] = time_of_iso(trade_options.at).ns;
   } catch (const TimeError& error) {
     throw CommandFailed(exit_usage, std::string("--at: ") + error.what());
   }
-  print_amendment(line, asked, amend_broker_record(line, asked, request), "Trade recorded. The account will receive it");
+  print_amendment(line, arguments, amend_broker_record(line, arguments, request), "Trade recorded. The account will receive it");
 }
 
 void resolve_unknown_order(const CommandLine& line, const BrokerOptions& options, const std::string& order) {
@@ -222,28 +224,28 @@ BrokerStatus broker_status_at(const CommandLine& line) {
   return status;
 }
 
-std::string connection_of(const BrokerStatus& standing) {
-  if (!standing.running) return "not running";
-  const std::string since = " since " + iso_time(standing.since);
-  return standing.connected ? "connected" + since : "NOT connected" + since + ": " + standing.why;
+std::string connection_of(const BrokerStatus& status) {
+  if (!status.running) return "not running";
+  const std::string since = " since " + iso_time(status.since);
+  return status.connected ? "connected" + since : "NOT connected" + since + ": " + status.why;
 }
 
-void show_standing(const CommandLine& line) {
-  const BrokerStatus standing = broker_status_at(line);
-  if (line.json) return print_json(json_codec::write(standing));
-  Table state({{"BROKER"}, {standing.venue}});
-  state.row({"account", std::string(standing.account.text())});
-  state.row({"state", connection_of(standing)});
-  if (standing.running) state.row({"orders", standing.live ? "LIVE (sent to the broker)" : "dry run (not sent)"});
-  state.row({"last report", standing.last_report == Time{} ? "none" : iso_time(standing.last_report)});
-  if (const auto& step = standing.catch_up; step && !step->step.empty())
+void show_broker_status(const CommandLine& line) {
+  const BrokerStatus status = broker_status_at(line);
+  if (line.json) return print_json(json_codec::write(status));
+  Table state({{"BROKER"}, {status.venue}});
+  state.row({"account", std::string(status.account.text())});
+  state.row({"state", connection_of(status)});
+  if (status.running) state.row({"orders", status.live ? "LIVE (sent to the broker)" : "dry run (not sent)"});
+  state.row({"last report", status.last_report == Time{} ? "none" : iso_time(status.last_report)});
+  if (const auto& step = status.catch_up; step && !step->step.empty())
     state.row({"catching up", step->step + ", " + std::to_string(step->done) + " of " + std::to_string(step->total)});
-  for (const StuckProduct& stuck : standing.stuck.value_or(std::vector<StuckProduct>()))
+  for (const StuckProduct& stuck : status.stuck.value_or(std::vector<StuckProduct>()))
     state.row({"stuck", std::string(stuck.product.text()) + ": " + stuck.reason});
   state.print(std::cout, on_terminal());
   Table orders(
       {{"OPEN ORDER"}, {"BROKER ORDER ID"}, {"PRODUCT"}, {"SIDE"}, {"TYPE"}, {"QUANTITY", true}, {"FILLED", true}, {"SINCE"}});
-  for (const StandingOrder& order : standing.orders)
+  for (const StandingOrder& order : status.orders)
     orders.row({std::string(order.order.text()),
                 order.venue_order.empty() ? "not acknowledged" : std::string(order.venue_order.text()),
                 std::string(order.product.text()), std::string(shape::enumerator_name(order.side)),
@@ -252,12 +254,12 @@ void show_standing(const CommandLine& line) {
   std::cout << '\n';
   orders.print(std::cout, on_terminal());
   Table positions({{"PRODUCT"}, {"NET TRADED", true}});
-  for (const VenuePosition& position : standing.positions)
+  for (const VenuePosition& position : status.positions)
     positions.row({std::string(position.product.text()), position.quantity.text()});
   std::cout << '\n';
   positions.print(std::cout, on_terminal());
   Table notes({{"TIME"}, {"ALERT"}, {"SUBJECT"}, {"TEXT"}});
-  for (const AlertTriggered& note : standing.notes)
+  for (const AlertTriggered& note : status.notes)
     notes.row({iso_time(note.at), std::string(note.rule.text()), note.subject, note.text});
   std::cout << '\n';
   notes.print(std::cout, on_terminal());
@@ -270,22 +272,23 @@ void add_broker_commands(Command app, CommandLine& line) {
                             "Run and manage broker adapters. An adapter is a separate process that connects an account to a "
                             "real broker.");
   group.example("tally broker check --config fix.yaml --data data").example("tally broker fix --config fix.yaml --data broker");
-  const auto asked = std::make_shared<BrokerOptions>();
+  const auto arguments = std::make_shared<BrokerOptions>();
   for (const BrokerKind& kind : broker_kinds()) {
     Command running = add_command(
         group, kind.name,
         kind.what + ". The broker adapter runs until SIGTERM or Ctrl-C. No orders are sent unless you pass --live.", line);
     const std::string start = "tally broker " + kind.name + " --config " + kind.name + ".yaml --data broker";
     running.example(start).example(start + " --live --by ada --reason 'checks passed'");
-    running.add_option("--config", asked->config, "Broker configuration file (YAML); see docs/live-trading.md").required();
-    running.add_option("--listen", asked->listen,
+    running.add_option("--config", arguments->config, "Broker configuration file (YAML); see docs/live-trading.md").required();
+    running.add_option("--listen", arguments->listen,
                        "Local HOST:PORT that the node connects to (default: from the configuration file)");
-    running.add_flag("--live", asked->live,
+    running.add_flag("--live", arguments->live,
                      "Send orders to the broker. Without this flag, each order is printed and then rejected.");
-    running.add_option("--by", asked->by,
+    running.add_option("--by", arguments->by,
                        "Name of the person who approves live trading. Required the first time a data directory goes live.");
-    running.add_option("--reason", asked->reason, "Reason for approving live trading, recorded together with the name in --by");
-    running.callback([asked, &line, name = kind.name] { run_broker(line, name, *asked); });
+    running.add_option("--reason", arguments->reason,
+                       "Reason for approving live trading, recorded together with the name in --by");
+    running.callback([arguments, &line, name = kind.name] { run_broker(line, name, *arguments); });
   }
   add_broker_service_commands(group, line);
   add_go_live_command(group, line);
@@ -295,8 +298,8 @@ void add_broker_commands(Command app, CommandLine& line) {
                           " node, and --profile selects the profile to check. Exits with code 6 if a check fails.",
                           line);
   checked.example("tally broker check").example("tally broker check --config fix.yaml --data data");
-  checked.add_option("--config", asked->config, "Broker configuration file (default: service.broker in the profile)");
-  checked.callback([asked, &line] { check_broker(line, *asked); });
+  checked.add_option("--config", arguments->config, "Broker configuration file (default: service.broker in the profile)");
+  checked.callback([arguments, &line] { check_broker(line, *arguments); });
   const std::string own_process =
       "Configuration file of a broker process that you started yourself, and have stopped (default: the one that tallyd runs)";
   Command repaired =
@@ -305,48 +308,48 @@ void add_broker_commands(Command app, CommandLine& line) {
                           "because of a sequence mismatch.",
                           line);
   repaired.example("tally broker repair --next-in 1 --next-out 1 --by ada --reason 'broker reset the session'");
-  repaired.add_option("--config", asked->config, own_process);
-  repaired.add_option("--next-in", asked->next_in, "Next sequence number expected from the broker (default: unchanged)")
+  repaired.add_option("--config", arguments->config, own_process);
+  repaired.add_option("--next-in", arguments->next_in, "Next sequence number expected from the broker (default: unchanged)")
       .within(1, 2'000'000'000);
-  repaired.add_option("--next-out", asked->next_out, "Next sequence number to send (default: unchanged)")
+  repaired.add_option("--next-out", arguments->next_out, "Next sequence number to send (default: unchanged)")
       .within(1, 2'000'000'000);
-  repaired.add_flag("--drop-copy", asked->drop_copy, "Repair the drop copy session instead of the order session");
-  repaired.add_option("--by", asked->by, "Name to record as the author of the change").required();
-  repaired.add_option("--reason", asked->reason, "Reason to record with the change").required();
-  repaired.callback([asked, &line] { repair_session(line, *asked); });
+  repaired.add_flag("--drop-copy", arguments->drop_copy, "Repair the drop copy session instead of the order session");
+  repaired.add_option("--by", arguments->by, "Name to record as the author of the change").required();
+  repaired.add_option("--reason", arguments->reason, "Reason to record with the change").required();
+  repaired.callback([arguments, &line] { repair_session(line, *arguments); });
   Command traded = add_account_command(
       group, "trade", "Enter a fill that the broker executed but never reported. Take the details from the broker's statement.",
       line);
   traded.example(
       "tally broker trade ORDER_ID E1042 0.5 42013.5 --at 2026-01-05T14:30:00Z --by ada "
       "--reason 'on the statement'");
-  const auto said = std::make_shared<TradeOptions>();
-  traded.add_option("ORDER", said->order, "Our order id or the broker's order id").required();
-  traded.add_option("EXECUTION", said->execution, "The broker's execution id").required();
-  traded.add_option("QUANTITY", said->quantity, "Filled quantity").required();
-  traded.add_option("PRICE", said->price, "Fill price").required();
-  traded.add_option("--at", said->at, "Time of the fill, e.g. 2026-01-05T14:30:00Z").required();
-  traded.add_option("--fee", said->fee, "Fee in the account's currency (default: 0)");
-  traded.add_option("--config", asked->config, own_process);
-  traded.add_option("--by", asked->by, "Name to record as the author of the change").required();
-  traded.add_option("--reason", asked->reason, "Reason to record with the change").required();
-  traded.callback([asked, said, &line] { enter_trade(line, *asked, *said); });
+  const auto trade_options = std::make_shared<TradeOptions>();
+  traded.add_option("ORDER", trade_options->order, "Our order id or the broker's order id").required();
+  traded.add_option("EXECUTION", trade_options->execution, "The broker's execution id").required();
+  traded.add_option("QUANTITY", trade_options->quantity, "Filled quantity").required();
+  traded.add_option("PRICE", trade_options->price, "Fill price").required();
+  traded.add_option("--at", trade_options->at, "Time of the fill, e.g. 2026-01-05T14:30:00Z").required();
+  traded.add_option("--fee", trade_options->fee, "Fee in the account's currency (default: 0)");
+  traded.add_option("--config", arguments->config, own_process);
+  traded.add_option("--by", arguments->by, "Name to record as the author of the change").required();
+  traded.add_option("--reason", arguments->reason, "Reason to record with the change").required();
+  traded.callback([arguments, trade_options, &line] { enter_trade(line, *arguments, *trade_options); });
   Command resolved =
       add_account_command(group, "resolve",
                           "End an order whose state stays unknown. Confirm with the broker that it is not open, and enter "
                           "any missing fills with `tally broker trade`.",
                           line);
   resolved.example("tally broker resolve ORDER_ID --by ada --reason 'the broker never received it'");
-  resolved.add_option("ORDER", said->order, "Our order id").required();
-  resolved.add_option("--config", asked->config, own_process);
-  resolved.add_option("--by", asked->by, "Name to record as the author of the change").required();
-  resolved.add_option("--reason", asked->reason, "Reason to record with the change").required();
-  resolved.callback([asked, said, &line] { resolve_unknown_order(line, *asked, said->order); });
+  resolved.add_option("ORDER", trade_options->order, "Our order id").required();
+  resolved.add_option("--config", arguments->config, own_process);
+  resolved.add_option("--by", arguments->by, "Name to record as the author of the change").required();
+  resolved.add_option("--reason", arguments->reason, "Reason to record with the change").required();
+  resolved.callback([arguments, trade_options, &line] { resolve_unknown_order(line, *arguments, trade_options->order); });
   add_adapter_install_command(group, line);
   add_conformance_command(group, line);
   Command shown = add_account_command(group, "status", "Show an adapter's connection state, open orders and recent alerts", line);
   shown.example("tally broker status").example("tally broker status --data broker");
-  shown.callback([&line] { show_standing(line); });
+  shown.callback([&line] { show_broker_status(line); });
 }
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// tally broker: the process between an account and a real broker.
+// `tally broker`: commands that run and manage the process that connects an account to a real broker.
 #pragma once
 
 #include "app/commands/command_line.hpp"

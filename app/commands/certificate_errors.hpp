@@ -1,4 +1,4 @@
-// What OpenSSL, the files or the words say against a certificate, in one line.
+// Runs a certificate operation, and converts its certificate and file errors to CommandFailed.
 #pragma once
 
 #include <system_error>
@@ -8,10 +8,10 @@
 
 namespace tally {
 
-template <class Does>
-void with_certificates(const Does& does) {
+template <class Operation>
+void with_certificates(const Operation& operation) {
   try {
-    does();
+    operation();
   } catch (const cluster::CertificateError& error) {
     throw CommandFailed(exit_failed, error.what());
   } catch (const std::system_error& error) {

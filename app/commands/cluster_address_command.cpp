@@ -32,7 +32,7 @@ void set_node_address(const CommandLine& line, const NodeAddressArguments& argum
   std::vector<std::pair<std::string, std::string>> pairs{{arguments.node, arguments.address}};
   for (std::size_t i = 0; i < arguments.more.size(); i += 2) pairs.emplace_back(arguments.more[i], arguments.more[i + 1]);
   ClusterSettings settings = read_cluster_settings(data).value();
-  // This also validates every pair before a running node gets the first.
+  // This also validates all pairs before any is sent to a running node.
   for (const auto& [node, address] : pairs) change_address(settings, replication::node_identity(data.journal()), node, address);
   if (!arguments.announce.empty()) {
     if (arguments.node != settings.name)

@@ -49,7 +49,7 @@ void convert_running_node(const DataDirectory& data, const InviteArguments& argu
   if (!arguments.announce.empty()) request["announce"] = arguments.announce;
   try {
     running_node(data, "start one with tallyd --data " + data.path.string()).ask(request);
-  } catch (const Unreachable&) {  // the node may stop before its response has left
+  } catch (const Unreachable&) {  // the node may stop before it sends its response
     if (!read_cluster_settings(data)) throw;
   }
   const auto deadline = std::chrono::steady_clock::now() + conversion_timeout;
@@ -92,7 +92,7 @@ void admit_node(const CommandLine& line, const std::filesystem::path& certificat
   std::cout << "Node " << text_at(admitted, "id") << " is admitted. Start it before " << text_at(admitted, "expires_at") << ".\n";
 }
 
-// Only a warning, because a lost node must be replaceable while the broker is down.
+// A failed broker check only warns, because a lost node must be replaceable while the broker is down.
 void warn_of_failed_checks(const BrokerConfig& config, const DataDirectory& data) {
   if (broker_kind(config.broker).repair) return;  // a FIX logon would disturb the leader's session
   std::string failed;

@@ -11,7 +11,7 @@ inline constexpr const char* announce_option_help =
 
 void add_cluster_member_commands(Command cluster_group, CommandLine& line);
 
-// Also installs the broker's adapter and stores its keys. A `token` of "-" is read from standard input.
+// Joins a cluster, installs the broker's adapter and stores its keys. A `token` of "-" is read from standard input.
 JoinedCluster join_with_token(const DataDirectory& data, std::string token, const JoinOptions& options,
                               const std::optional<std::filesystem::path>& keys);
 

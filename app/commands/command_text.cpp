@@ -14,7 +14,7 @@ constexpr std::size_t help_option_column = 30;
 constexpr std::size_t help_command_column = 18;
 constexpr std::size_t help_term_column = 8;
 
-// `label`, then `text` wrapped into the columns from `column` on. A label that is too long gets a line of its own.
+// Formats `label`, followed by `text` wrapped and indented to `column`. A label that is too long gets its own line.
 std::string help_row(const std::string& label, const std::string& text, std::size_t column) {
   std::string rows, row = label;
   const auto end_row = [&] {
@@ -158,7 +158,7 @@ std::string instead_of(const std::string& word, const CommandText& at, const Com
     for (const CommandText& command : at.commands)
       for (const std::string& name : accepted_words(command)) known.push_back(name);
   }
-  std::string elsewhere;  // `deposit` is a subcommand of `investor`
+  std::string elsewhere;  // an exact match under another command, such as `investor deposit` for `deposit`
   for_each_command(root, [&](const CommandText& command) {
     if (elsewhere.empty() && command.commands.empty() && std::ranges::count(accepted_words(command), word) != 0)
       elsewhere = command.name;

@@ -9,7 +9,7 @@ namespace tally {
 
 struct OptionText {
   std::vector<std::string> names;  // "--key" and its aliases; a single name such as "INVESTOR" for a positional argument
-  std::string what;
+  std::string what;                // the description
   std::string heading;             // empty unless the option is in a group
   std::string value;               // the type of its value, such as "TEXT"; empty for a flag
   std::vector<std::string> words;  // the allowed values, if they are a fixed set
@@ -28,8 +28,8 @@ struct SectionText {
 struct CommandText {
   std::string name;                  // the full name: "tally signal send"
   std::vector<std::string> aliases;  // alternatives to the last word of `name`
-  std::string what;
-  std::string heading;  // under which its parent lists it
+  std::string what;                  // the description
+  std::string heading;               // the heading under which the parent command lists this one
   std::vector<std::string> examples;
   std::vector<SectionText> sections;
   std::vector<OptionText> options;
@@ -60,7 +60,7 @@ std::string option_description(const OptionText& option);
 // The output of --help.
 std::string help_text(const CommandText& command);
 
-// The same for a program with many commands. It describes those under the first heading, and only names the others.
+// The output of --help for a program with many commands. It describes those under the first heading, and only names the others.
 std::string brief_help_text(CommandText program);
 
 // A suggestion for `word`, which the command `at` does not know: "tally investor deposit" for "deposit", "--param" for "--pram".

@@ -15,7 +15,8 @@ std::string quoted(const std::string& text, const char* apostrophe = "'\\''") {
   return out + '\'';
 }
 
-// Calls visit(typed, name) for every subcommand and alias. `typed` is its parent's name and the word, `name` its standard name.
+// Calls visit(typed, name) for every subcommand and alias. `typed` is the full command with that spelling, and `name` is its
+// canonical name.
 template <class Visit>
 void for_each_spelling(const CommandText& program, const Visit& visit) {
   for_each_command(program, [&](const CommandText& command) {
@@ -33,7 +34,7 @@ std::string place_branches(const CommandText& program, const std::string& indent
   return text;
 }
 
-// The options whose values cannot be listed.
+// Returns the names of the options that take free-form values, separated by spaces.
 std::string open_options(const CommandText& command) {
   std::string names = " ";
   for (const OptionText& option : command.options)

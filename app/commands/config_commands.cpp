@@ -67,7 +67,7 @@ void mute_background_warnings() {
   sinks = {std::make_shared<ForegroundSink>(sinks)};
 }
 
-// If no node runs, this process runs the account for the moment, without its child processes.
+// If no node is running, this process temporarily runs the account itself, without its child processes.
 ConfigResult request_config_change(const Where& where, const json::object& request) {
   if (const auto response = ask_running_node(where, request)) return config_view<ConfigResult>(*response);
   AccountConfiguration::Ports ports = standalone_ports({data_directory(where).path, {}, where.account});

@@ -9,9 +9,9 @@ namespace tally {
 
 void add_config_commands(Command app, CommandLine& line);
 
-// The text of a bundled file. If `version` is 0, it becomes the number of the version in force.
+// Returns a file from a recorded configuration version. A `version` of 0 selects the current version, and is set to its number.
 std::string config_file_text(const Where& where, const std::string& name, std::uint64_t& version);
-// Replaces or adds files of that version, and prints the result.
+// Applies a new configuration that is `version` with these files replaced or added, and prints the result.
 void apply_config_files(const CommandLine& line, const std::map<std::string, std::string>& files, std::uint64_t version,
                         const std::string& reason);
 

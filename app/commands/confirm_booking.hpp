@@ -6,7 +6,7 @@
 
 namespace tally {
 
-// False in a script, where nobody can answer.
+// Whether the user can be prompted. False with --json or without a terminal.
 bool can_confirm(const CommandLine& line);
 
 // Prints the preview and reads the answer. Throws CommandFailed unless it is yes.

@@ -1,3 +1,4 @@
+// `tally console`: serves the web console and the HTTP API.
 #pragma once
 
 #include "app/commands/command_line.hpp"

@@ -8,7 +8,8 @@
 
 namespace tally {
 
-// Reads only the start of the journal, where the account is configured. Zero, which rounds nothing, if it is not found there.
+// Reads only the start of the journal, where the account is configured. Returns zero (no rounding) if the unit is not found
+// there.
 inline Money currency_unit(const OpenedJournal& opened) {
   constexpr Offset entries_max = 64;
   const Offset last = std::min(opened.journal->committed(opened.account), entries_max);

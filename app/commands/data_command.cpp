@@ -54,7 +54,7 @@ BarDownload download_range(const DownloadOptions& options) {
 
 std::string download_adapter(const DownloadOptions& options) { return options.adapter.empty() ? "ccxt" : options.adapter; }
 
-// An account's broker file leaves the account, the venue and the products to its profile. A download needs none of them.
+// A broker file takes the account, venue and products from the profile. A download needs none of them, so it uses a placeholder.
 ExternalSettings settings_of_broker_file(const std::string& file) {
   Profile stand_in;
   stand_in.account.account = AccountId("download");
@@ -89,7 +89,7 @@ ExternalSettings download_source(const DownloadOptions& options) {
   return source;
 }
 
-// The file's name is also the product's name in a backtest, which ends at the first dot.
+// Replaces punctuation with hyphens, because a backtest takes the product's name from the file name up to the first dot.
 std::string download_file_stem(std::string symbol) {
   std::ranges::replace_if(
       symbol, [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0 && c != '_'; }, '-');

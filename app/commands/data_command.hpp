@@ -1,4 +1,4 @@
-// `tally data download`, and `tally broker install`, which it runs if its adapter is missing.
+// `tally data download` and `tally broker install`. A download also installs a bundled adapter that is missing.
 #pragma once
 
 #include "app/commands/command_line.hpp"

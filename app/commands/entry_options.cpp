@@ -23,10 +23,10 @@ constexpr std::pair<const char*, TimeInForce> times[] = {{"gtc", TimeInForce::un
 constexpr std::int64_t entry_timeout_s_max = std::numeric_limits<std::int64_t>::max() / 1'000;
 
 template <class Words>
-auto meant(const Words& words, const std::string& word) {
+auto entry_value_named(const Words& words, const std::string& word) {
   for (const auto& [name, value] : words)
     if (word == name) return value;
-  return words[0].second;  // the options take no other word
+  return words[0].second;  // not reached, because the parser accepts only the listed words
 }
 
 template <class Words, class Value>
@@ -36,7 +36,7 @@ const char* word_of(const Words& words, Value value) {
   return "";
 }
 
-std::int64_t whole(const std::string& text, const char* option) {
+std::int64_t parse_entry_integer(const std::string& text, const char* option) {
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc() || end != text.data() + text.size())
@@ -70,17 +70,18 @@ void add_entry_options(Command command, EntryOptions& entry) {
       .one_of({"gtc", "day", "ioc", "fok"}, {"until-cancelled", "immediate", "whole-or-none"});
 }
 
-std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& asked) {
+std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& options) {
   EntryTerms entry = before.value_or(EntryTerms{});
-  if (!asked.type.empty()) entry.type = meant(types, asked.type);
-  if (!asked.ticks.empty()) entry.ticks = whole(asked.ticks, "--enter-ticks");
-  if (!asked.limit_ticks.empty()) entry.limit_ticks = whole(asked.limit_ticks, "--enter-limit-ticks");
-  if (!asked.patience.empty())
-    entry.patience_ms = std::clamp<std::int64_t>(whole(asked.patience, "--timeout"), -1, entry_timeout_s_max) * 1'000;
-  if (!asked.gives_up.empty()) entry.gives_up = asked.gives_up == "true";
-  if (!asked.time_in_force.empty()) entry.time_in_force = meant(times, asked.time_in_force);
+  if (!options.type.empty()) entry.type = entry_value_named(types, options.type);
+  if (!options.ticks.empty()) entry.ticks = parse_entry_integer(options.ticks, "--enter-ticks");
+  if (!options.limit_ticks.empty()) entry.limit_ticks = parse_entry_integer(options.limit_ticks, "--enter-limit-ticks");
+  if (!options.patience.empty())
+    entry.patience_ms =
+        std::clamp<std::int64_t>(parse_entry_integer(options.patience, "--timeout"), -1, entry_timeout_s_max) * 1'000;
+  if (!options.gives_up.empty()) entry.gives_up = options.gives_up == "true";
+  if (!options.time_in_force.empty()) entry.time_in_force = entry_value_named(times, options.time_in_force);
   if (entry.type != OrderType::market) return entry;
-  if (!asked.ticks.empty() || !asked.limit_ticks.empty() || !asked.patience.empty())
+  if (!options.ticks.empty() || !options.limit_ticks.empty() || !options.patience.empty())
     throw CommandFailed(exit_usage,
                         "--enter-ticks, --enter-limit-ticks and --timeout require --order-type limit, stop or stop-limit");
   return std::nullopt;

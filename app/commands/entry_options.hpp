@@ -10,15 +10,15 @@
 namespace tally {
 
 struct EntryOptions {
-  std::string type, ticks, limit_ticks, patience, time_in_force, gives_up;
+  std::string type, ticks, limit_ticks, patience, time_in_force, gives_up;  // `patience` is the timeout in seconds
 };
 
 void add_entry_options(Command command, EntryOptions& entry);
 
-// Options that are omitted keep their values from `before`. No result means market orders. Throws CommandFailed.
-std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& asked);
+// Applies the options to `before`. Omitted options keep their values. Returns nullopt for market orders. Throws CommandFailed.
+std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& options);
 
-// "limit at mark +2 ticks for 30 s, then market".
+// Describes the terms, for example "limit at mark +2 ticks for 30 s, then market".
 std::string text_of(const std::optional<EntryTerms>& entry);
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// `tally fact`: lists, imports and reverses facts, which are corporate actions and non-trade payments.
 #include <boost/json.hpp>
 #include <iostream>
 

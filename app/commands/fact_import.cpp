@@ -21,10 +21,10 @@
 namespace tally {
 namespace {
 
-// The preview keeps every booking in memory, and each fact reads those before it.
+// Imports are limited, because the preview keeps every booking in memory and each fact reads all earlier ones.
 constexpr std::size_t imported_facts_max = 10'000;
 
-// A line for every 250 facts.
+// Prints a progress line every 250 facts.
 job::Progress fact_progress(std::size_t count, const char* unit) { return {stderr, false, count, unit, count / 250}; }
 
 void prepare_imported_facts(std::vector<FactRow>& rows, const TreasuryState& treasury) {
@@ -99,8 +99,8 @@ IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& f
   const std::string first = "import:" + std::to_string(digest_of(fact)) + ':' + std::to_string(repeat);
   for (int attempt = 1;; ++attempt) {
     const IdempotencyKey key(attempt == 1 ? first : first + ':' + std::to_string(attempt));
-    const KeyStanding standing = standing_of(treasury, BookFact{key, {}, fact});
-    if (standing != KeyStanding::lapsed && (standing != KeyStanding::reversed || !renews)) return key;
+    const KeyStanding key_status = standing_of(treasury, BookFact{key, {}, fact});
+    if (key_status != KeyStanding::lapsed && (key_status != KeyStanding::reversed || !renews)) return key;
   }
 }
 
@@ -122,9 +122,9 @@ std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<cons
     const IdempotencyKey key = import_key_of(treasury, row.fact, ++repeats[digest_of(row.fact)], answers != nullptr);
     CommandAnswer answer = trial.run(BookFact{key, parsed<OperatorId>(line.by, "--by"), row.fact});
     read_fact_outcome(answer, previewed.emplace_back(PreviewedFact{row.line, key, row.fact}));
-    const KeyStanding standing = standing_of(treasury, BookFact{key, {}, row.fact});
-    if (standing == KeyStanding::waiting) previewed.back().outcome = FactOutcome::waiting;
-    if (standing == KeyStanding::reversed) previewed.back().outcome = FactOutcome::reversed;
+    const KeyStanding key_status = standing_of(treasury, BookFact{key, {}, row.fact});
+    if (key_status == KeyStanding::waiting) previewed.back().outcome = FactOutcome::waiting;
+    if (key_status == KeyStanding::reversed) previewed.back().outcome = FactOutcome::reversed;
     if (answers) answers->push_back(std::move(answer));
     progress.reached(previewed.size());
   }

@@ -1,4 +1,5 @@
-// Previewing and booking a list of facts, for `tally fact import` and for commands that read a broker's statement.
+// Previews and books a list of facts (corporate actions and non-trade payments), for `tally fact import` and for commands that
+// read a broker's statement.
 #pragma once
 
 #include <span>
@@ -17,23 +18,24 @@ struct PreviewedFact {
   IdempotencyKey key;  // derived from the content, so that a second import is a retry
   AccountFact fact;
   FactOutcome outcome = FactOutcome::known;
-  std::string reason{};  // of a denial
-  Money broker_cash{};   // the change that is booked at once
-  std::vector<std::string> questions{};
+  std::string reason{};                  // the reason for a denial
+  Money broker_cash{};                   // the immediate change in the account's cash
+  std::vector<std::string> questions{};  // warnings for the operator
 };
 BOOST_DESCRIBE_STRUCT(PreviewedFact, (), (line, key, fact, outcome, reason, broker_cash, questions))
 
 struct TreasuryState;
 
-// The key of the n-th row with this content. If its request has lapsed, the row gets a new one. So does a reversed row if
-// `renews`.
+// Returns the idempotency key of the `repeat`-th row with this content. The row gets a new key if its approval request has
+// lapsed, or if it was reversed and `renews` is set.
 IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int repeat, bool renews);
 
-// Runs the facts in order on a copy of the account in memory. Nothing is recorded. `answers`, if given, receives each cascade.
+// Runs the facts in order on an in-memory copy of the account. Nothing is recorded. If `answers` is given, it receives the
+// journal entries that each fact would cause.
 std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<const FactRow> rows,
                                          std::vector<CommandAnswer>* answers = nullptr);
 
-// Books those that are new, and returns their number. Throws CommandFailed without booking anything if one of them is denied.
+// Books the new facts, and returns their number. Throws Denied without booking anything if the preview denied any fact.
 std::size_t book_facts(const CommandLine& line, std::span<const PreviewedFact> facts);
 
 // `argument` is FILE or PRODUCT=FILE. Amounts in pence are converted to the product's currency.
@@ -42,7 +44,7 @@ std::vector<FactRow> read_imported_facts(const CommandLine& line, const std::str
 // Prints the preview as a table or as JSON, and books it if `book` is set.
 void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool book);
 
-// The zone in which the account's dates begin, unless `named` specifies another.
+// Returns the time zone `named`, or the account's time zone if `named` is empty.
 Zone zone_of_dates(const OpenedJournal& opened, const std::string& named);
 
 }  // namespace tally

@@ -340,7 +340,7 @@ AccountFact fact_of_options(const CommandLine& line, const FactCommand& command,
   fact.reference = options.reference;
   if (!options.date.empty()) fact.effective_at = fact_time_of(options.date, "--date", zone, fact.kind);
   if (!options.date.empty() || options.key.empty()) return fact;
-  // If a fact without a date was booked before format 7, its retry must repeat the time that it was given.
+  // Before journal format 7, an undated fact was given a time when it was booked. A retry of such a fact must repeat that time.
   if (const auto time = recorded_fact_time(*opened.journal, opened.account, options.key)) fact.effective_at = *time;
   return fact;
 }

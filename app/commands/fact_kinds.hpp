@@ -1,4 +1,4 @@
-// The subcommands of `tally fact` that each book one kind of fact.
+// The subcommands of `tally fact`. Each books one kind of fact, which is a corporate action or a non-trade payment.
 #pragma once
 
 #include "app/commands/command_line.hpp"

@@ -15,7 +15,7 @@ namespace {
 
 using training::SeesAhead;
 
-// Minutes out of a seed, told as bars of the anchor.
+// Generates one-minute bars from a fixed seed, and restamps them as bars of length `anchor_ns`.
 std::vector<AnchorBar> generated(std::size_t count, std::int64_t anchor_ns) {
   AnchorFeed feed(60 * ns_per_s);
   feed.add_generated(0, "BTC-USD", count, 1, false);
@@ -34,19 +34,19 @@ Time parse_until(const std::string& text) {
   }
 }
 
-std::vector<AnchorBar> read(const FeatureBarsOptions& asked, const advice::FeatureSet& features) {
+std::vector<AnchorBar> read(const FeatureBarsOptions& options, const advice::FeatureSet& features) {
   const auto& definition = features.definition();
-  const auto [role, source] = pair_of(asked.bars, "--bars");
+  const auto [role, source] = pair_of(options.bars, "--bars");
   if (role != definition.role)
     throw CommandFailed(exit_usage, "--bars: the feature file uses the role " + definition.role + ", not " + role +
                                         ". Pass --bars " + definition.role + "=FILE");
   AnchorFeed feed(features.anchor_ns());
-  add_bar_source(feed, 0, source, definition.anchor, {asked.stamp == "end", side_of(asked.side), asked.words});
+  add_bar_source(feed, 0, source, definition.anchor, {options.stamp == "end", side_of(options.side), options.words});
   std::vector<AnchorBar> bars, piece;
   for (feed.next(piece, 65'536); !piece.empty(); feed.next(piece, 65'536)) bars.insert(bars.end(), piece.begin(), piece.end());
   if (bars.empty()) throw CommandFailed(exit_failed, source + " contains no bars with prices. Check the file and --columns");
-  if (asked.until.empty()) return bars;
-  const Time until = parse_until(asked.until);
+  if (options.until.empty()) return bars;
+  const Time until = parse_until(options.until);
   std::erase_if(bars, [&](const AnchorBar& bar) { return bar.closed_at > until.ns; });
   if (bars.empty())
     throw CommandFailed(exit_usage, "--until: all bars in " + source + " close after this time. Specify a later time");
@@ -64,30 +64,31 @@ void refuse(const std::optional<SeesAhead>& found) {
 
 }  // namespace
 
-void add_feature_bar_options(Command command, FeatureBarsOptions& asked) {
-  command.add_option("--bars", asked.bars,
+void add_feature_bar_options(Command command, FeatureBarsOptions& options) {
+  command.add_option("--bars", options.bars,
                      "Price bars in the feature file's timeframe, as ROLE=FILE. ROLE is the name that the feature file gives to "
                      "the product. FILE can also be the directory of a recorded tape, whose product --symbol selects. Use "
                      "ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
-  command.add_option("--until", asked.until,
+  command.add_option("--until", options.until,
                      "Use only bars that close by this UTC time, e.g. 2024-01-31T00:00:00Z. The later bars remain unseen, so you "
                      "can use them for a backtest");
-  command.add_option("--column", asked.columns,
+  command.add_option("--column", options.columns,
                      "External program that computes an extra model input, as NAME=COMMAND. The program reads bars from stdin "
                      "and writes CSV rows of known_at,value to stdout");
-  command.add_option("--side", asked.side, "Price to use for quote bars: bid, ask or mid (default: mid)")
+  command.add_option("--side", options.side, "Price to use for quote bars: bid, ask or mid (default: mid)")
       .one_of({"bid", "ask", "mid"});
-  command.add_option("--stamp", asked.stamp, "Whether timestamps mark the open or the end of a bar (default: open)")
+  command.add_option("--stamp", options.stamp, "Whether timestamps mark the open or the end of a bar (default: open)")
       .one_of({"open", "end"});
-  add_table_options(command, asked.words);
+  add_table_options(command, options.words);
 }
 
-FeatureBars read_feature_bars(const FeatureBarsOptions& asked, const advice::FeatureSetPtr& features, std::size_t without) {
+FeatureBars read_feature_bars(const FeatureBarsOptions& options, const advice::FeatureSetPtr& features,
+                              std::size_t synthetic_count) {
   FeatureBars out;
-  out.bars = asked.bars.empty() ? generated(without, features->anchor_ns()) : read(asked, *features);
+  out.bars = options.bars.empty() ? generated(synthetic_count, features->anchor_ns()) : read(options, *features);
   const auto& names = features->definition().columns;
   std::vector<std::string> commands(names.size());
-  for (const std::string& text : asked.columns) {
+  for (const std::string& text : options.columns) {
     const auto [name, command] = pair_of(text, "--column");
     const auto found = std::find(names.begin(), names.end(), name);
     if (found == names.end())

@@ -1,4 +1,4 @@
-// The bars and imported columns that `tally features` and `tally model` are given, read and checked.
+// Reads and validates the bars and the externally computed columns for `tally features` and `tally model`.
 #pragma once
 
 #include <string>
@@ -13,16 +13,17 @@ namespace tally {
 struct FeatureBarsOptions {
   std::string bars, until, stamp = "open", side;
   std::vector<std::string> columns;
-  TableOptions words;
+  TableOptions words;  // how to parse the price file
 };
-void add_feature_bar_options(Command command, FeatureBarsOptions& asked);
+void add_feature_bar_options(Command command, FeatureBarsOptions& options);
 
 struct FeatureBars {
   std::vector<AnchorBar> bars;
   training::Columns columns;
 };
-// Where nothing was named, `without` generated bars. CommandFailed (exit_differs) begins with SEES_AHEAD where a column, or a
-// feature, knows what was not known yet.
-FeatureBars read_feature_bars(const FeatureBarsOptions& asked, const advice::FeatureSetPtr& features, std::size_t without = 0);
+// Without --bars, it generates `synthetic_count` bars. If a column or a feature has look-ahead bias, it throws CommandFailed with
+// exit_differs and a message that starts with SEES_AHEAD.
+FeatureBars read_feature_bars(const FeatureBarsOptions& options, const advice::FeatureSetPtr& features,
+                              std::size_t synthetic_count = 0);
 
 }  // namespace tally

@@ -13,9 +13,9 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t bars_without = 20'000;
+constexpr std::size_t feature_check_synthetic_bars = 20'000;
 
-// How many bars it takes until every feature has a value; nothing: more than there are.
+// Returns the number of bars until every feature has a value, or nullopt if the given bars are too few.
 std::optional<std::size_t> warm_up(const advice::FeatureSetPtr& set, const FeatureBars& given) {
   advice::Features features(set);
   std::optional<std::size_t> first;
@@ -33,7 +33,7 @@ struct FeaturesOptions {
 void check(const CommandLine& line, const FeaturesOptions& options) {
   const std::string& file = options.file;
   const advice::FeatureSetPtr features = training::FeatureStore(options.store).load(file);
-  const FeatureBars given = read_feature_bars(options.bars, features, bars_without);
+  const FeatureBars given = read_feature_bars(options.bars, features, feature_check_synthetic_bars);
   const auto first = warm_up(features, given);
   const advice::FeatureDefinition& definition = features->definition();
   const std::string hash(features->hash().text()),

@@ -1,3 +1,4 @@
+// `tally fee`: sets, lists and charges management fees, performance fees and the shares of signal providers.
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iostream>
@@ -26,7 +27,7 @@ struct NamedFee {
   const char* option;
 };
 
-// Closes the journal again, because without a node a command needs the data directory's lock.
+// Closes the journal before returning, because a command that runs without a node needs the data directory's lock.
 FeeRegister present_fee_register(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
   return ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account).fees;
