@@ -31,7 +31,7 @@ struct GoLivePlan {
   SubscriptionCopies copies{};
 };
 
-// Everything that can fail because of the inputs fails here, before anything is written.
+// Validates all inputs before anything is written.
 GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
   const OpenedJournal paper = open_journal(line.where);
   try {

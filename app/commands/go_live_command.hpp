@@ -1,4 +1,4 @@
-// tally broker go-live: creates the live account that succeeds a paper account.
+// `tally broker go-live`: creates a live account from a paper account.
 #pragma once
 
 #include "app/commands/command_line.hpp"

@@ -1,3 +1,4 @@
+// `tally group`: manages groups, in which subscriptions to one signal source share a pool of capital.
 #include <boost/json.hpp>
 #include <sstream>
 

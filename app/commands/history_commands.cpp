@@ -49,7 +49,7 @@ HistoryQuery history_query_of(const HistoryOptions& options) {
                      .cursor = options.cursor};
   if (query.from && query.to && *query.to < *query.from)
     throw CommandFailed(exit_usage, "--from is later than --to. Swap the two times");
-  if (!query.cursor.empty()) RowPosition::of_cursor(query.cursor);  // fails before a long first indexing
+  if (!query.cursor.empty()) RowPosition::of_cursor(query.cursor);  // validates it before the slow first indexing
   return query;
 }
 

@@ -46,10 +46,10 @@ void print_plan_preview(const PlanPreview& preview, const TreasuryState& treasur
   out.flush();
 }
 
-// Prints the preview, and returns it as JSON. `asks`: a confirmation follows, so the user must see it even with --json.
-boost::json::value show_plan_preview(const CommandLine& line, AccountTrial& trial, const Message& command, bool asks) {
+// Prints the preview, and returns it as JSON. If a confirmation prompt follows, the user must see the preview even with --json.
+boost::json::value show_plan_preview(const CommandLine& line, AccountTrial& trial, const Message& command, bool will_prompt) {
   const PlanPreview preview = preview_plan_command(trial, line.where, command);
-  if (!line.json || asks)
+  if (!line.json || will_prompt)
     print_plan_preview(preview, trial.reading().state<Treasury>(trial.account()), line.json ? std::cerr : std::cout);
   return state_json(preview);
 }
@@ -103,11 +103,11 @@ void run_rebalance(const CommandLine& line, const InvestingOptions& options) {
   const RebalanceInvestors command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
                                    parsed_if<InvestorId>(options.investor, "INVESTOR").value_or(InvestorId{}),
                                    parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{})};
-  const bool asks = !options.yes && !options.dry_run;
+  const bool will_prompt = !options.yes && !options.dry_run;
   boost::json::value preview;
   if (AccountTrial trial = current_trial(line); !is_plan_retry(trial, command.key))
-    preview = show_plan_preview(line, trial, command, asks);
-  if (asks && !preview.is_null()) require_typed_yes("rebalance");
+    preview = show_plan_preview(line, trial, command, will_prompt);
+  if (will_prompt && !preview.is_null()) require_typed_yes("rebalance");
   submit_previewed(line, command, preview, options.dry_run);
 }
 
@@ -130,7 +130,7 @@ void keep_deposit_as_cash(const CommandLine& line, NodeAccess& node, InvestorId 
   const KeepCash command{key, parsed<OperatorId>(line.by, "--by"), investor, deposit};
   try {
     require_booked(node.submit(command, line.producer()), command);
-  } catch (const OutcomeUnknown&) {  // its own key is of no use to the user
+  } catch (const OutcomeUnknown&) {  // the derived key in that error would not help the user retry
     throw TryAgain("the node did not confirm --keep-cash, so the deposit was not submitted. Repeat the command");
   }
 }

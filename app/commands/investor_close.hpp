@@ -1,4 +1,4 @@
-// `tally investor close`.
+// `tally investor close`, `write-off` and `release-reserve`.
 #pragma once
 
 #include "app/commands/command_line.hpp"

@@ -43,7 +43,7 @@ void list_mismatches(const CommandLine& line) {
   table.print(std::cout, on_terminal());
 }
 
-// The subscriptions of one ENTRY_MISSED problem.
+// Returns the subscriptions that missed an entry of --source in --product. `tally status` lists them as one ENTRY_MISSED problem.
 std::vector<SubscriptionId> missed_subscriptions(NodeAccess& node, const LateEntryOptions& options) {
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
@@ -61,7 +61,8 @@ std::vector<SubscriptionId> missed_subscriptions(NodeAccess& node, const LateEnt
 
 using LateEntryKeys = std::map<SubscriptionId, IdempotencyKey>;
 
-// The entries that are still incomplete after a broker has had time to respond. A later signal makes an entry obsolete.
+// Waits for the broker's responses, and returns the entries that are still incomplete. Entries superseded by a later signal are
+// omitted.
 std::vector<PositionMismatch> incomplete_entries(NodeAccess& node, const LateEntryKeys& keys) {
   const auto is_undecided = [](const PositionMismatch& row) {
     return row.status != MismatchStatus::missed && row.rule.text() != order_obstacle::market_closed &&
@@ -83,7 +84,7 @@ std::vector<PositionMismatch> incomplete_entries(NodeAccess& node, const LateEnt
   }
 }
 
-// One denial does not keep the other subscriptions from being served.
+// Enters late, or accepts the missed entries. A denial for one subscription does not stop the others.
 void decide_missed_entries(const CommandLine& line, const LateEntryOptions& options, bool accept) {
   const bool is_named = !options.subscription.empty();
   if (is_named != options.source.empty() || is_named != options.product.empty())

@@ -1,5 +1,4 @@
-// An answer of many rows: a table, or one JSON array that is written while its rows come. A row is made as what is printed, and
-// as nothing else.
+// Prints a command's rows as a table, or streams them as one JSON array. Each row is built only in the format that is printed.
 #pragma once
 
 #include <boost/json.hpp>
@@ -18,7 +17,7 @@ class Listing {
  public:
   Listing(const CommandLine& line, std::vector<Column> columns) : json_(line.json), table_(std::move(columns)) {}
 
-  // One of the two is called.
+  // Adds a row. It calls json() with --json, and cells() otherwise.
   template <class Json, class Cells>
   void row(Json json, Cells cells) {
     if (!json_) return table_.row(cells());

@@ -27,7 +27,7 @@ struct TrainingOptions {
   std::string features, label = "barrier(60m,1.25)", strategy, cost = "0.001", embargo, models = models_directory;
   std::string store = training::feature_store_directory;
   std::uint64_t every = 0, seed = 1;
-  std::string xgboost, trained_until;  // of an import
+  std::string xgboost, trained_until;  // used only by `tally model import`
   FeatureBarsOptions bars;
 };
 
@@ -71,15 +71,15 @@ std::size_t every_of(const TrainingOptions& options, const Label& label, std::in
 }
 
 // The samples, and everything that distinguishes this training attempt from earlier ones.
-struct Prepared {
+struct TrainingInputs {
   advice::FeatureSetPtr features;
   training::Samples samples;
   std::string bars_hash;
   training::Terms terms;
 };
 
-Prepared prepared(const TrainingOptions& options) {
-  Prepared out;
+TrainingInputs prepare_training_inputs(const TrainingOptions& options) {
+  TrainingInputs out;
   out.features = training::FeatureStore(options.store).load(options.features);
   training::Terms& terms = out.terms;
   terms.program = std::string("tally ") + build_version;
@@ -115,22 +115,22 @@ json::object json_of(const ModelHash& hash, const advice::ModelFacts& facts) {
   return out;
 }
 
-void tell(const CommandLine& line, const ModelHash& hash, const advice::ModelFacts& facts) {
+void print_model_evaluation(const CommandLine& line, const ModelHash& hash, const advice::ModelFacts& facts) {
   if (line.json) return print_json(json_of(hash, facts));
   training::print_report(std::cout, facts, on_terminal());
 }
 
-void keep(CommandLine& line, const TrainingOptions& options, const training::Written& written) {
+void save_and_print_model(CommandLine& line, const TrainingOptions& options, const training::Written& written) {
   const ModelHash hash = keep_model(options.models, written.bytes);
-  tell(line, hash, written.facts);
+  print_model_evaluation(line, hash, written.facts);
   if (!line.json) std::cout << '\n' << options.models << '/' << hash.text() << ".model\n";
   if (written.facts.verdict != advice::Verdict::edge) line.exit_code = exit_differs;
 }
 
 void train(CommandLine& line, const TrainingOptions& options) {
-  const training::XgBoost xgboost;  // first: without it nothing is read, and no attempt counted
-  const Prepared ready = prepared(options);
-  keep(line, options, training::train(xgboost, ready.features, ready.samples, ready.bars_hash, ready.terms));
+  const training::XgBoost xgboost;  // loaded first, so that a missing library fails before data is read or an attempt is counted
+  const TrainingInputs ready = prepare_training_inputs(options);
+  save_and_print_model(line, options, training::train(xgboost, ready.features, ready.samples, ready.bars_hash, ready.terms));
 }
 
 std::int64_t trained_until_of(const TrainingOptions& options) {
@@ -150,29 +150,30 @@ void import(CommandLine& line, const TrainingOptions& options) {
   const auto model = read_if_there(options.xgboost);
   if (!model)
     throw CommandFailed(exit_usage, "--xgboost: cannot read " + options.xgboost + ". Check that the file exists and is readable");
-  const Prepared ready = prepared(options);
+  const TrainingInputs ready = prepare_training_inputs(options);
   try {
-    keep(line, options, training::import(*model, ready.features, ready.samples, ready.bars_hash, trained_until, ready.terms));
+    save_and_print_model(line, options,
+                         training::import(*model, ready.features, ready.samples, ready.bars_hash, trained_until, ready.terms));
   } catch (const ModelError& error) {
     throw CommandFailed(exit_usage, options.xgboost + ": " + error.what());
   }
 }
 
-void show(const CommandLine& line, const std::string& models, const std::string& beginning) {
-  const std::vector<ModelHash> found = models_like(models, beginning);
+void show(const CommandLine& line, const std::string& models, const std::string& hash_prefix) {
+  const std::vector<ModelHash> found = models_like(models, hash_prefix);
   if (found.empty())
-    throw CommandFailed(exit_not_found, "no model in " + models + " has a hash that starts with '" + beginning +
+    throw CommandFailed(exit_not_found, "no model in " + models + " has a hash that starts with '" + hash_prefix +
                                             "'. Use the "
                                             "hash that `tally model train` printed");
   if (found.size() > 1)
     throw CommandFailed(exit_usage, std::to_string(found.size()) + " models in " + models + " have a hash that starts with '" +
-                                        beginning + "'. Specify a longer prefix");
+                                        hash_prefix + "'. Specify a longer prefix");
   const advice::ModelPtr model = load_model(models, found.front());
   if (!model)
     throw CommandFailed(exit_not_found,
                         "the model file was removed while it was being read. Train or import the "
                         "model again");
-  tell(line, model->hash(), model->facts());
+  print_model_evaluation(line, model->hash(), model->facts());
 }
 
 void add_common_options(Command command, CommandLine& line, TrainingOptions& options) {
@@ -227,10 +228,10 @@ Command add_model_commands(Command app, CommandLine& line) {
       "2024-01-31T00:00:00Z");
   imported.callback([to_import, &line] { import(line, *to_import); });
 
-  struct Shown {
+  struct ShowModelOptions {
     std::string model, models = models_directory;
   };
-  const auto to_show = std::make_shared<Shown>();
+  const auto to_show = std::make_shared<ShowModelOptions>();
   Command shown = group.add_subcommand("show", "Print a model's evaluation report");
   shown.add_option("MODEL", to_show->model, "Model hash, or a unique prefix of it").required();
   shown.add_option("--models", to_show->models, "Directory of model files").shows_default();

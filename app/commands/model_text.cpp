@@ -12,14 +12,14 @@ namespace json = boost::json;
 std::string text_at(const json::object& row, std::string_view key) { return std::string(row.at(key).as_string()); }
 std::uint64_t count_at(const json::object& row, std::string_view key) { return row.at(key).to_number<std::uint64_t>(); }
 
-std::string openings(std::uint64_t count) { return std::to_string(count) + (count == 1 ? " entry" : " entries"); }
+std::string entry_count_text(std::uint64_t count) { return std::to_string(count) + (count == 1 ? " entry" : " entries"); }
 
 // "12 entries, which would have lost 1.84 % of the price in total, before costs (1 still open)". Empty if there were none.
-std::string missed(const json::object& row, const std::string& what) {
+std::string blocked_entries_text(const json::object& row, const std::string& what) {
   const std::uint64_t count = count_at(row, what), open = count_at(row, what + "_open");
   const double moved = row.at(what + "_moved").to_number<double>();
   if (count == 0) return {};
-  std::string text = openings(count) + ", which would have " + (moved < 0 ? "lost " : "earned ") + share_text(moved) +
+  std::string text = entry_count_text(count) + ", which would have " + (moved < 0 ? "lost " : "earned ") + share_text(moved) +
                      " of the price in total, before costs";
   if (open != 0) text += " (" + std::to_string(open) + " still open)";
   return text;
@@ -27,7 +27,8 @@ std::string missed(const json::object& row, const std::string& what) {
 
 std::string sentence_of(const json::object& strategy) {
   const std::string name = text_at(strategy, "strategy"), least = text_at(strategy, "least");
-  const std::string withheld = missed(strategy, "withheld"), would = missed(strategy, "would_withhold");
+  const std::string withheld = blocked_entries_text(strategy, "withheld"),
+                    would = blocked_entries_text(strategy, "would_withhold");
   if (withheld.empty() && would.empty()) return name + ": no entries with confidence below " + least + " so far";
   std::string text = name + ": ";
   if (!withheld.empty())

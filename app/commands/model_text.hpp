@@ -1,4 +1,4 @@
-// The rows of node/strategies/model_rows.hpp as sentences for people.
+// Human-readable descriptions of the model status rows in node/strategies/model_rows.hpp.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -7,10 +7,11 @@
 
 namespace tally {
 
-// "1.84 %", without a sign.
+// Formats a fraction's absolute value as a percentage, such as "1.84 %".
 std::string share_text(double share);
 
-// What there is to say of a model beside its table: what it withheld and what that saved or cost, and why it gives no advice.
+// Returns the notes printed below the table of models: the entries that the model blocked, the gain or loss from blocking them,
+// and any reason why it makes no predictions.
 std::vector<std::string> sentences_of(const boost::json::object& model);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// What is typed as NAME=VALUE behind an option.
+// Parses an option's value of the form NAME=VALUE.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// CommandFailed names the option where it is none.
+// Throws CommandFailed, with the name of `option`, if the text has another form.
 inline std::pair<std::string, std::string> pair_of(const std::string& text, const char* option) {
   const auto equals = text.find('=');
   if (equals == 0 || equals == std::string::npos || equals + 1 == text.size())

@@ -58,7 +58,7 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
   OpeningFile file =
       read_opening_file(options.table, options.format, opening_account_of(account_books(*node->journal(), node->account(), {})));
   if (options.prepare) options.prepare(file.rows);
-  // Admission cannot repeat a comparison with holdings that the caller has fetched.
+  // If the caller fetched the broker's holdings, the node cannot repeat the comparison, so it is told to allow a difference.
   const ImportBalances command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), file.rows,
                                options.allow_difference || options.broker.has_value()};
   OpeningPreview preview = preview_opening(*node, data, command, line.producer(), options.broker);
@@ -71,7 +71,7 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
   }
   if (!options.allow_difference) require_agreement(preview, "--allow-difference");
   if (!options.yes && !preview.repeated) {
-    node.reset();  // the answer may take long, and a node may want to start
+    node.reset();  // releases the data directory, so that a node can start during the prompt
     require_typed_yes("book these balances");
     node = open_node(line.where);
     preview = preview_opening(*node, data, command, line.producer(), options.broker);  // the account may have traded meanwhile

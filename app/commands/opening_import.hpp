@@ -1,4 +1,4 @@
-// `tally investor import`, which `tally init` offers too.
+// `tally investor import`, which imports the investors' opening balances. `tally init` uses it too.
 #pragma once
 
 #include "app/commands/command_line.hpp"
@@ -13,7 +13,7 @@ struct OpeningImport {
   bool dry_run = false;
   bool allow_difference = false;
   std::string key{};
-  std::optional<BrokerHoldings> broker{};  // none: the node queries its broker
+  std::optional<BrokerHoldings> broker{};  // if unset, the node queries its broker
   TableOptions format{};
   std::function<void(std::vector<OpeningRow>&)> prepare{};  // may complete the rows or throw, before the preview
 };

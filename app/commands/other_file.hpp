@@ -1,4 +1,4 @@
-// A file that a command writes is none of those that it reads: their only copy would be gone.
+// A guard that keeps a command from overwriting one of its own input files.
 #pragma once
 
 #include <filesystem>
@@ -8,10 +8,10 @@
 
 namespace tally {
 
-// `option` names the one to write; an empty name is standard output. Throws CommandFailed (usage).
+// Throws CommandFailed (usage) if `written`, the value of `option`, is the same file as `read`. An empty `written` means stdout.
 inline void require_other_file(const char* option, const std::string& written, const std::string& read) {
-  std::error_code none;
-  if (written.empty() || read.empty() || !std::filesystem::equivalent(written, read, none)) return;
+  std::error_code ignored;
+  if (written.empty() || read.empty() || !std::filesystem::equivalent(written, read, ignored)) return;
   throw CommandFailed(exit_usage, std::string(option) + ": " + written +
                                       " is also an input of this command and would be overwritten. Specify another file.");
 }

@@ -12,7 +12,8 @@
 namespace tally {
 namespace {
 
-// Each key reaches the program at once and is not shown; as before when it is over, Ctrl-C included, which is a key like others.
+// Turns off the terminal's echo and line buffering, and restores them on destruction. Ctrl-C arrives as an ordinary key instead
+// of a signal, so the terminal is restored in that case too.
 class SilentTerminal {
  public:
   SilentTerminal() {
@@ -38,7 +39,8 @@ class SilentTerminal {
 constexpr char ctrl_c = 3, ctrl_d = 4, backspace = 8, ctrl_u = 21, rubout = 127;
 
 void remove_character(std::string& text) {
-  while (!text.empty() && (static_cast<unsigned char>(text.back()) & 0xC0) == 0x80) text.pop_back();  // of UTF-8
+  // Remove the UTF-8 continuation bytes first.
+  while (!text.empty() && (static_cast<unsigned char>(text.back()) & 0xC0) == 0x80) text.pop_back();
   if (!text.empty()) text.pop_back();
 }
 
@@ -60,9 +62,9 @@ std::string typed_secret(const std::string& question) {
   throw CommandFailed(exit_failed, "password entry was cancelled. Nothing was changed.");
 }
 
-std::string prompt_for_password(const std::string& whose, const std::optional<std::filesystem::path>& file) {
+std::string prompt_for_password(const std::string& user, const std::optional<std::filesystem::path>& file) {
   if (!file) {
-    std::string password = typed_secret("Password for " + whose);
+    std::string password = typed_secret("Password for " + user);
     if (typed_secret("Repeat the password") != password)
       throw CommandFailed(exit_usage, "the passwords do not match. Nothing was changed.");
     return password;

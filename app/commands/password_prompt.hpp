@@ -1,4 +1,4 @@
-// A password that a person types, or that stands in a file: never on the command line, where others see it.
+// Reads a password from the terminal or from a file. It is never a command-line argument, which other users could see.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,7 @@ namespace tally {
 // Reads one line from the terminal without showing it. Throws CommandFailed.
 std::string typed_secret(const std::string& question);
 
-// Asks twice on the terminal, and shows nothing. Of a file its first line counts. Throws CommandFailed.
-std::string prompt_for_password(const std::string& whose, const std::optional<std::filesystem::path>& file);
+// Returns the first line of `file`, if given. Otherwise it prompts twice on the terminal, without echo. Throws CommandFailed.
+std::string prompt_for_password(const std::string& user, const std::optional<std::filesystem::path>& file);
 
 }  // namespace tally

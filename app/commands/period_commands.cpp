@@ -1,5 +1,4 @@
-// `tally period`, `tally returns` and `tally gains`. Reports are computed in this process, so they take no time from a running
-// node.
+// `tally period`, `tally returns` and `tally gains`. Reports are computed in this process, so they put no load on a running node.
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iostream>
@@ -46,7 +45,8 @@ std::size_t export_period(const CommandLine& line, const PeriodOptions& options)
   return count;
 }
 
-// Returns the seal, and whether the period was closed before. Opening the account first books the accruals that are due.
+// Closes the period. Returns its seal (with the statements' root hash), and whether it was already closed. Opening the account
+// first books the accruals that are due.
 std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOptions& options) {
   const IdempotencyKey key = key_or_fresh(options.key);
   const auto by = parsed<OperatorId>(line.by, "--by");
@@ -147,7 +147,8 @@ Table returns_report_table(const ReturnsReport& report) {
   const auto rounded = [&](Money amount) { return rounded_to_unit(amount, report.minimum_unit); };
   const auto shown = [&](Money amount) { return money_text(amount, report.minimum_unit); };
   const auto add = [&](std::string_view name, const PeriodReturns& one) {
-    const Money profit = rounded(one.closing) - rounded(one.opening) - one.deposits + one.withdrawals;  // adds up as printed
+    // Use the rounded amounts, so that the printed columns add up.
+    const Money profit = rounded(one.closing) - rounded(one.opening) - one.deposits + one.withdrawals;
     table.row({std::string(name), shown(one.opening), shown(one.deposits), shown(one.withdrawals), shown(profit),
                shown(one.closing), time_weighted_text(one), money_weighted_text(one)});
   };

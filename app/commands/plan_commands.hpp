@@ -9,10 +9,12 @@ namespace tally {
 void add_plan_commands(Command app, CommandLine& line);
 void add_investing_commands(Command investor_group, CommandLine& line);
 
-// In a cluster, it first waits until this node has caught up with the leader.
+// Returns an in-memory copy of the account for previews. In a cluster, it first waits until this node has caught up with the
+// leader.
 AccountTrial current_trial(const CommandLine& line);
 
-// --keep-cash. Call it before the deposit is booked or posted. `deposit` is its key in the ledger.
+// The help and implementation of --keep-cash. Call the function before the deposit is booked or posted. `deposit` is the
+// deposit's idempotency key in the ledger.
 inline constexpr const char* keep_cash_help = "Leave the deposit as free cash, instead of investing it by the investor's plan";
 void keep_deposit_as_cash(const CommandLine& line, NodeAccess& node, InvestorId investor, const IdempotencyKey& deposit);
 

@@ -1,4 +1,4 @@
-// A plan as a YAML or JSON file. Its name is not part of the file.
+// Reads and writes an investment plan as a YAML or JSON file. The plan's name is not part of the file.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,7 @@ namespace tally {
 // Checks only the form, because the account validates the plan. Throws CommandFailed with the file, the line and the key.
 InvestmentPlan read_plan_file(const std::filesystem::path& file);
 
-// Reading it gives the same plan.
+// Formats a plan as YAML that read_plan_file() reads back unchanged.
 std::string plan_file_text(const InvestmentPlan& plan);
 
 }  // namespace tally

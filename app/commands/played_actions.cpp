@@ -35,10 +35,10 @@ bool PlayedActions::is_known(const job::PlayedAction& action) const {
 void PlayedActions::book(const job::PlayedAction& action) {
   const std::vector<MarkCaptured> prices = prices_in(node_.ask({{"op", "prices"}}));
   const auto last = std::ranges::find(prices, action.fact.product, &MarkCaptured::product);
-  if (last == prices.end()) return;  // nobody can hold a product that has had no price
+  if (last == prices.end()) return;  // no position can exist in a product that has had no price
   AccountFact fact = action.fact;
-  if (fact.kind == FactKind::split && !fact.price) fact.price = last->price;  // of the fractions that are paid in cash
-  // A dated fact would leave out the fills at the close that has just been played. An undated one takes the present holders.
+  if (fact.kind == FactKind::split && !fact.price) fact.price = last->price;  // prices the cash in lieu of fractions
+  // A dated fact would miss the fills at the close that was just replayed. An undated fact applies to the current holders.
   if (fact.effective_at.ns == node_.ask({{"op", "ping"}}).at("now").to_number<std::int64_t>()) fact.effective_at = {};
   const Message command = BookFact{fresh_key(), OperatorId("play"), std::move(fact)};
   try {

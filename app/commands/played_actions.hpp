@@ -1,6 +1,8 @@
-// The splits and dividends of played price files. Each is booked just before its bar, as in a backtest.
+// The splits and dividends of price files that are replayed into a running node. Each is booked just before its bar, as in a
+// backtest.
 //
-// An action is left out if the account already has one of the same kind, product and day, whoever booked or reversed it.
+// An action is skipped if the account already has one of the same kind, product and day, from any origin and even if it was
+// reversed.
 #pragma once
 
 #include "app/commands/command_line.hpp"
@@ -11,7 +13,7 @@ namespace tally {
 
 class PlayedActions {
  public:
-  // All three outlive this object. `actions` is in time order.
+  // All arguments must outlive this object. `actions` is in time order.
   PlayedActions(const CommandLine& line, ControlClient& node, std::span<const job::PlayedAction> actions)
       : line_(line), node_(node), waiting_(actions) {}
 

@@ -1,4 +1,4 @@
-// tally protection: the standing instructions.
+// `tally protection`: the standing instructions for protective stops and the margin close-out.
 #include <iostream>
 
 #include "actors/capital.hpp"
@@ -58,7 +58,7 @@ void set_protective_stop(const CommandLine& line, const ProtectionOptions& optio
                                          {{parsed<SignalSourceId>(options.source, "SOURCE"), options.off ? Ratio{} : multiple}}});
 }
 
-// An imported future, for example, is far below the level from the start.
+// Prompts for confirmation if an investor is already below the close-out level, as can happen with an imported futures position.
 void confirm_immediate_close_out(const CommandLine& line, const SetInstructions& command) {
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);

@@ -32,7 +32,8 @@ std::string origin_of_public_name(const std::string& name) try {
   throw CommandFailed(exit_usage, std::string("NAME ") + error.what());
 }
 
-// A node keeps its port. Nodes on one machine get different ones.
+// Chooses the address at which the proxy reaches a node. A known node keeps its port, and nodes on one machine get different
+// ports.
 std::string proxied_address(const std::string& host, const ProxiedNode* known, std::vector<ProxiedNode>& taken) {
   if (known) return known->is_chosen ? known->address : host + ':' + port_part(known->address);
   for (int port = first_proxied_port;; ++port) {
@@ -42,7 +43,7 @@ std::string proxied_address(const std::string& host, const ProxiedNode* known, s
   }
 }
 
-// A witness runs no console.
+// Lists the nodes behind the proxy. Witnesses (vote-only nodes) are left out, because they run no console.
 std::vector<ProxiedNode> proxied_nodes(const std::optional<ClusterSettings>& cluster, const ProxySettings& before) {
   std::vector<ClusterMember> members = cluster ? cluster->book : std::vector{ClusterMember{consensus::nobody, "", "127.0.0.1:0"}};
   std::ranges::sort(members, {}, &ClusterMember::name);
@@ -66,7 +67,7 @@ void choose_proxied_address(std::vector<ProxiedNode>& nodes, const std::string& 
                                                                     : "NAME=HOST:PORT, with a name from `tally cluster status`"));
   try {
     canonical_origin("https://" + address + "/");
-    is_name(address);  // requires the port
+    is_name(address);  // throws if the port is missing
   } catch (const std::exception&) {
     throw CommandFailed(exit_usage, "--node " + argument + " has an invalid address. Use HOST:PORT, such as 10.0.0.7:9443");
   }

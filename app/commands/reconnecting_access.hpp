@@ -21,19 +21,19 @@ class ReconnectingAccess {
   // Releases the data directory until the next request, so that a node can start on it.
   void let_go() { node_.reset(); }
 
-  // Calls question(NodeAccess&) and passes on its exceptions. Unreachable and OutcomeUnknown are retried for `restart_wait`.
-  template <class Question>
-  auto ask(Question question) {
+  // Calls request(NodeAccess&) and propagates its exceptions. Unreachable and OutcomeUnknown are retried for `restart_wait`.
+  template <class Request>
+  auto ask(Request request) {
     const auto until = std::chrono::steady_clock::now() + restart_wait;
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) try {
-        if (!node_) node_ = gone_ ? access_running_node(data_directory(where_), account_) : open_node(where_);
-        gone_ = false;
-        return question(*node_);
+        if (!node_) node_ = node_down_ ? access_running_node(data_directory(where_), account_) : open_node(where_);
+        node_down_ = false;
+        return request(*node_);
       } catch (const Failure& failure) {
-        const bool gone = dynamic_cast<const Unreachable*>(&failure) || dynamic_cast<const OutcomeUnknown*>(&failure);
-        if (!gone || std::chrono::steady_clock::now() > until) throw;
+        const bool is_down = dynamic_cast<const Unreachable*>(&failure) || dynamic_cast<const OutcomeUnknown*>(&failure);
+        if (!is_down || std::chrono::steady_clock::now() > until) throw;
         node_.reset();
-        gone_ = true;
+        node_down_ = true;
       }
   }
 
@@ -41,7 +41,7 @@ class ReconnectingAccess {
   const Where where_;
   std::unique_ptr<NodeAccess> node_;
   const std::string account_;
-  bool gone_ = false;  // the node went down, so wait for it instead of opening the directory
+  bool node_down_ = false;  // the node went down, so wait for it instead of opening the directory
 };
 
 }  // namespace tally

@@ -70,7 +70,7 @@ void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
                                    "--closed-market=" + options.closed_market};
   if (line.json) command.emplace_back("--json");
   if (options.out) command.emplace_back("--keep");
-  std::ifstream invocation("/proc/self/cmdline");  // for the command that repeats a seed
+  std::ifstream invocation("/proc/self/cmdline");  // lets the script print the command that reproduces a seed
   for (std::string word; std::getline(invocation, word, '\0');) command.push_back("--invocation=" + word);
   drill::become_python(std::move(command));
 }

@@ -1,4 +1,5 @@
-// `tally drill rehearse`: prepares a rehearsal, and passes control to the Python package that runs it.
+// `tally drill rehearse`: prepares a live run against a mock broker, to be compared with its backtest. The Python package runs
+// it.
 #pragma once
 
 #include "app/commands/command_line.hpp"

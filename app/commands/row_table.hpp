@@ -1,4 +1,4 @@
-// The text table of a read's rows, from one list of columns.
+// Builds a text table from a query's rows and a list of column definitions.
 #pragma once
 
 #include <boost/json.hpp>
@@ -52,7 +52,7 @@ Table row_table(const std::vector<Row>& rows, const ListColumns<Row>& columns) {
   return table;
 }
 
-// The table, or with --json an array of the described rows.
+// Prints the table, or with --json an array of the rows with all their fields.
 template <class Row>
 void print_rows(const CommandLine& line, const std::vector<Row>& rows, const ListColumns<Row>& columns) {
   if (line.json) return print_json(state_json(rows));

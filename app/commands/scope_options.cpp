@@ -7,23 +7,24 @@
 namespace tally {
 
 std::shared_ptr<ScopeOptions> add_scope(Command command) {
-  auto asked = std::make_shared<ScopeOptions>();
-  command.add_option("--strategy", asked->strategy, "Apply only to this strategy");
-  command.add_option("--source", asked->source, "Apply only to this signal source");
-  command.add_option("--investor", asked->investor, "Apply only to this investor");
-  command.add_option("--subscription", asked->subscription,
+  auto options = std::make_shared<ScopeOptions>();
+  command.add_option("--strategy", options->strategy, "Apply only to this strategy");
+  command.add_option("--source", options->source, "Apply only to this signal source");
+  command.add_option("--investor", options->investor, "Apply only to this investor");
+  command.add_option("--subscription", options->subscription,
                      "Apply only to this subscription (one investor following one signal source on one product)");
-  return asked;
+  return options;
 }
 
-TradingScope scope_of(const ScopeOptions& asked) {
+TradingScope scope_of(const ScopeOptions& options) {
   std::vector<TradingScope> named;
-  if (!asked.strategy.empty())
-    named.push_back({ScopeKind::source, parsed<SignalSourceId>(asked.strategy, "--strategy").symbol()});
-  if (!asked.source.empty()) named.push_back({ScopeKind::source, parsed<SignalSourceId>(asked.source, "--source").symbol()});
-  if (!asked.investor.empty()) named.push_back({ScopeKind::investor, parsed<InvestorId>(asked.investor, "--investor").symbol()});
-  if (!asked.subscription.empty())
-    named.push_back({ScopeKind::subscription, parsed<SubscriptionId>(asked.subscription, "--subscription").symbol()});
+  if (!options.strategy.empty())
+    named.push_back({ScopeKind::source, parsed<SignalSourceId>(options.strategy, "--strategy").symbol()});
+  if (!options.source.empty()) named.push_back({ScopeKind::source, parsed<SignalSourceId>(options.source, "--source").symbol()});
+  if (!options.investor.empty())
+    named.push_back({ScopeKind::investor, parsed<InvestorId>(options.investor, "--investor").symbol()});
+  if (!options.subscription.empty())
+    named.push_back({ScopeKind::subscription, parsed<SubscriptionId>(options.subscription, "--subscription").symbol()});
   if (named.size() > 1)
     throw CommandFailed(exit_usage, "specify only one of --strategy, --source, --investor and --subscription");
   return named.empty() ? TradingScope{} : named.front();

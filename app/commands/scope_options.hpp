@@ -1,4 +1,5 @@
-// --strategy, --source, --investor, --subscription: of whom a command is; without any, of the whole account.
+// The options --strategy, --source, --investor and --subscription, which limit a command's scope. The default is the whole
+// account.
 #pragma once
 
 #include <memory>
@@ -15,7 +16,7 @@ struct ScopeOptions {
 
 std::shared_ptr<ScopeOptions> add_scope(Command command);
 
-// Throws CommandFailed where more than one is named, or a name is none.
-TradingScope scope_of(const ScopeOptions& asked);
+// Throws CommandFailed if more than one option is given, or if a name is invalid.
+TradingScope scope_of(const ScopeOptions& options);
 
 }  // namespace tally

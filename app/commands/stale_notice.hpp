@@ -1,4 +1,4 @@
-// The notice that a reading command prints if a cluster node's data may be out of date.
+// The notice that a read-only command prints if a cluster node's data may be out of date.
 #pragma once
 
 #include <boost/json/array.hpp>

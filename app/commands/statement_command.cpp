@@ -18,7 +18,7 @@ struct StatementOptions {
   bool proof = false;
 };
 
-// As JSON: the whole account, or the account with only the named investor.
+// Prints the current state. The JSON output always describes the account, but lists only the named investor if there is one.
 void print_present_statement(const CommandLine& line, const StatementOptions& options) {
   if (options.proof || !options.format.empty())
     throw CommandFailed(exit_usage, "--format and --proof need a period, such as --period 2026-03.");
