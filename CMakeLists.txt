@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-if(POLICY CMP0167)  # Boost describes itself
+if(POLICY CMP0167)  # find Boost through its own package configuration
   cmake_policy(SET CMP0167 NEW)
 endif()
 include(tools/cmake/version.cmake)

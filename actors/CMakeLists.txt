@@ -2,7 +2,7 @@ if(BUILDS_actors)
   # -O3 is for the code that runs on every signal or fill.
   tally_library(entities
     "-O3 programs.cpp"  # instantiates the whole topology
-    # Entities that share a unit must not both declare a private `State` or `Output`.
+    # Entities in the same unity file must not both declare a private `State` or `Output`.
     "-O3 *.cpp signal/*.cpp investor/*.cpp tables/*.cpp"
     "-O3 subscription/*.cpp reconciliation/*.cpp"
     "-O3 broker_session/*.cpp risk_authority/*.cpp"

@@ -1,5 +1,5 @@
 // Debts in a foreign currency. They grow with the exchange rate, so an investor who withdrew all of their equity would leave that
-// risk to the others. Like a short position without leverage, a debt must be covered by as much equity.
+// risk to the others. Like an unleveraged short position, a debt must be covered by an equal amount of equity.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +15,7 @@ inline Money currency_debt(const Stake& stake, Price mark) {
   return std::max(-stake.foreign->net() - notional(mark, stake.position, stake.multiplier), Money{});
 }
 
-// Whether the debt would exceed the subscription's equity if `released` left it.
+// Whether the debt would exceed the subscription's equity after `released` is withdrawn.
 inline bool must_repay_currency(const Stake& stake, Price mark, Money released) {
   return converted(stake, currency_debt(stake, mark)) > std::max(equity(stake, mark) - receivables(stake) - released, Money{});
 }

@@ -1,7 +1,9 @@
-// How long an account knows again what it was told: a key, a trade, a fact. By event time, and within each memory's own bound.
+// The deduplication window: how long an account recognizes a repeated idempotency key, trade or corporate action. It is measured
+// in event time, and each index also has its own size limit.
 //
-// Whoever tells accounts what a provider says must know it longer, so that nothing is news twice, and may repeat it only while
-// accounts are sure to know it. A day lies between, for clocks that differ and for what was long under way.
+// A component that forwards broker reports to accounts (the "teller") must remember them for longer, so that it never treats a
+// report as new twice. It may resend a report only while accounts are certain to recognize it. Both limits have a margin of one
+// day for clock skew and delayed messages.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Classification of the broker's reports and of drifts, shared by the reconciliation and the treasury.
+// Classification of broker reports and of drifts (reconciliation breaks), shared by the reconciliation and the treasury.
 #pragma once
 
 #include "messages/codes.hpp"
@@ -8,12 +8,13 @@ namespace tally {
 
 inline const RuleId unknown_order(Code::UNKNOWN_ORDER);
 
-// The cause of a cash drift that stands for an unknown P&L, and may therefore be zero. It opens just before the product's
-// position drift ends.
+// The cause of a cash drift that is a placeholder for an unknown P&L, and may therefore be zero. Such a drift is opened just
+// before the product's position drift is resolved.
 inline constexpr const char* unknown_result_cause =
     "a trade without a price offset a trade of the broker, so their P&L is unknown";
 
-// Whether something may have been traded, but the report lacks the product or the quantity. Only a query can then show it.
+// Whether the report is incomplete: it may describe a trade, but lacks the product or the quantity. Only a query to the broker
+// can then reveal the trade.
 inline bool told_in_part(const ReportMismatched& report) {
   static const RuleId contradicts_order(Code::CONTRADICTS_ORDER);
   if (report.quantity != Quantity{}) return report.product.empty();
@@ -26,7 +27,7 @@ inline bool assigns_account_cash(const DriftResolved& drift) {
          drift.currency.empty();
 }
 
-// The holders who share a drift with this cause or reason; none if the text names no known kind of event.
+// Infers from a drift's cause or reason which holders share it. Returns nullopt if the text names no known kind of event.
 std::optional<ProRataBasis> basis_named_by(std::string_view text);
 
 }  // namespace tally

@@ -21,7 +21,7 @@ std::optional<ProductId> product_to_quote(const Message& input) {
 
 const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason, OrderCause cause) {
   using enum EntryObstacle::Awaits;
-  // The longest delay is short if the obstacle can end without an event.
+  // The maximum delay is short if the obstacle can end without an event that triggers a retry.
   static constexpr auto obstacles = std::to_array<EntryObstacle>({
       {Code::NOT_RECONCILED, reconciliation, 3'600, "there has been no clean reconciliation since startup"},
       {Code::CLOCK_UNCHECKED, nothing, 2, "the node is checking its clock"},
@@ -43,7 +43,7 @@ const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view rea
       {Code::EXIT_OPEN, nothing, 3'600, "an exit, a conversion or a withdrawal is under way"},
   });
   const RuleId of_order = order_obstacle::of(rule, reason, cause);
-  if (of_order.empty() && rule.text() == order_obstacle::not_at_venue) return nullptr;  // the broker had accepted it
+  if (of_order.empty() && rule.text() == order_obstacle::not_at_venue) return nullptr;  // the broker had accepted the order
   const auto found =
       std::ranges::find_if(obstacles, [&](const EntryObstacle& row) { return (of_order.empty() ? rule : of_order) == row.code; });
   return found == obstacles.end() ? nullptr : &*found;

@@ -1,4 +1,4 @@
-// The key that marks the deposit of a new investor, and the reason for denying it.
+// The idempotency key that marks a new investor's first deposit, and the denial text if the investor already exists.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// Why a book gave back what it had taken, where the subscription must tell it from what the market did.
+// The reason codes with which a netting book returns an unfilled intent (a requested trade) to its subscription. The subscription
+// handles these differently from an ordinary rejection or cancellation by the broker.
 #pragma once
 
 #include "messages/codes.hpp"
@@ -6,21 +7,23 @@
 
 namespace tally::given_back {
 
-// Somebody stopped what it would open. What it closes is still a fact, and asked for again alone.
+// Entries were halted. Any exit part of the intent is still needed, and the subscription requests it again on its own.
 inline const RuleId openings_stopped{Code::OPENINGS_STOPPED};
-// Its order was cancelled for others, who were stopped. Whoever still wants something asks again.
+// The shared order was cancelled because other subscriptions were halted. The subscription resubmits if it still needs the trade.
 inline const RuleId ask_again{Code::ASK_AGAIN};
-// Openings were stopped while it works: what its subscription heard by then opens nothing, either. Nothing of it comes back.
+// Entries were halted while the intent's order is open. Signals that the subscription received up to then must not open a
+// position either. This is only a notification, and no quantity is returned.
 inline const RuleId signals_stopped{Code::SIGNALS_STOPPED};
-// A part of a withdrawal's reduction was not traded, for the reason that stands beside. It is still to be sold, and no more.
+// Part of the position reduction for a withdrawal was not traded, for the accompanying reason. Exactly that part remains to be
+// sold.
 inline const RuleId order_unfilled{Code::ORDER_UNFILLED};
-// It waited for a stopped entity: nobody knows whether the opening is still wanted.
+// The intent was delayed by a stopped entity, so its entry may be out of date.
 inline const RuleId stale{Code::STALE};
-// Risk had no word for it in time, because it was stopped. Nobody knows, either, whether an opening that came after it is wanted.
+// The risk authority was stopped and did not respond in time. An entry queued behind the intent may be out of date too.
 inline const RuleId not_judged{Code::NOT_JUDGED};
-// The venue has it, as its fee. The intent got all that there was to get.
+// The venue kept the missing quantity as its fee. The intent is filled as far as possible.
 inline const RuleId kept_as_fee{Code::KEPT_AS_FEE};
-// The venue takes no order that is so small: of a position it is dust, and stays.
+// The order is below the venue's minimum size. A position this small remains as dust.
 inline const RuleId quantity_below_minimum{Code::QUANTITY_BELOW_MINIMUM};
 inline const RuleId notional_below_minimum{Code::NOTIONAL_BELOW_MINIMUM};
 inline bool is_dust(const RuleId& why) { return why == quantity_below_minimum || why == notional_below_minimum; }

@@ -9,30 +9,30 @@
 namespace tally {
 
 inline std::uint64_t fingerprint_of(const ScopedKey& key) {
-  return fingerprint_of(std::string(key.scope.text()) + ' ' + std::string(key.key.text()));  // a space is in no name
+  return fingerprint_of(std::string(key.scope.text()) + ' ' + std::string(key.key.text()));  // names contain no spaces
 }
-inline std::uint64_t print_of(const ScopedKey& key) { return fingerprint_of(key); }  // released name
+inline std::uint64_t print_of(const ScopedKey& key) { return fingerprint_of(key); }  // alias kept for API compatibility
 
 enum class KeyMatch : std::uint8_t { no, same, other };  // other: same key, different content
-using KeyKnown = KeyMatch;                               // released name
+using KeyKnown = KeyMatch;                               // alias kept for API compatibility
 
 template <class Content, std::size_t Bound>  // Content::text() must cover every field
 class PermanentDedupeIndex {
  public:
   KeyMatch look(const ScopedKey& key, const Content& content) const {
-    if (const Content* said = lately_.find(key)) return *said == content ? KeyMatch::same : KeyMatch::other;
+    if (const Content* earlier = lately_.find(key)) return *earlier == content ? KeyMatch::same : KeyMatch::other;
     const auto print = before_.find(fingerprint_of(key));
     if (!print) return KeyMatch::no;
     return *print == short_fingerprint_of(content) ? KeyMatch::same : KeyMatch::other;
   }
 
-  // The content stored under a key during the current cascade, so that the caller can complete it.
+  // Returns the content stored under a key while the current input is processed, so that the caller can complete it.
   Content* find(const ScopedKey& key) { return lately_.find(key); }
 
   // A known key keeps its first content.
   void remember(const ScopedKey& key, Time at, Content content) {
-    lately_.remember(key, at, std::move(content), [this](const ScopedKey& old, const Content& said) {
-      before_.add(fingerprint_of(old), short_fingerprint_of(said));
+    lately_.remember(key, at, std::move(content), [this](const ScopedKey& old, const Content& earlier) {
+      before_.add(fingerprint_of(old), short_fingerprint_of(earlier));
     });
   }
 
@@ -53,6 +53,6 @@ class PermanentDedupeIndex {
   BOOST_DESCRIBE_CLASS(PermanentDedupeIndex, (), (), (), (lately_, before_))
 };
 template <class Content, std::size_t Bound>
-using AnsweredForEver = PermanentDedupeIndex<Content, Bound>;  // released name
+using AnsweredForEver = PermanentDedupeIndex<Content, Bound>;  // alias kept for API compatibility
 
 }  // namespace tally

@@ -1,4 +1,5 @@
-// The key of the allotments, releases and changed terms of one InvestmentDue. No command has it, so no entity remembers it.
+// The idempotency key shared by the allotments, releases and changed terms of one investment plan step (InvestmentDue). No
+// command uses such a key, so entities do not store it for deduplication.
 #pragma once
 
 #include <string>

@@ -1,13 +1,13 @@
-// What an entity waits for in the market: between which bounds prices give it nothing to decide.
+// A price watch: the bounds within which price changes need no decision from an entity.
 //
-// It says so as a pure function of its state, in `static void watches(const State&, PriceWatch&)`. Nothing is recorded of what it
-// says: a host keeps it (host/shard/price_watches.hpp), and records PriceReached, an input, when prices leave the bounds. So bars
-// in which nothing happens cost no entry, however many entities wait.
+// An entity computes its watch as a pure function of its state, in `static void watches(const State&, PriceWatch&)`. Watches are
+// not journaled. The host keeps them (host/shard/price_watches.hpp), and records a PriceReached input when prices leave the
+// bounds. Uneventful bars therefore cost no journal entry, however many entities are watching.
 //
-// Where that takes long, `static auto watch_basis(const State&)` says what it follows from: while that is equal, nobody asks
-// again.
+// If watches() is expensive, the entity can define `static auto watch_basis(const State&)` to return the values that the watch
+// depends on. The host recomputes the watch only when they change.
 //
-// Law: once it was told of prices, an entity says bounds that hold these prices, or leaves the broken ones out.
+// Invariant: after an entity has received prices, its new watch either contains these prices or omits the breached bounds.
 #pragma once
 
 #include <boost/container/small_vector.hpp>
@@ -23,8 +23,8 @@ struct Watched {
   ProductId product;
   Quantity quantity;  // signed
   Multiplier multiplier;
-  Price mark;  // the newest that the entity knows
-  // If the bounds are in the account's currency and the product is not: the newest exchange rate that the entity knows. The
+  Price mark;  // the newest price that the entity has received
+  // The entity's newest exchange rate. It is set only if the bounds are in the account's currency and the product is not. The
   // market value is then (price x quantity x multiplier + foreign_cash) x rate, at the rate that comes with each price.
   Price rate{};
   Money foreign_cash{};
@@ -41,28 +41,28 @@ struct RecentSplit {
 };
 BOOST_DESCRIBE_STRUCT(RecentSplit, (), (product, effective_at, new_shares, old_shares))
 
-// A bound on gross worth / (cash + worth).
+// An upper bound on gross exposure / (cash + net market value).
 struct LeverageBound {
   Ratio most{};
   Money cash{};
   bool operator==(const LeverageBound&) const = default;
 };
 
+// Inclusive bounds on the holdings. "Worth" is their net market value, the sum of price x quantity x multiplier. "Gross" is the
+// sum of the absolute values.
 // A new member must also be compared in same_but_for_marks() (host/shard/price_watches.cpp).
-// Bounds are of what is held: its worth is the sum of price x quantity x multiplier, its gross worth that of the sizes. Each is
-// within them where it equals one.
 struct PriceWatch {
-  boost::container::small_vector<Watched, 1> held;  // ascending by product; empty: no price matters
+  boost::container::small_vector<Watched, 1> held;  // sorted by product. If empty, no price is watched
   std::optional<Money> worth_least;
   std::optional<Money> worth_most;
   std::optional<Money> gross_most;
-  std::optional<Ratio> leverage_most;  // gross worth / (cash + worth)
+  std::optional<Ratio> leverage_most;  // limit on gross exposure / (cash + net market value)
   Money cash;
-  std::optional<Money> stale_most;                     // it judges others by this worth: so far its marks may be off when it does
+  std::optional<Money> stale_most;                     // the valuation error from stale marks that the entity's checks tolerate
   std::vector<RecentSplit> splits{};                   // only the risk authority lists them
   std::optional<Time> newest_at{};                     // any later price of the first product is beyond the bounds
-  std::optional<LeverageBound> gross_fraction_most{};  // like `leverage_most`, but with other cash
-  std::optional<Ratio> move_most{};                    // of each price and rate, as a fraction of the one in `held`; below 1
+  std::optional<LeverageBound> gross_fraction_most{};  // like `leverage_most`, but with its own cash amount
+  std::optional<Ratio> move_most{};  // largest relative move of a price or rate from its value in `held`. Below 1
   bool operator==(const PriceWatch&) const = default;
 };
 

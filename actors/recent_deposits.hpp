@@ -1,4 +1,5 @@
-// An investor's newest deposits. They detect a payment that is credited both by `investor deposit` and by its announcement.
+// An investor's newest deposits, kept to detect a payment that is credited twice: by `tally investor deposit`, and by confirming
+// the investor's announcement of it.
 #pragma once
 
 #include <algorithm>
@@ -9,8 +10,8 @@
 
 namespace tally {
 
-// The key of a deposit or a confirmation states that it is another payment than the similar one. A field cannot state this,
-// because GuardedCommand stores DepositFunds without a version.
+// This key prefix declares that a deposit or confirmation is a separate payment, although it resembles a recent one. It cannot be
+// a new field, because GuardedCommand stores DepositFunds without a version.
 inline constexpr std::string_view another_payment_key_prefix = "tally:another:";
 inline bool is_another_payment(const IdempotencyKey& key) { return key.text().starts_with(another_payment_key_prefix); }
 inline IdempotencyKey another_payment_key(const IdempotencyKey& key) {
@@ -33,7 +34,7 @@ struct RecentDeposit {
   Time at;
   std::uint64_t transfers = 0;  // the number of the account's newest transfer at that time
 
-  // The rule before may_differ_by_fee().
+  // Older rules versions use this test instead of may_differ_by_fee().
   bool resembles(Money other) const { return abs(amount - other).units() <= other.units() / 50; }
   bool is_recent(Time now) const { return now - at < 3 * ns_per_day; }
   bool operator==(const RecentDeposit&) const = default;

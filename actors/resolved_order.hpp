@@ -1,4 +1,5 @@
-// The start of the text of a report by which `tally broker resolve` ends an order. The operator's name and reason follow.
+// The text prefix of an execution report with which `tally broker resolve` ends an order. The operator's name and reason follow
+// it.
 #pragma once
 
 namespace tally {

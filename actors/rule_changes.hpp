@@ -1,5 +1,7 @@
-// Names for decisions that changed with a rules version (messages/formats.hpp). A journal replays under the rules that wrote it.
-// Each function is true from its version on. No other file compares a rules version with a number.
+// Feature flags for behaviour that changed with a rules version (messages/formats.hpp). A journal is replayed under the version
+// that wrote it. Each function is true from its version on. No other file compares a rules version with a number.
+//
+// A drift is a reconciliation break, and a fact is a corporate action or another payment that is not a trade (docs/concepts.md).
 #pragma once
 
 #include <cstdint>
@@ -11,21 +13,21 @@ namespace tally {
 constexpr bool details_mismatches(std::uint16_t rules) { return rules >= 2; }
 // A drift has a cause, and cash can drift.
 constexpr bool records_drift_causes(std::uint16_t rules) { return rules >= 2; }
-// A resolved drift names the investor who takes it.
+// A resolved drift names the investor to whom it is assigned.
 constexpr bool records_drift_investor(std::uint16_t rules) { return rules >= 2; }
 // While positions are open, the equity peak rises only when all marks of a moment are known.
 constexpr bool defers_equity_peak(std::uint16_t rules) { return rules >= 2; }
-// Cash outside subscriptions does not carry positions.
+// Cash outside subscriptions does not count as equity for the leverage limit.
 constexpr bool excludes_idle_cash(std::uint16_t rules) { return rules >= 2; }
 // Limits are checked against open positions as prices move.
 constexpr bool watches_position_limits(std::uint16_t rules) { return rules >= 2; }
-// A deadline takes each day's first equity.
+// A deadline records each day's opening equity.
 constexpr bool schedules_day_start(std::uint16_t rules) { return rules >= 2; }
 // A halt or a deactivation cancels open entry orders.
 constexpr bool cancels_open_entries(std::uint16_t rules) { return rules >= 2; }
 // An exceeded limit is recorded as LimitViolated.
 constexpr bool records_limit_violations(std::uint16_t rules) { return rules >= 2; }
-// A quarantined input is still folded, but not decided. If it is quarantined again, it is skipped.
+// A quarantined input still updates the state, but causes no decision. If it is quarantined again, it is skipped.
 constexpr bool folds_aside(std::uint16_t rules) { return rules >= 2; }
 // A host records PriceReached when a watched price is crossed.
 inline constexpr std::uint16_t rules_of_reached_prices = 2;
@@ -38,17 +40,17 @@ constexpr bool trades_within_bars(std::uint16_t rules) { return rules >= 3; }
 // ---- rules 4 ----
 // A fill with several owners records the lot and the unit of money that it was allocated in.
 constexpr bool records_allocation_units(std::uint16_t rules) { return rules >= 4; }
-// A risk approval states its rules, and the batch follows them.
+// A risk approval records its rules version, and the batch is executed under that version.
 constexpr bool records_rules_in_approvals(std::uint16_t rules) { return rules >= 4; }
 
 // ---- rules 5 ----
-// A trade that may belong to a forgotten order is not booked a second time.
+// A trade that may belong to an order that is no longer retained is not booked a second time.
 constexpr bool tracks_forgotten_orders(std::uint16_t rules) { return rules >= 5; }
 // An order that ends with unreported fills stays in doubt until they arrive.
 constexpr bool awaits_missing_fills(std::uint16_t rules) { return rules >= 5; }
 // A fill that is reported again with other figures is a mismatch, unless it was corrected.
 constexpr bool disputes_changed_fills(std::uint16_t rules) { return rules >= 5; }
-// Two trades without an id are told apart.
+// Two trades without an execution id are distinguished.
 constexpr bool identifies_unnamed_trades(std::uint16_t rules) { return rules >= 5; }
 // A release of capital and another command cannot use the same idempotency key.
 constexpr bool shares_release_keys(std::uint16_t rules) { return rules >= 5; }
@@ -58,9 +60,9 @@ constexpr bool sells_again_for_payout(std::uint16_t rules) { return rules >= 5; 
 constexpr bool detects_late_approvals(std::uint16_t rules) { return rules >= 5; }
 // A halt or a deactivation also ends entries that have no order yet, or that arrive before trading resumes.
 constexpr bool cancels_waiting_entries(std::uint16_t rules) { return rules >= 5; }
-// A reduction without a fill returns as unfilled, and a denied order differs from a rejected one.
+// A withdrawal's sale without a fill is returned as unfilled, and a denied order is distinguished from a rejected one.
 constexpr bool returns_unfilled_reductions(std::uint16_t rules) { return rules >= 5; }
-// A report that lacks a part causes another reconciliation.
+// An incomplete trade report causes another reconciliation.
 constexpr bool rechecks_partial_reports(std::uint16_t rules) { return rules >= 5; }
 // The balance is compared only when the positions agree and no cash has moved meanwhile.
 constexpr bool defers_balance_check(std::uint16_t rules) { return rules >= 5; }
@@ -72,13 +74,13 @@ constexpr bool reconciles_at_once(std::uint16_t rules) { return rules >= 5; }
 constexpr bool bounds_drift_prices(std::uint16_t rules) { return rules >= 5; }
 // The risk authority remembers the keys of all changes, and not only the last one.
 constexpr bool remembers_risk_keys(std::uint16_t rules) { return rules >= 5; }
-// A deadline beyond the range of a time becomes the latest time.
+// A deadline that would overflow is clamped to the latest representable time.
 constexpr bool caps_risk_deadlines(std::uint16_t rules) { return rules >= 5; }
 
 // ---- rules 6 ----
 // Reasons and alerts use standard terms (actors/wording.hpp).
 constexpr bool uses_standard_wording(std::uint16_t rules) { return rules >= 6; }
-// A broker session remembers up to which time it has forgotten closed orders.
+// A broker session records the time up to which it has discarded closed orders.
 constexpr bool records_forgotten_time(std::uint16_t rules) { return rules >= 6; }
 // A fee may be charged in an asset other than the account's currency.
 constexpr bool books_fees_in_assets(std::uint16_t rules) { return rules >= 6; }
@@ -92,7 +94,7 @@ constexpr bool uses_unique_order_ids(std::uint16_t rules) { return rules >= 6; }
 constexpr bool covers_debts_first(std::uint16_t rules) { return rules >= 6; }
 // The treasury clears each payout.
 constexpr bool clears_payouts(std::uint16_t rules) { return rules >= 6; }
-// A change of a subscription's product is denied if it was delayed, and other entities follow it.
+// A change of a subscription's product is denied if it was delayed. Other entities track the new product.
 constexpr bool follows_product_changes(std::uint16_t rules) { return rules >= 6; }
 // A batch tracks the costs of each of its members.
 constexpr bool tracks_member_costs(std::uint16_t rules) { return rules >= 6; }
@@ -130,7 +132,7 @@ constexpr bool reviews_investor_equity(std::uint16_t rules) { return rules >= 6;
 constexpr bool shares_rules_with_paper(std::uint16_t rules) { return rules >= 6; }
 
 // ---- rules 7 ----
-// A debt in a foreign currency must be covered by as much equity.
+// A debt in a foreign currency must be covered by an equal amount of equity.
 constexpr bool guards_currency_debts(std::uint16_t rules) { return rules >= 7; }
 // The risk authority accepts marks from before 1970.
 constexpr bool trades_before_1970(std::uint16_t rules) { return rules >= 7; }
@@ -146,11 +148,11 @@ constexpr bool approves_reversals(std::uint16_t rules) { return rules >= 7; }
 constexpr bool separates_approver_and_sender(std::uint16_t rules) { return rules >= 7; }
 // A withdrawal that no operator started becomes a transfer, even without a policy.
 constexpr bool tracks_unattended_withdrawals(std::uint16_t rules) { return rules >= 7; }
-// A rounding residual is no loss for a signal provider's share.
+// A rounding residual does not count as a loss when a signal provider's profit share is computed.
 constexpr bool providers_ignore_residuals(std::uint16_t rules) { return rules >= 7; }
 // Facts have cost periods, and are restated after any late change.
 constexpr bool restates_facts(std::uint16_t rules) { return rules >= 7; }
-// A doubt delays only the fees of the investors whom it concerns, and they keep their period's prices.
+// An uncertain valuation delays only the affected investors' fees, which still use the prices of their period.
 constexpr bool delays_fees_by_investor(std::uint16_t rules) { return rules >= 7; }
 // A fee assessment records its inputs, so that it can be computed again.
 constexpr bool records_fee_bases(std::uint16_t rules) { return rules >= 7; }
@@ -206,7 +208,7 @@ constexpr bool tracks_delayed_withdrawals(std::uint16_t rules) { return rules >=
 constexpr bool survives_clock_setback(std::uint16_t rules) { return rules >= 8; }
 // An exit is held back if an unassigned trade may be that exit.
 constexpr bool holds_back_exits(std::uint16_t rules) { return rules >= 8; }
-// Payouts need a recent balance, and cash in transit cannot hide a deficit.
+// Payouts need a recent broker balance, and cash in transit cannot hide a deficit.
 constexpr bool proves_cash(std::uint16_t rules) { return rules >= 8; }
 // Small remainders and rewards in coins or cash are booked without a drift.
 constexpr bool books_remainders(std::uint16_t rules) { return rules >= 8; }
@@ -234,9 +236,9 @@ constexpr bool drops_ended_queued_entries(std::uint16_t rules) { return rules >=
 constexpr bool retries_held_reductions(std::uint16_t rules) { return rules >= 8; }
 // Investors may announce their own deposits without a transfer policy.
 constexpr bool tracks_announced_deposits(std::uint16_t rules) { return rules >= 8; }
-// Accruals and postings follow from the ledger of accrued days.
+// Interest and borrow fees are accrued and posted from a ledger of daily accruals.
 constexpr bool keeps_accrued_days(std::uint16_t rules) { return rules >= 8; }
-// One gate checks the key and the stopped entities for every command of the treasury.
+// Every treasury command passes one common check for a reused key and for stopped entities.
 constexpr bool gates_treasury_commands(std::uint16_t rules) { return rules >= 8; }
 // Fees take withdrawals and reversals into account at their own dates.
 constexpr bool dates_flows_for_fees(std::uint16_t rules) { return rules >= 8; }
@@ -267,27 +269,28 @@ constexpr bool seals_third_layout(std::uint16_t rules) { return rules >= 8; }
 
 // A closed period's statements are sealed in layout 4.
 constexpr bool seals_fourth_layout(std::uint16_t rules) { return rules >= 9; }
-// A stop yields to an exit in a closed market, if the broker queues that exit for the open.
+// In a closed market, a protective stop is cancelled for an exit that the broker queues for the open.
 constexpr bool queues_covered_exits(std::uint16_t rules) { return rules >= 9; }
-// A crossed stop distance is only noted. The node warns if the source then keeps the position.
+// A crossed stop distance raises only an info alert. The node warns if the source then keeps the position.
 constexpr bool notes_crossed_stop_distance(std::uint16_t rules) { return rules >= 9; }
 // The netting books' times follow a clock that is set back.
 constexpr bool sets_back_netting_times(std::uint16_t rules) { return rules >= 9; }
 // A cancel may take half a minute before it raises an alert, instead of seven seconds.
 constexpr bool tolerates_slow_cancels(std::uint16_t rules) { return rules >= 9; }
-// After a start, entries do not wait for the end of a break with which the account traded before.
+// After a restart, a reconciliation break with which the account already traded does not block entries.
 constexpr bool trades_with_known_breaks(std::uint16_t rules) { return rules >= 9; }
 // A stop ratio that is out of range denies only the entry: a flat signal ignores it, and a reversal still exits.
 constexpr bool exits_despite_bad_ratio(std::uint16_t rules) { return rules >= 9; }
-// A warning reports that the broker takes no more stops in a product in which one has rested.
+// A warning is raised if the broker no longer accepts stop orders in a product in which it accepted one before.
 constexpr bool warns_of_lost_stop(std::uint16_t rules) { return rules >= 9; }
-// Every deposit and payout is pending until there is evidence, and a doubt about cash holds back only its amount.
+// Every deposit and payout is pending until the balance or an operator confirms it. Unexplained cash holds back only its own
+// amount from payouts.
 constexpr bool lists_pending_transfers(std::uint16_t rules) { return rules >= 9; }
 // A deposit that may have been credited already is denied, unless it is marked as another payment.
 constexpr bool denies_duplicate_deposits(std::uint16_t rules) { return rules >= 9; }
-// A reserve covers only the days that the broker can still post.
+// A payout's reserve for accrued costs covers only the days that the broker can still charge.
 constexpr bool reserves_recent_days(std::uint16_t rules) { return rules >= 9; }
-// The account pays a closed investor's later money by itself, and a small balance raises no alarm.
+// Money that arrives for a closed investor is paid out automatically, and a small balance raises no warning.
 constexpr bool pays_leavers(std::uint16_t rules) { return rules >= 9; }
 // A withdrawal's sales wait for a closed market to open.
 constexpr bool sells_at_next_open(std::uint16_t rules) { return rules >= 9; }
@@ -301,7 +304,7 @@ constexpr bool assigns_transfer_fees(std::uint16_t rules) { return rules >= 9; }
 constexpr bool doubts_shares_after_late_fill(std::uint16_t rules) { return rules >= 9; }
 // The treasury accepts plans and rebalances.
 constexpr bool offers_plans(std::uint16_t rules) { return rules >= 9; }
-// A position is no dust if only the sale of a part of it is below the broker's minimum.
+// A position does not count as dust merely because a partial sale is below the broker's minimum.
 constexpr bool survives_small_reductions(std::uint16_t rules) { return rules >= 9; }
 // A fee that is paid while a day waits for its marks does not change that day's interest.
 constexpr bool dates_fee_payments(std::uint16_t rules) { return rules >= 9; }

@@ -1,6 +1,6 @@
-// How ledger rows change a Stake. The subscription and its investor's mirror of it both fold with these functions.
+// Updates to a Stake (a subscription's cash and position). Both the subscription and its investor's copy are updated with them.
 //
-// A function that returns Money returns the amount that goes to the investor's buffer. Foreign cash has no buffer.
+// A function that returns Money returns the amount that goes to the investor's rounding buffer. Foreign cash has no buffer.
 #pragma once
 
 #include "actors/capital.hpp"
@@ -9,7 +9,7 @@
 
 namespace tally {
 
-// `currency` is empty for the account's.
+// An empty `currency` means the account's currency.
 Money add_cash(Stake& stake, const std::string& currency, Money cash, Money residual = {});
 
 // Adds a quantity of a currency pair, which is foreign cash.
@@ -17,18 +17,18 @@ void add_pair_quantity(Stake& stake, Quantity quantity);
 
 Money add_cash_row(Stake& stake, const CashAttributed& event, const CashRow& row);
 
-// A rate of zero is unknown, and changes nothing.
+// Updates the exchange rate. A rate of zero means unknown, and is ignored.
 void see_rate(Stake& stake, Price rate);
 inline Price rate_or_zero(const std::optional<ExchangeRate>& rate) { return rate ? rate->price : Price{}; }
 
-// `currency` is that of the stake's foreign cash. It never changes once it is set, because late dividends may still arrive in it.
-// Returns whether the product is quoted in that currency.
+// Applies a product's terms, and returns whether the product is quoted in `currency`, the currency of the stake's foreign cash.
+// `currency` never changes once it is set, because late dividends may still arrive in it.
 bool apply_terms(Stake& stake, std::string& currency, const ProductTermsApplied& terms);
 
-// For a subscription that moves to another contract. Its receivables, payables and foreign cash stay.
+// Clears the terms when a subscription rolls to another contract. Its receivables, payables and foreign cash are kept.
 void forget_terms(Stake& stake);
 
-// The same amount as a quantity of a currency pair, rounded towards zero, and the reverse.
+// Conversions between a cash amount and a quantity of a currency pair. pair_quantity() rounds towards zero.
 Quantity pair_quantity(Money amount);
 inline Money pair_amount(Quantity quantity) { return notional(Price::whole(1), quantity); }
 

@@ -1,4 +1,4 @@
-// The arithmetic of a protective stop's level, and the codes that the entities share.
+// The arithmetic of a protective stop's price level.
 #pragma once
 
 #include "messages/accounting.hpp"
@@ -6,7 +6,7 @@
 
 namespace tally {
 
-// Sets the level: `mark`, moved against the position by the multiple of the ratio.
+// Sets the level at a distance of |mark| x ratio x multiple from `mark`, on the losing side of the position.
 void set_stop_level(StopTerms& terms, Price mark, Time mark_at);
 
 // Adjusts the level for a split, a spin-off or the reversal of either.
@@ -15,7 +15,7 @@ void convert_stop_level(StopTerms& terms, const PositionsConverted& converted);
 // The level in the next contract, at the same relative distance.
 Price rolled_stop_level(Price level, Price old_mark, Price new_mark);
 
-// Rounds away from the position, so that the same prices trigger it.
+// Rounds down for a long position and up for a short, so that the same prices trigger the stop.
 Price stop_level_in_ticks(Price level, Direction direction, Price tick);
 
 inline bool reaches_stop_level(Price price, Price level, Direction direction) {
