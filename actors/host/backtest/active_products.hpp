@@ -4,8 +4,8 @@
 // other way into a position, and both inputs carry the product's newest price. No decision therefore reads an idle product's
 // price, and deadlines and facts need not record it. A live account has other ways, such as a late fill or a drift.
 //
-// Products that value or deliver others are always active: those in foreign currencies with their rates and pairs, contracts with
-// their underlyings, and those that a fact has named as its delivery.
+// Products that are needed for valuation or delivery are always active: products in foreign currencies with their exchange rates
+// and currency pairs, contracts with their underlyings, and products that a corporate action delivers.
 #pragma once
 
 #include <unordered_map>
@@ -17,9 +17,9 @@ namespace tally::backtest {
 
 class ActiveProducts {
  public:
-  // Takes each event of the account.
+  // Call this for every event of the account.
   void take(const Event& event);
-  // Call it before the prices for `input` are captured. Returns whether those of the active products are enough for it.
+  // Call this before capturing the prices for `input`. Returns whether the input needs only the prices of the active products.
   bool prepare(const Message& input, DeterministicHost& account);
   // The product stays active until prepare() finds it idle.
   void activate(ProductId product) { raise(product, Activity::active); }

@@ -1,4 +1,4 @@
-// The newest bar of each series of a run, for those to whom it was not shown.
+// The newest bar of each series in a backtest, for components that do not receive every bar.
 #pragma once
 
 #include <vector>
@@ -8,8 +8,8 @@
 namespace tally::backtest {
 
 struct NewestBars {
-  std::vector<BarObserved> bars;    // by series; closed_at ns 0: there was none so far
-  std::uint64_t changes = 0;        // another number where one of them is another
+  std::vector<BarObserved> bars;    // by series. `closed_at` is zero until the first bar
+  std::uint64_t changes = 0;        // a version number that changes whenever a bar does
   std::vector<BarQuoted> quotes{};  // by series; empty until a series has had bids and asks
 
   explicit NewestBars(std::size_t series) : bars(series) {}

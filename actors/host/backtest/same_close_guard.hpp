@@ -1,7 +1,7 @@
-// The guard between an account and a simulated venue with the fill model same_close.
+// Keeps a simulated venue with the fill model same_close from filling a post-split order at a pre-split price.
 //
-// A split takes effect at the instant at which a bar closes. An order that follows it at this instant is in new shares, and must
-// not trade at that close. The venue knows no splits, so the order reaches it one nanosecond later.
+// A stock split takes effect at the instant at which a bar closes. An order sent after the split at the same instant is in new
+// shares, and must not trade at that close. The venue does not model splits, so the order is delayed by one nanosecond.
 #pragma once
 
 #include <map>

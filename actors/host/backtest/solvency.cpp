@@ -132,7 +132,8 @@ bool Solvency::covered_at(Time at, const LastBar& last_bar) const {
   return covered(last_bar, [&](const Held&, const BarObserved& bar) { return price_at(bar, at); });
 }
 
-// Equity is linear between the corners of the paths, so the corners show whether it gets too low, and bisection finds when.
+// Equity is linear between the corners of the intrabar price paths. So checking the corners detects a breach, and bisection finds
+// its time.
 std::optional<Time> Solvency::lost_within(Time now, const LastBar& last_bar) const try {
   const auto worst_price = [this](const Held& held, const BarObserved& bar) {
     if (held.split && bar.closed_at <= held.split->effective_at) return price_at(bar, bar.closed_at);

@@ -1,10 +1,10 @@
-// Whether an account that trades at a simulated venue can still pay for what it holds. Its provider would look at every price;
-// here only those are looked at that could change the answer (host/shard/price_watches.hpp).
+// The margin check for an account at a simulated venue. A real broker would check every price. This class checks only prices that
+// could change the result (host/shard/price_watches.hpp).
 //
-// Laws
-//  - It is lost at the first prices at which its equity is below zero, or below the share of its positions' worth that is wanted.
-//  - Within a bar, all prices follow the assumed path through their highs and lows (simulated_exchange/bar_path.hpp).
-//  - Deposits, trades and facts such as dividends and splits are folded from the account's own entries.
+// Invariants
+// - The account is insolvent ("lost") at the first prices at which its equity is below zero or below the maintenance margin.
+// - Within a bar, all prices follow the assumed path through their highs and lows (simulated_exchange/bar_path.hpp).
+// - Deposits, trades and corporate actions are taken from the account's own journal entries.
 #pragma once
 
 #include <boost/container/flat_map.hpp>
@@ -16,25 +16,25 @@ namespace tally::backtest {
 
 class Solvency {
  public:
-  // `share`: of the worth of all positions, long and short added up, that equity must not fall below.
+  // `share` is the maintenance margin, as a fraction of gross exposure (longs plus shorts).
   Solvency(Ratio share, PriceWatches::Newest newest) : share_(share), newest_(newest), watches_(std::move(newest)) {}
 
-  // What the account appended.
+  // Call this for every event that the account records.
   void hear(const Event& event);
-  // As of what was heard.
+  // The price watches, updated for all events received so far.
   PriceWatches& watches() {
     if (changed_) set_watch();
     return watches_;
   }
-  // True once where prices, or a trade, took it beyond what it can pay for.
+  // Returns true once when a price or a trade has made the account insolvent.
   bool lost();
 
   using LastBar = std::function<const BarObserved*(ProductId)>;
-  // The first time within the bars that close at `now` at which equity is too low; none if it never is. Call it after the fills
-  // in these bars.
+  // Returns the first time at which equity is too low within the bars that close at `now`, if any. Call this after the fills in
+  // these bars.
   std::optional<Time> lost_within(Time now, const LastBar& last_bar) const;
-  // The price at which the position in the bar's product is valued at that time. A position is not exposed to the part of the
-  // bar that lies before its last fill.
+  // The price at which the position in the bar's product is valued at time `at`. A position is not exposed to the part of the bar
+  // before its last fill.
   Price price_at(const BarObserved& bar, Time at) const;
   bool liquidated() const { return liquidated_; }
   Time last_fill() const { return last_fill_; }
@@ -45,8 +45,8 @@ class Solvency {
     Multiplier multiplier;
     Time filled_at{INT64_MIN};
     Price fill_price{};
-    std::string currency{};  // empty: the account's
-    Money foreign_cash{};    // of the product's trades and facts
+    std::string currency{};  // empty for the account's currency
+    Money foreign_cash{};    // cash in `currency` from the product's trades and corporate actions
     std::optional<RecentSplit> split{};
   };
 
@@ -66,7 +66,7 @@ class Solvency {
   Money cash_;
   boost::container::flat_map<ProductId, Held> held_;
   bool changed_ = false;
-  bool liquidated_ = false;  // the account's books still have the positions, so its facts no longer apply
+  bool liquidated_ = false;  // later corporate actions are ignored, although the account's books still show the positions
   PriceWatches::Newest newest_;
   PriceWatches watches_;
   Time last_fill_{INT64_MIN};

@@ -1,4 +1,4 @@
-// The switch from the entities to the fast path, and back.
+// The part of AccountPair that switches between the full engine (the entities) and the backtest fast path (`way_`).
 #include <stdexcept>
 
 #include "actors/host/backtest/account_pair.hpp"
@@ -9,14 +9,14 @@
 namespace tally::backtest {
 namespace {
 
-constexpr std::size_t worth_it = 64;  // inputs: who goes back earlier tries again later
-constexpr std::uint32_t patience_max = 1 << 12;
+constexpr std::size_t worthwhile_inputs_min = 64;         // if the fast path ends after fewer inputs, the back-off doubles
+constexpr std::uint32_t fast_path_backoff_max = 1 << 12;  // in signals
 
 }  // namespace
 
 void AccountPair::hear(const StrategyIntent& intent, std::size_t series) {
   const Time now = intent.anchor_closed_at;
-  if (!way_ && hooks_.fill && !active_ && now > Time{}) try_straight();  // its times are positive
+  if (!way_ && hooks_.fill && !active_ && now > Time{}) try_straight();  // the fast path needs times after 1970
   if (way_ && series < hooks_.products.size() && fast_path::covers(intent) && way_->signal(series, intent)) {
     if (!way_->tell(now, false, series)) by_entities(now);
     return;
@@ -24,7 +24,8 @@ void AccountPair::hear(const StrategyIntent& intent, std::size_t series) {
   submit(strategy::signal_of(intent), now, "strategy");
 }
 
-// It costs little, and nothing is gained where it ends soon.
+// Tries to start the fast path. Attempts back off exponentially, because a fast path that ends soon saves nothing. `patience_` is
+// the current back-off and `wait_` its remainder, both in signals.
 void AccountPair::try_straight() {
   if (wait_ > 0) return void(--wait_);
   if (auto account = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation)) {
@@ -33,7 +34,7 @@ void AccountPair::try_straight() {
     if (hooks_.keeper.row) way_->write(account_, venue_, hooks_.keeper);
   } else {
     wait_ = patience_;
-    patience_ = std::min(2 * patience_, patience_max);
+    patience_ = std::min(2 * patience_, fast_path_backoff_max);
   }
 }
 
@@ -42,28 +43,29 @@ fast_path::SkippedCounts AccountPair::untold() {
   return std::exchange(untold_, {});
 }
 
-// What it came to is what the entities make of the same inputs, or nothing of it is to be trusted.
+// Leaves the fast path by replaying its buffered inputs through the entities. Throws if they reach a different state, because
+// none of the fast path's results can then be trusted.
 void AccountPair::by_entities() {
   if (!way_) return;
-  const std::unique_ptr<const fast_path::FastPath> gone = std::move(way_);
-  const fast_path::FastPath& way = *gone;
+  const std::unique_ptr<const fast_path::FastPath> finished = std::move(way_);
+  const fast_path::FastPath& path = *finished;
   ++ways_;
-  untold_ += way.untold();
-  went_straight_ += way.inputs();
+  untold_ += path.untold();
+  went_straight_ += path.inputs();
   recalls_ = true;
   std::size_t found = 0, quoted = 0;
-  for (fast_path::BufferedInput taken : way.taken())
-    for (; taken.days > 0; --taken.days, taken.now = taken.now + ns_per_day) redo(way, taken, found, quoted);
+  for (fast_path::BufferedInput taken : path.taken())
+    for (; taken.days > 0; --taken.days, taken.now = taken.now + ns_per_day) redo(path, taken, found, quoted);
   recalls_ = false;
-  if (!way.account().waits_for_bars()) {
+  if (!path.account().waits_for_bars()) {
     const auto now = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
-    if (!now || !now->same_as(way.account()))
+    if (!now || !now->same_as(path.account()))
       throw std::logic_error(
           "the backtest's fast path and the full engine gave different results. This is a bug in Tallystick. Please report it, "
           "and use --no-fast-path meanwhile");
   }
   if (!holds_prices_) account_.watches_were_asked();  // the fast path has not checked closes that are still held back
-  patience_ = way.inputs() < worth_it ? std::min(2 * patience_, patience_max) : 1;
+  patience_ = path.inputs() < worthwhile_inputs_min ? std::min(2 * patience_, fast_path_backoff_max) : 1;
   wait_ = patience_;
 }
 
@@ -74,7 +76,7 @@ void AccountPair::by_entities(Time now) {
   deliver(now);
 }
 
-void AccountPair::redo(const fast_path::FastPath& way, const fast_path::BufferedInput& taken, std::size_t& found,
+void AccountPair::redo(const fast_path::FastPath& path, const fast_path::BufferedInput& taken, std::size_t& found,
                        std::size_t& quoted) {
   using What = fast_path::BufferedInput::What;
   const auto take = [&](std::span<const BarObserved> bars, Message input, const char* producer) {
@@ -88,18 +90,18 @@ void AccountPair::redo(const fast_path::FastPath& way, const fast_path::Buffered
   };
   switch (taken.what) {
     case What::signal:
-      take({&taken.bar, 1}, strategy::signal_of(way.word_of(taken)), "strategy");
+      take({&taken.bar, 1}, strategy::signal_of(path.word_of(taken)), "strategy");
       break;
     case What::bar:
-      bar_to_venue(taken.bar, taken.quoted ? &way.quotes()[quoted++] : nullptr);
+      bar_to_venue(taken.bar, taken.quoted ? &path.quotes()[quoted++] : nullptr);
       break;
     case What::deadline: {
       std::vector<BarObserved> bars;
       for (const ProductId product : hooks_.products) {
-        const auto [price, at] = way.found()[found++];
+        const auto [price, at] = path.found()[found++];
         bars.push_back({product, price, price, price, price, {}, at, at});
       }
-      const Deadline deadline = way.deadline_of(taken.is_day, taken.now);
+      const Deadline deadline = path.deadline_of(taken.is_day, taken.now);
       take(bars, DeadlineReached{deadline.target, deadline.name, deadline.at}, "timer");
       break;
     }
@@ -107,7 +109,7 @@ void AccountPair::redo(const fast_path::FastPath& way, const fast_path::Buffered
       input_.clear();
       if (!taken.known) input_.emplace_back(mark_of(taken.bar));
       if (taken.whom.crossed != fast_path::Reached::nobody)
-        reached(EntityKind::subscription, way.account().places()[taken.place].subscription.symbol());
+        reached(EntityKind::subscription, path.account().places()[taken.place].subscription.symbol());
       if (taken.whom.peak) reached(EntityKind::risk_authority, account_name_);
       account_.submit(std::span(input_), taken.now, "prices");
       break;

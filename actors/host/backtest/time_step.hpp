@@ -1,7 +1,8 @@
-// The rules for the time between two closes, which a backtest (engine.hpp) and a node on a simulated venue share.
+// The rules for the time between two bar closes, shared by a backtest (engine.hpp) and a node on a simulated venue.
 //
-// A simulated venue normally learns of a bar at its close. While a same-open group has entries under way, the bar is opened
-// first. The venue then fills market orders as they arrive, and the account receives the opening prices and nothing later.
+// A simulated venue normally receives a bar at its close. A same-open group (a rotation whose entries fill at the same open as
+// its exits) needs it earlier. While such a group has pending entries, the bar is opened first. The venue then fills market
+// orders as they arrive, and the account sees only the opening prices.
 #pragma once
 
 #include <algorithm>
@@ -12,18 +13,20 @@
 
 namespace tally::backtest {
 
-// Such a timeout waits for the bar in which it falls. Otherwise it would end the order before it could trade at all.
+// Whether the deadline is the timeout of an entry order. It is deferred until the bar that contains it has been processed,
+// because it would otherwise end the order before it could trade.
 inline bool is_entry_timeout(const Deadline& deadline) {
   return deadline.target.kind == EntityKind::netting_book && deadline.name.starts_with("patience:");
 }
 
-// The time to open these bars, which close together. It is after their start, so that a split of that time comes first.
+// The time at which to open bars that close together. It is just after their start, so that a stock split at the start comes
+// first.
 inline std::optional<Time> opening_time(std::span<const BarObserved> bars, Time now) {
   for (const BarObserved& bar : bars) now = std::max(now, bar.opened_at + 1);
   return !bars.empty() && now < bars.front().closed_at ? std::optional(now) : std::nullopt;
 }
 
-// The bar as the account knows it at its opening.
+// The bar as the account sees it at the open, with every price equal to the opening price.
 inline BarObserved opening_price(const BarObserved& bar, Time now) {
   return {bar.product, bar.open, bar.open, bar.open, bar.open, {}, bar.opened_at, now};
 }

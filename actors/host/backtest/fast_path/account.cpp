@@ -14,21 +14,23 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-constexpr std::int64_t peak_parts = 1'000;  // of the highest equity: by so much it may be passed before a mark is recorded
+constexpr std::int64_t peak_parts = 1'000;  // equity may exceed its peak by 1/1,000 before a mark is recorded
 constexpr Ratio one = Ratio::whole(1);
 
 std::int64_t day_of(Time at) { return at.ns / ns_per_day; }
 
 Quantity signed_by(Side side, Quantity quantity) { return side == Side::buy ? quantity : -quantity; }
 
-// The most that the place can come to hold while `net` more is carried out, at the mark.
-Money exposed(const TradedProduct& place, Quantity net) {
+// The product's largest exposure, at the mark price, while an order for `net` executes.
+Money exposure_during(const TradedProduct& place, Quantity net) {
   return abs(notional(place.mark, std::max(abs(place.position), abs(place.position + net)), place.product.multiplier));
 }
-// What that is more than it holds.
-Money more_exposed(const TradedProduct& place, Quantity net) { return exposed(place, net) - abs(place.worth(place.mark)); }
+// The exposure that an order for `net` adds to the current position.
+Money added_exposure(const TradedProduct& place, Quantity net) {
+  return exposure_during(place, net) - abs(place.worth(place.mark));
+}
 
-// Within one unit of the last place. The exact conversion is a library call that takes ten times as long.
+// Converts to double with an error of at most one ULP. The exact conversion is a library call that takes ten times as long.
 double as_double(Int128 units) {
   const auto low = static_cast<std::int64_t>(units);
   if (low == units) return static_cast<double>(low);
@@ -36,7 +38,7 @@ double as_double(Int128 units) {
          static_cast<double>(static_cast<std::uint64_t>(low));
 }
 
-void measure(TradedProduct& place) {
+void update_price_factors(TradedProduct& place) {
   if (!place.holds()) return;
   place.reach = 1 / (as_double(abs(place.position).units()) * static_cast<double>(place.product.multiplier));
   if (place.guard) place.guard_price = std::abs(as_double(place.guard->units())) * place.reach;
@@ -44,8 +46,9 @@ void measure(TradedProduct& place) {
 
 bool is_pending(const TradedProduct& place) { return !place.holds() && place.order && place.order->opens != Quantity{}; }
 
-// The bound of a price, in its units, moved inwards by more than a double may be wrong: who is asked too early says so.
-Price within(double bound, int inwards) {
+// Converts a bound in price units to a Price, moved inwards by more than the floating-point error. A bound that is too tight is
+// safe, because it only triggers the exact check early.
+Price rounded_inwards(double bound, int inwards) {
   constexpr double margin = 1e-12, most = 9.2e18;
   const double moved = bound + inwards * (std::abs(bound) * margin + 1);
   return Price::from_units(static_cast<std::int64_t>(std::clamp(moved, -most, most)));
@@ -58,12 +61,12 @@ Account::Account(Rules rules, Risk risk, std::vector<TradedProduct> places)
   risk_.held = std::ranges::count_if(places_, &TradedProduct::holds);
   for (TradedProduct& place : places_) {
     risk_.marked.replace({}, place.worth(place.mark));
-    measure(place);
+    update_price_factors(place);
   }
   renew_bounds();
 }
 
-// ---- the risk authority's measures ----
+// ---- risk measures ----
 const Worth& Account::priced() const {
   if (priced_) return *priced_;
   Worth sum;
@@ -86,10 +89,10 @@ static Money daily_loss_floor(const Rules& rules, Money day_start) {
 void Account::renew_bounds() {
   risk_.drawdown_floor = risk_.peak - share_of(std::max(risk_.peak, Money{}), *rules_.limits.drawdown_max);
   risk_.most = risk_.peak + Money::from_units(risk_.peak.units() / peak_parts);
-  renew_least();
+  renew_equity_floor();
 }
 
-void Account::renew_least() {
+void Account::renew_equity_floor() {
   risk_.least = std::max(risk_.drawdown_floor, daily_loss_floor(rules_, risk_.day_start));
   if (mutated(Mutation::ignores_the_daily_loss)) risk_.least = risk_.drawdown_floor;
 }
@@ -104,10 +107,10 @@ void Account::raise_peak() {
 void Account::begin_day(Time at) {
   risk_.day = day_of(at);
   if (!mutated(Mutation::forgets_the_day)) risk_.day_start = equity();
-  renew_least();
+  renew_equity_floor();
 }
 
-// It is told the newest price.
+// Updates the risk authority's mark to the product's newest price.
 void Account::mark(TradedProduct& place) {
   const Time covered = place.price_at + -1;  // a close at midnight belongs to the day that it ends
   if (day_of(covered) > risk_.day) begin_day(covered);
@@ -116,33 +119,36 @@ void Account::mark(TradedProduct& place) {
   if (risk_.held == 0) raise_peak();
 }
 
-bool Account::carries(Money gross, Money equity) const {
-  const Money carrying = equity - risk_.idle;
-  if (carrying <= Money{}) return false;
+bool Account::within_leverage(Money gross, Money equity) const {
+  const Money allotted_equity = equity - risk_.idle;
+  if (allotted_equity <= Money{}) return false;
   const Ratio most = *rules_.limits.leverage_max;
-  const bool is_clearly_within = most >= one + one ? gross - carrying <= carrying : most >= one && gross <= carrying;
-  return is_clearly_within || gross <= share_of(carrying, most);
+  const bool is_clearly_within =
+      most >= one + one ? gross - allotted_equity <= allotted_equity : most >= one && gross <= allotted_equity;
+  return is_clearly_within || gross <= share_of(allotted_equity, most);
 }
 
-// Whether it has nothing to say of losses and sizes, by the marks that it knows.
+// Whether the loss, gross exposure and leverage limits hold at the risk authority's marks.
 bool Account::within_limits() const {
   const Money gross = risk_.marked.gross;
-  return equity() >= risk_.least && gross <= gross_max_at(rules_, equity()) && (risk_.held == 0 || carries(gross, equity()));
+  return equity() >= risk_.least && gross <= gross_max_at(rules_, equity()) &&
+         (risk_.held == 0 || within_leverage(gross, equity()));
 }
 
-bool Account::opens_somewhere() const { return std::ranges::any_of(places_, is_pending); }
+bool Account::has_pending_entry() const { return std::ranges::any_of(places_, is_pending); }
 
-// Whether it judges this place's input without being told of other prices (PriceWatches::complete).
-bool Account::knows_enough(std::size_t which) const {
+// Whether the risk authority can check an input for this product without new marks for the others (PriceWatches::complete).
+bool Account::has_fresh_marks(std::size_t which) const {
   if (risk_.held == 0 || (risk_.held == 1 && places_[which].holds())) return true;
   const TradedProduct& place = places_[which];
-  const Money believed = equity() - place.worth(place.mark) + place.worth(place.price);
-  const Money off = risk_.cash + priced().net - believed;
-  if (off == Money{}) return true;
-  return abs(off) <= risk_.most - risk_.peak && risk_.least <= believed && believed <= risk_.most && believed >= risk_.idle;
+  const Money marked_equity = equity() - place.worth(place.mark) + place.worth(place.price);
+  const Money mark_error = risk_.cash + priced().net - marked_equity;
+  if (mark_error == Money{}) return true;
+  return abs(mark_error) <= risk_.most - risk_.peak && risk_.least <= marked_equity && marked_equity <= risk_.most &&
+         marked_equity >= risk_.idle;
 }
 
-// The ladder of rules, of an opening of this place that nets to `net`. Its mark is known and new, and it has no order.
+// The pre-trade risk checks for an entry with the net quantity `net`. The product must have a current mark and no open order.
 bool Account::may_open(const TradedProduct& place, Quantity net) const {
   const RiskLimits& limits = rules_.limits;
   if (abs(net) > *limits.order_quantity_max) return false;
@@ -154,23 +160,23 @@ bool Account::may_open(const TradedProduct& place, Quantity net) const {
   if (risk_.orders > 0)
     for (const TradedProduct& other : places_) {
       if (!other.order) continue;
-      before += more_exposed(other, signed_by(other.order->side, other.order->quantity));
+      before += added_exposure(other, signed_by(other.order->side, other.order->quantity));
       open += limits.reserve_on_open && is_pending(other);
     }
-  const Money after = before + more_exposed(place, net);
-  if (after > before && (after > gross_max_at(rules_, equity()) || !carries(after, equity()))) return false;
+  const Money after = before + added_exposure(place, net);
+  if (after > before && (after > gross_max_at(rules_, equity()) || !within_leverage(after, equity()))) return false;
   if (!place.holds() && open >= *limits.open_positions_max) return false;
   return limits.allow_short || place.position + net > Quantity{};
 }
 
 // ---- inputs ----
-// Numbers are what they were where anything is not as usual, a number that does not fit included.
+// Runs `act` as a transaction. The state is rolled back if the fast path cannot handle the result, or if a number overflows.
 template <class Act>
 std::invoke_result_t<Act, TradedProduct&> Account::attempt(std::size_t which, Act act, bool prices_held) {
   const Standing before = places_[which];
   const Risk risk = risk_;
   try {
-    if (auto done = act(places_[which]); done && (prices_held || goes_on(which))) return done;
+    if (auto done = act(places_[which]); done && (prices_held || check_prices_after_input(which))) return done;
   } catch (const DecimalError&) {
   }
   static_cast<Standing&>(places_[which]) = before;
@@ -179,62 +185,62 @@ std::invoke_result_t<Act, TradedProduct&> Account::attempt(std::size_t which, Ac
   return {};
 }
 
-// After an input: whether prices lead to nothing unusual.
-bool Account::goes_on(std::size_t which) {
-  const auto whom = reached(false, which);
-  if (whom) by_input_ = *whom;
-  return whom.has_value();
+// Checks the price watches after an input, and returns whether the fast path can handle the result.
+bool Account::check_prices_after_input(std::size_t which) {
+  const auto recipients = reached(false, which);
+  if (recipients) by_input_ = *recipients;
+  return recipients.has_value();
 }
 
-// What the subscription wants.
-std::optional<SizedIntent> Account::wish(const TradedProduct& place, Direction direction,
-                                         const std::optional<Ratio>& stop) const {
-  SizedIntent wished;
-  wished.closes = -place.position;
-  wished.capital = place.cash + place.worth(place.price);
-  if (direction.value == 0) return wished;
-  if (!place.terms.active || (place.terms.stop_required && !stop) || wished.capital <= Money{}) return std::nullopt;
+// Sizes the subscription's trade for a signal. Returns nullopt if the entities must handle the signal.
+std::optional<SizedIntent> Account::size_intent(const TradedProduct& place, Direction direction,
+                                                const std::optional<Ratio>& stop) const {
+  SizedIntent sized;
+  sized.closes = -place.position;
+  sized.capital = place.cash + place.worth(place.price);
+  if (direction.value == 0) return sized;
+  if (!place.terms.active || (place.terms.stop_required && !stop) || sized.capital <= Money{}) return std::nullopt;
   if (stop && (*stop <= Ratio{} || *stop > one)) return std::nullopt;
   const Quantity size =
-      size_of({wished.capital, stop.value_or(one), place.price, place.product.lot, place.product.multiplier}, place.terms);
-  wished.below_lot = size == Quantity{};
-  wished.opens = direction.value > 0 ? size : -size;
-  return wished;
+      size_of({sized.capital, stop.value_or(one), place.price, place.product.lot, place.product.multiplier}, place.terms);
+  sized.below_lot = size == Quantity{};
+  sized.opens = direction.value > 0 ? size : -size;
+  return sized;
 }
 
 std::optional<SizedIntent> Account::signal(std::size_t which, Direction direction, const std::optional<Ratio>& stop, Time now) {
   return attempt(which, [&](TradedProduct& place) -> std::optional<SizedIntent> {
     if (place.subscription.empty() || place.order || place.price_at != now || place.price <= Price{}) return std::nullopt;
-    if ((place.holds() && direction.value == sign(place.position)) || !knows_enough(which)) return std::nullopt;
-    std::optional<SizedIntent> wished = wish(place, direction, stop);
-    if (!wished) return std::nullopt;
+    if ((place.holds() && direction.value == sign(place.position)) || !has_fresh_marks(which)) return std::nullopt;
+    std::optional<SizedIntent> sized = size_intent(place, direction, stop);
+    if (!sized) return std::nullopt;
     mark(place);
-    if (wished->trades() && day_of(now) > risk_.day) begin_day(now);
+    if (sized->trades() && day_of(now) > risk_.day) begin_day(now);
     if (!within_limits()) return std::nullopt;
     place.heard = place.price;
-    if (!wished->exists()) return wished;
+    if (!sized->exists()) return sized;
     ++place.intents;
-    if (!wished->trades()) {
+    if (!sized->trades()) {
       ++place.returns;
-      return wished;
+      return sized;
     }
-    raise_peak();  // with the batch
-    const Quantity net = wished->closes + wished->opens;
-    const bool opens = wished->opens != Quantity{};
+    raise_peak();  // the risk authority updates the peak when it checks a batch
+    const Quantity net = sized->closes + sized->opens;
+    const bool opens = sized->opens != Quantity{};
     if (opens) {
       if (!may_open(place, net)) return std::nullopt;
-      wished->expires_at = now + rules_.limits.reservation_ttl_ms * ns_per_ms;
-      wished->sets_sweep = risk_.sweep_at == Time{} || wished->expires_at < risk_.sweep_at;
-      wished->sets_day = risk_.day_at == Time{};
-      if (wished->sets_sweep) risk_.sweep_at = wished->expires_at;
-      if (wished->sets_day) risk_.day_at = Time{(day_of(now) + 1) * ns_per_day};
+      sized->expires_at = now + rules_.limits.reservation_ttl_ms * ns_per_ms;
+      sized->sets_sweep = risk_.sweep_at == Time{} || sized->expires_at < risk_.sweep_at;
+      sized->sets_day = risk_.day_at == Time{};
+      if (sized->sets_sweep) risk_.sweep_at = sized->expires_at;
+      if (sized->sets_day) risk_.day_at = Time{(day_of(now) + 1) * ns_per_day};
     }
     ++place.batches;
     ++risk_.orders;
-    place.order = Order{net > Quantity{} ? Side::buy : Side::sell, abs(net), wished->opens, std::nullopt,
+    place.order = Order{net > Quantity{} ? Side::buy : Side::sell, abs(net), sized->opens, std::nullopt,
                         now + rules_.venue.latency_ms * ns_per_ms};
     if (opens) place.order->stop = stop.value_or(one);
-    return wished;
+    return sized;
   });
 }
 
@@ -244,9 +250,9 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, 
     const VenueConfigured& venue = rules_.venue;
     const Quantity fills = matching::fillable(venue, place.product, order.quantity, bar.volume, Quantity{});
     if (fills != order.quantity && !mutated(Mutation::ignores_the_volume)) return std::nullopt;
-    asked_.side = order.side;
+    command_.side = order.side;
     const auto met = matching::side_of_market(order.side, venue, place.product, bar, quotes);
-    const auto quote = matching::quote(met.settings, nullptr, place.product, asked_, order.arrives_at, met.bar, order.quantity,
+    const auto quote = matching::quote(met.settings, nullptr, place.product, command_, order.arrives_at, met.bar, order.quantity,
                                        matching::within_bars(newest_rules));
     if (!quote || quote->maker) return std::nullopt;
 
@@ -273,7 +279,7 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, 
       const Money cost = place.worth(done.price);
       place.guard = cost - scaled(abs(cost), *order.stop, one, Rounding::up);
     }
-    measure(place);
+    update_price_factors(place);
     place.order.reset();
     --risk_.orders;
     place.heard = done.price;
@@ -287,10 +293,10 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, 
 }
 
 // ---- deadlines ----
-// All marks come with it. A sweep finds no approval without its order.
+// A deadline updates all marks. The sweep for expired approvals has nothing to do, because every approval already has its order.
 [[gnu::flatten]] std::optional<bool> Account::deadline(bool prices_held) {
-  before_.resize(places_.size());
-  std::ranges::transform(places_, before_.begin(), &TradedProduct::mark);
+  saved_marks_.resize(places_.size());
+  std::ranges::transform(places_, saved_marks_.begin(), &TradedProduct::mark);
   const Risk risk = risk_;
   try {
     const bool day = next_is_day();
@@ -298,20 +304,20 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, 
     for (TradedProduct& place : places_)
       if (place.price_at != Time{}) mark(place);
     (day ? risk_.day_at : risk_.sweep_at) = {};
-    const bool next = day && (risk_.held > 0 || opens_somewhere());
-    const bool ends_within_limits = within_limits();  // a new day would hide the last one's loss
+    const bool next = day && (risk_.held > 0 || has_pending_entry());
+    const bool ends_within_limits = within_limits();  // checked first, because a new day resets the daily loss
     if (day) {
       begin_day(at);
       raise_peak();
       if (next) risk_.day_at = Time{(day_of(at) + 1) * ns_per_day};
     }
-    if (ends_within_limits && equity() >= risk_.least && (prices_held || goes_on(Reached::nobody))) {
+    if (ends_within_limits && equity() >= risk_.least && (prices_held || check_prices_after_input(Reached::nobody))) {
       if (day) renew_quiet();
       return next;
     }
   } catch (const DecimalError&) {
   }
-  for (std::size_t i = 0; i < places_.size(); ++i) places_[i].mark = before_[i];
+  for (std::size_t i = 0; i < places_.size(); ++i) places_[i].mark = saved_marks_[i];
   risk_ = risk;
   return std::nullopt;
 }
@@ -356,10 +362,10 @@ std::size_t Account::pass_quiet_days(std::span<const BarObserved> bars, Time bef
     const Money value = place.worth(place.price);
     if (place.cash + value <= Money{}) return std::nullopt;  // its investor may have a shortfall
     if (!place.guard || value > *place.guard) continue;
-    if (reached.crossed != Reached::nobody || !knows_enough(i)) return std::nullopt;
+    if (reached.crossed != Reached::nobody || !has_fresh_marks(i)) return std::nullopt;
     reached.crossed = i;
   }
-  if (equity < risk_.least || equity <= Money{} || gross > gross_max_at(rules_, equity) || !carries(gross, equity))
+  if (equity < risk_.least || equity <= Money{} || gross > gross_max_at(rules_, equity) || !within_leverage(gross, equity))
     return std::nullopt;
   if (rules_.liquidation && *rules_.liquidation > Ratio{} && share_of(gross, *rules_.liquidation) >= equity) return std::nullopt;
   reached.peak = equity > risk_.most;
@@ -367,45 +373,47 @@ std::size_t Account::pass_quiet_days(std::span<const BarObserved> bars, Time bef
   return reached.peak && !alone ? std::nullopt : std::optional(reached);
 }
 
-std::size_t Account::place_of(const Reached& whom) const {
-  if (whom.crossed != Reached::nobody) return whom.crossed;
+std::size_t Account::place_of(const Reached& recipients) const {
+  if (recipients.crossed != Reached::nobody) return recipients.crossed;
   return static_cast<std::size_t>(std::ranges::find_if(places_, &TradedProduct::holds) - places_.begin());
 }
 
-bool Account::knows_price(const Reached& whom) const {
-  const TradedProduct& place = places_[place_of(whom)];
-  return (whom.crossed == Reached::nobody ? place.mark : place.heard) == place.price;
+bool Account::knows_price(const Reached& recipients) const {
+  const TradedProduct& place = places_[place_of(recipients)];
+  return (recipients.crossed == Reached::nobody ? place.mark : place.heard) == place.price;
 }
 
-bool Account::tell(const Reached& whom) {
-  const std::optional<bool> told = attempt(place_of(whom), [&](TradedProduct& place) -> std::optional<bool> {
+bool Account::tell(const Reached& recipients) {
+  const std::optional<bool> delivered = attempt(place_of(recipients), [&](TradedProduct& place) -> std::optional<bool> {
     mark(place);
     if (!within_limits()) return std::nullopt;
-    if (whom.crossed != Reached::nobody && !mutated(Mutation::warns_again)) place.guard.reset();
-    if (whom.crossed != Reached::nobody) place.heard = place.price;
-    if (whom.peak) raise_peak();
+    if (recipients.crossed != Reached::nobody && !mutated(Mutation::warns_again)) place.guard.reset();
+    if (recipients.crossed != Reached::nobody) place.heard = place.price;
+    if (recipients.peak) raise_peak();
     return true;
   });
-  if (told) renew_quiet();
-  return told.has_value();
+  if (delivered) renew_quiet();
+  return delivered.has_value();
 }
 
-// Each place may move by its part of what all may. Where that cannot be computed every price is looked at.
+// Computes the quiet price bounds by giving each position an equal share of the account's headroom. On overflow the bounds are
+// empty, so every price is checked.
 void Account::compute_quiet() const {
   quiet_as_of_ = changes_;
   if (risk_.held == 0) return;
   try {
-    share_room();
+    divide_headroom();
   } catch (const DecimalError&) {
     for (const TradedProduct& place : places_)
       place.quiet = place.solvent = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
   }
 }
 
-void Account::share_room() const {
+void Account::divide_headroom() const {
   const Money equity = risk_.cash + priced().net, gross = priced().gross;
-  const auto room_below = [&](Ratio leverage, Money carrying) {
-    return (share_of(std::max(carrying, Money{}), leverage).units() - gross.units()) / (leverage.units() / one.units() + 2);
+  const auto room_below = [&](Ratio leverage, Money allotted_equity) {
+    return (share_of(std::max(allotted_equity, Money{}), leverage).units() - gross.units()) /
+           (leverage.units() / one.units() + 2);
   };
   Int128 either = room_below(*rules_.limits.leverage_max, equity - risk_.idle);
   if (const auto& amount = rules_.limits.gross_notional_max) either = std::min(either, (*amount - gross).units());
@@ -430,8 +438,9 @@ void Account::share_room() const {
       from = std::max(from, ruin);
     else
       to = std::min(to, ruin);
-    place.quiet = {within(from, 1), within(to, -1)};
-    if (rules_.liquidation) place.solvent = {within(price - swings * place.reach, 1), within(price + swings * place.reach, -1)};
+    place.quiet = {rounded_inwards(from, 1), rounded_inwards(to, -1)};
+    if (rules_.liquidation)
+      place.solvent = {rounded_inwards(price - swings * place.reach, 1), rounded_inwards(price + swings * place.reach, -1)};
   }
 }
 

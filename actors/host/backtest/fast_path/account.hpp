@@ -1,14 +1,17 @@
-// The fast path's model of an account: plain numbers, and the entities' decisions for the most common cascade.
+// The backtest fast path's model of an account. It reproduces with plain arithmetic what the full engine's entities (actors)
+// decide in the most common case.
 //
-// In that cascade one subscription follows one source in a product. Its signal is sized, nets with nothing, is approved and
-// becomes one market order, which the next bar fills completely. Deadlines have nothing to do. Prices can only cross a stop
-// distance or set a new equity peak. The only refusal is that of an entry of less than one lot.
+// In that case, each product has one subscription that follows one source. A signal is sized, needs no netting, passes the risk
+// checks and becomes one market order, which the next bar fills completely. Deadlines cause no trades. Prices can only cross a
+// stop distance or set a new equity peak. An entry is refused only if it is less than one lot.
+//
+// A "place" is one traded product, or its index in Account::places().
 //
 // Invariants
-//  - An input is evaluated before anything is emitted. If it could lead to anything else, it is refused and the account is
-//    unchanged. The entities then take over.
-//  - The result equals the entities' result to the last unit. tests/actors/fast_path compares the two.
-//  - Sizing, matching, fees and shares of limits call the entities' own functions. coverage.hpp lists the repeated risk rules.
+// - An input is evaluated before anything is emitted. If it could lead to any other case, it is refused and the account is
+//   unchanged. The entities then take over.
+// - The result equals the entities' result to the last unit. tests/actors/fast_path compares the two.
+// - Sizing, matching, fees and relative limits use the entities' own functions. coverage.hpp lists the duplicated risk rules.
 #pragma once
 
 #include <optional>
@@ -24,39 +27,39 @@ namespace tally::backtest::fast_path {
 struct Order {
   Side side = Side::buy;
   Quantity quantity;          // > 0
-  Quantity opens;             // signed: what of it opens
-  std::optional<Ratio> stop;  // of what it opens
+  Quantity opens;             // the signed part of the order that opens a position
+  std::optional<Ratio> stop;  // the stop ratio of the new position
   Time arrives_at;
 };
 
 // The mutable part of a TradedProduct.
 struct Standing {
-  Money cash;  // the subscription's, with its share of the buffer
+  Money cash;  // the subscription's cash, including its rounding buffer
   Quantity position;
-  std::optional<Money> guard;  // what the position is worth where its stop is crossed; none: no stop, or it was said
-  std::uint64_t intents = 0;   // so far
+  std::optional<Money> guard;  // market value at the stop distance. Unset without a stop, or after the alert
+  std::uint64_t intents = 0;   // number of intents created
   std::uint64_t batches = 0;
-  std::optional<Order> order;  // that works
+  std::optional<Order> order;  // the open order
 
-  Price mark;                         // the newest that the risk authority knows
-  Price price;                        // the newest of all
-  Time price_at;                      // ns 0: no bar so far
-  Price heard;                        // the newest that the subscription knows
-  mutable PriceWatches::Quiet quiet;  // within these nobody does
+  Price mark;                         // the last price delivered to the risk authority
+  Price price;                        // the close of the newest bar
+  Time price_at;                      // zero until the first bar
+  Price heard;                        // the last price delivered to the subscription
+  mutable PriceWatches::Quiet quiet;  // prices within these bounds trigger no price watch
 
-  double reach = 0;        // by how much its price moves for a unit of its worth, while it holds something
-  double guard_price = 0;  // where there is a guard; both follow from the rest, and serve `quiet` alone
+  double reach = 0;        // cached for the bounds: price change per unit of market value, if there is a position
+  double guard_price = 0;  // cached for the bounds: `guard` as a price, if it is set
 
   mutable PriceWatches::Quiet solvent{};  // highs and lows within these cause no liquidation
-  std::uint64_t returns = 0;              // intents that the book has returned
+  std::uint64_t returns = 0;              // number of intents that the netting book has returned unfilled
 
   bool holds() const { return position != Quantity{}; }
 };
 
-// A product with bars, and who trades it.
+// A product that has bars, and the subscription that trades it.
 struct TradedProduct : Standing {
   ProductDefined product;
-  SubscriptionId subscription;  // empty: nobody
+  SubscriptionId subscription;  // empty if the product has no subscription
   InvestorId investor;
   SignalSourceId source;
   SubscriptionTerms terms;
@@ -68,9 +71,9 @@ struct TradedProduct : Standing {
   }
 };
 
-// What positions are worth together.
+// The total market value of positions.
 struct Worth {
-  Money net, gross;  // shorts count against longs, and beside them
+  Money net, gross;  // net is longs minus shorts, and gross is longs plus shorts
 
   void replace(Money was, Money is) {
     net += is - was;
@@ -78,20 +81,20 @@ struct Worth {
   }
 };
 
-// What the risk authority knows of the whole account.
+// The risk authority's state for the whole account.
 struct Risk {
   Money cash;
-  Money idle;  // of the cash: given to no subscription
+  Money idle;  // the part of `cash` that is not allotted to a subscription
   Money peak;
   std::int64_t day = 0;
   Money day_start;
-  Time sweep_at, day_at;  // its deadlines; ns 0: not set
+  Time sweep_at, day_at;  // deadlines of the approval sweep and the next day's start, or zero if unset
 
-  // Follow from these and the limits: between them equity leads to nothing.
+  // Equity bounds, derived from the fields above and the limits. Between them, no loss limit is breached and no peak is recorded.
   Money least, most;
   Worth marked;
-  std::int64_t held = 0;    // places with a position
-  std::int64_t orders = 0;  // that work
+  std::int64_t held = 0;    // number of products with a position
+  std::int64_t orders = 0;  // number of open orders
   Money drawdown_floor{};   // the equity at which the drawdown limit is reached
 };
 
@@ -101,14 +104,14 @@ struct Rules {
   EquityLimits equity_limits{};
   std::uint64_t limits_version = 0;
   VenueConfigured venue;
-  std::optional<Ratio> liquidation;  // the share of its positions' worth that equity must keep
+  std::optional<Ratio> liquidation;  // maintenance margin, as a fraction of gross exposure
 };
 
 // The intent that a signal led to.
 struct SizedIntent {
   Quantity closes, opens;  // signed
   Money capital;
-  Time expires_at;  // of the approval; ns 0: never
+  Time expires_at;  // expiry of the risk approval, or zero if it never expires
   bool sets_sweep = false, sets_day = false;
   bool below_lot = false;  // its entry is refused, because it is less than one lot
 
@@ -121,10 +124,11 @@ struct Traded {
   Money fee, cash, residual;
   Time at;
 };
+// The price watches that the newest prices trigger.
 struct Reached {
   static constexpr std::size_t nobody = ~std::size_t{0};
-  std::size_t crossed = nobody;  // the place whose stop is
-  bool peak = false;             // equity is higher than ever
+  std::size_t crossed = nobody;  // index of the product whose stop distance is crossed
+  bool peak = false;             // equity has a new peak
   bool any() const { return crossed != nobody || peak; }
 };
 
@@ -137,7 +141,7 @@ class Account {
   const Rules& rules() const { return rules_; }
   bool waits_for_bars() const { return risk_.orders > 0; }
 
-  // The newest bar of a place: before each of the following.
+  // Records a product's newest bar. Call this before the input functions below.
   void see(std::size_t place, const BarObserved& bar) {
     places_[place].price = bar.close;
     places_[place].price_at = bar.closed_at;
@@ -147,27 +151,28 @@ class Account {
   std::optional<SizedIntent> signal(std::size_t place, Direction direction, const std::optional<Ratio>& stop, Time now);
   // The bar's close comes after the fill, so the caller checks it with reached().
   std::optional<Traded> trade(std::size_t place, const BarObserved& bar, const BarQuoted* quotes = nullptr);
-  // The next deadline (ns 0: there is none), and what comes of it: whether the next day is awaited.
+  // The time of the next deadline, or zero if none is set.
   Time next_deadline() const { return next_is_day() ? risk_.day_at : risk_.sweep_at; }
   bool next_is_day() const { return risk_.day_at != Time{} && (risk_.sweep_at == Time{} || risk_.day_at <= risk_.sweep_at); }
-  // With `prices_held`, the caller checks the newest prices later.
+  // Handles the next deadline, and returns whether a deadline for the following day was set. With `prices_held`, the caller
+  // checks the newest prices later.
   std::optional<bool> deadline(bool prices_held = false);
-  // Takes the leading daily bars that change only the mark and the day, with the day starts up to their closes. Returns their
-  // number. It takes none unless the account has one product, and holds it.
+  // Consumes the leading daily bars that change only the mark and the day, together with the day-start deadlines up to their
+  // closes. Returns the number of bars. It is zero unless the account has exactly one product and a position in it.
   std::size_t pass_quiet_days(std::span<const BarObserved> bars, Time before);
 
-  // Who is to be told of the newest prices; none: not the usual way. `all`: every subscription is asked; else only the one that
-  // `place` names, and the risk authority.
+  // Returns the watches that the newest prices trigger, or nullopt if the fast path cannot handle them. The risk authority's
+  // watch is always checked. With `all`, so is every subscription's. Otherwise only the subscription of `place` is checked.
   std::optional<Reached> reached(bool all, std::size_t place = Reached::nobody) const;
-  // The same right after an input that was taken: the answer for its place is known.
+  // The result of reached() that was computed for the last accepted input.
   const Reached& reached_by_input() const { return by_input_; }
-  // They are told of the price of that place; true: as usual.
-  std::size_t place_of(const Reached& whom) const;
-  bool knows_price(const Reached& whom) const;  // as it is now
-  bool tell(const Reached& whom);
+  // The product whose price must be delivered to the recipients.
+  std::size_t place_of(const Reached& recipients) const;
+  bool knows_price(const Reached& recipients) const;  // whether they already have the current price
+  bool tell(const Reached& recipients);               // delivers the price. False if the entities must take over
 
-  // While prices stay within these bounds nobody is to be told. The bounds are computed on demand, because a run
-  // on daily bars looks at almost every price anyway. Read them only after the newest prices have been checked.
+  // Prices within the quiet() bounds trigger no watch. The bounds are computed on demand, because a run on daily bars checks
+  // almost every price anyway. Read them only after the newest prices have been checked.
   bool awaits_prices() const { return risk_.held > 0; }
   PriceWatches::Quiet quiet(std::size_t place) const {
     if (!has_quiet()) compute_quiet();
@@ -181,35 +186,35 @@ class Account {
   bool has_quiet() const { return quiet_as_of_ == changes_; }
   void renew_quiet() { ++changes_; }
 
-  // Whether another one says the same of the account. Only where no order works.
+  // Whether both models hold the same state. Valid only if no order is open.
   bool same_as(const Account& other) const;
 
  private:
   template <class Act>
   std::invoke_result_t<Act, TradedProduct&> attempt(std::size_t place, Act act, bool prices_held = false);
-  bool goes_on(std::size_t place);
-  std::optional<SizedIntent> wish(const TradedProduct& place, Direction direction, const std::optional<Ratio>& stop) const;
+  bool check_prices_after_input(std::size_t place);
+  std::optional<SizedIntent> size_intent(const TradedProduct& place, Direction direction, const std::optional<Ratio>& stop) const;
   bool may_open(const TradedProduct& place, Quantity net) const;
-  bool knows_enough(std::size_t place) const;
-  bool carries(Money gross, Money equity) const;
+  bool has_fresh_marks(std::size_t place) const;
+  bool within_leverage(Money gross, Money equity) const;
   bool within_limits() const;
-  bool opens_somewhere() const;
+  bool has_pending_entry() const;
   void mark(TradedProduct& place);
   void begin_day(Time at);
   void raise_peak();
   void renew_bounds();
-  void renew_least();
+  void renew_equity_floor();
   void compute_quiet() const;
-  void share_room() const;
+  void divide_headroom() const;
   Money equity() const { return risk_.cash + risk_.marked.net; }
   const Worth& priced() const;
 
   Rules rules_;
   Risk risk_;
   std::vector<TradedProduct> places_;
-  OrderCommanded asked_;                 // an order as matching wants it
-  std::vector<Price> before_;            // marks, before a deadline
-  mutable std::optional<Worth> priced_;  // at the newest prices; none: not added up since they or a position changed
+  OrderCommanded command_;               // reused as the argument of matching::quote()
+  std::vector<Price> saved_marks_;       // for rolling back a deadline
+  mutable std::optional<Worth> priced_;  // cached value at the newest prices. Reset if a price or a position changes
   Reached by_input_;
   std::uint64_t changes_ = 0;
   mutable std::uint64_t quiet_as_of_ = 0;

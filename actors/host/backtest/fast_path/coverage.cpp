@@ -38,7 +38,7 @@ std::span<const Code> covered_rules() {
       // Ruled out because read() accepts only products in the account's currency.
       Code::RATE_MISSING,
       Code::RATE_STALE,
-      // Ruled out because only the entities take facts.
+      // Ruled out because only the entities handle corporate actions.
       Code::LIMITS_NOT_SPLIT,
       // Ruled out because the entities take over before any denial or rejection.
       Code::REJECT_RATE,

@@ -58,7 +58,7 @@ bool has_default_value(const T& value, const T& initial) {
   }
 }
 
-// Whether every field of `value` outside `Handled` has its default value. A name that is no field of T does not compile.
+// Whether every field of `value` outside `Handled` has its default value. A name that is not a field of T fails to compile.
 template <FieldNames Handled, class T>
 bool sets_only(const T& value) {
   constexpr std::size_t found = []<class... Members>(boost::mp11::mp_list<Members...>) {

@@ -8,17 +8,17 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-// Entries of one shard, one after another.
-class Log {
+// Builds consecutive journal entries of one shard. input() and step() start an entry, and record() adds an event to it.
+class CascadeLog {
  public:
-  Log(std::uint64_t offset, Time now) : offset_(offset), now_(now) {}
+  CascadeLog(std::uint64_t offset, Time now) : offset_(offset), now_(now) {}
 
-  Log& input(const char* producer) {
+  CascadeLog& input(const char* producer) {
     add().producer = producer;
     entries_.back().correlation = entries_.back().offset;
     return *this;
   }
-  Log& step() {
+  CascadeLog& step() {
     const Offset correlation = entries_.back().correlation;
     Entry& entry = add();
     entry.causation = entry.offset - 1;
@@ -26,12 +26,12 @@ class Log {
     return *this;
   }
   template <class M>
-  Log& say(M body) {
+  CascadeLog& record(M body) {
     entries_.back().events.push_back({EntityRef{}, 0, std::move(body)});
     return *this;
   }
   template <class M>
-  Log& say(EntityKind kind, Symbol key, std::uint64_t sequence, M body) {
+  CascadeLog& record(EntityKind kind, Symbol key, std::uint64_t sequence, M body) {
     entries_.back().events.push_back({EntityRef{kind, key}, sequence, std::move(body)});
     return *this;
   }
@@ -90,31 +90,31 @@ OrderCommanded EntryBuilder::command(const ClientOrderId& order, std::uint64_t b
   return command;
 }
 
-std::vector<Entry> EntryBuilder::of(const SignalValues& said, const Kind& kind) const {
+std::vector<Entry> EntryBuilder::of(const SignalValues& values, const Kind& kind) const {
   const ProductDefined& product = place_.product;
   const ProductId id = product.product;
   const Symbol account = rules_.account.symbol(), subscription = place_.subscription.symbol();
-  const BatchId batch{id, BatchKind::shared, said.batch};
-  const IntentId intent{place_.subscription, said.intent};
+  const BatchId batch{id, BatchKind::shared, values.batch};
+  const IntentId intent{place_.subscription, values.intent};
   const Direction direction{static_cast<std::int8_t>(kind.direction)};
   const bool flat = kind.direction == 0, opens = !flat && !kind.below_lot;
-  const std::optional<Ratio> stop = kind.has_stop ? std::optional(said.stop) : std::nullopt;
-  const IdempotencyKey key(key_ + std::to_string(said.now.ns));
+  const std::optional<Ratio> stop = kind.has_stop ? std::optional(values.stop) : std::nullopt;
+  const IdempotencyKey key(key_ + std::to_string(values.now.ns));
 
   MidPriceCaptured top;
   top.product = id;
   top.state = kind.two_sided ? BookState::two_sided : BookState::locked;
-  top.bid = said.bid;
-  top.ask = said.ask;
-  top.mid = said.mark;
+  top.bid = values.bid;
+  top.ask = values.ask;
+  top.mid = values.mark;
   top.source = price_source_;
-  top.book_hash = said.book_hash;
-  top.at = said.now;
-  Log log(said.offset, said.now);
+  top.book_hash = values.book_hash;
+  top.at = values.now;
+  CascadeLog log(values.offset, values.now);
   log.input("strategy")
-      .say(MarkCaptured{id, said.mark, price_source_, said.now, {}})
-      .say(std::move(top))
-      .say(SendSignal{key, place_.source, id, direction, stop});
+      .record(MarkCaptured{id, values.mark, price_source_, values.now, {}})
+      .record(std::move(top))
+      .record(SendSignal{key, place_.source, id, direction, stop});
 
   SignalReceived received;
   received.key = key;
@@ -122,143 +122,149 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& said, const Kind& kind) 
   received.product = id;
   received.direction = direction;
   received.stop_loss_ratio = stop;
-  received.received_at = received.mark_at = said.now;
-  received.mark = said.mark;
+  received.received_at = received.mark_at = values.now;
+  received.mark = values.mark;
   received.mark_source = price_source_;
   received.lot = product.lot;
   received.multiplier = product.multiplier;
   received.subscriptions = {place_.subscription};
-  log.step().say(EntityKind::signal, id.symbol(), said.of_signal + 1, std::move(received));
+  log.step().record(EntityKind::signal, id.symbol(), values.of_signal + 1, std::move(received));
 
-  IntentCreated wish;
-  wish.intent = intent;
-  wish.investor = place_.investor;
-  wish.source = place_.source;
-  wish.product = id;
-  wish.reason = flat ? IntentReason::forced_flat : IntentReason::signal;
-  wish.close = said.closes;
-  if (opens) wish.open = wish.target = said.opens;
-  wish.price = said.mark;
-  wish.price_source = price_source_;
-  wish.price_at = said.now;
-  wish.virtual_capital = said.capital;
-  if (opens) wish.stop_loss_ratio = stop.value_or(Ratio::whole(1));
-  wish.signal = key;
+  IntentCreated created;
+  created.intent = intent;
+  created.investor = place_.investor;
+  created.source = place_.source;
+  created.product = id;
+  created.reason = flat ? IntentReason::forced_flat : IntentReason::signal;
+  created.close = values.closes;
+  if (opens) created.open = created.target = values.opens;
+  created.price = values.mark;
+  created.price_source = price_source_;
+  created.price_at = values.now;
+  created.virtual_capital = values.capital;
+  if (opens) created.stop_loss_ratio = stop.value_or(Ratio::whole(1));
+  created.signal = key;
   log.step();
   if (flat)
-    log.say(EntityKind::subscription, subscription, said.of_subscription + 1,
-            SignalForcedFlatHandled{place_.subscription, key, said.position, kind.trades ? std::optional(intent) : std::nullopt});
+    log.record(
+        EntityKind::subscription, subscription, values.of_subscription + 1,
+        SignalForcedFlatHandled{place_.subscription, key, values.position, kind.trades ? std::optional(intent) : std::nullopt});
   if (flat && !kind.trades) return log.entries();
-  log.say(EntityKind::subscription, subscription, said.of_subscription + (flat ? 2 : 1), std::move(wish));
+  log.record(EntityKind::subscription, subscription, values.of_subscription + (flat ? 2 : 1), std::move(created));
   if (kind.below_lot)
-    log.say(EntityKind::subscription, subscription, said.of_subscription + 2, released_below_lot(place_, said.intent));
+    log.record(EntityKind::subscription, subscription, values.of_subscription + 2, released_below_lot(place_, values.intent));
   if (!kind.trades) {
-    IntentsReturned returned{{id, BatchKind::shared, 0}, rules::below_min_lot, "less than one lot", {{intent, {}}}, said.batch};
-    return log.step().say(EntityKind::netting_book, id.symbol(), said.of_book + 1, std::move(returned)).entries();
+    IntentsReturned returned{{id, BatchKind::shared, 0}, rules::below_min_lot, "less than one lot", {{intent, {}}}, values.batch};
+    return log.step().record(EntityKind::netting_book, id.symbol(), values.of_book + 1, std::move(returned)).entries();
   }
 
-  NettingBatchFormed formed{batch, said.now, said.mark, said.now, product.multiplier, {}};
-  formed.rows.push_back({intent, place_.investor, place_.source, said.closes, opens ? said.opens : Quantity{}});
-  log.step().say(EntityKind::netting_book, id.symbol(), said.of_book + 1, std::move(formed));
+  NettingBatchFormed formed{batch, values.now, values.mark, values.now, product.multiplier, {}};
+  formed.rows.push_back({intent, place_.investor, place_.source, values.closes, opens ? values.opens : Quantity{}});
+  log.step().record(EntityKind::netting_book, id.symbol(), values.of_book + 1, std::move(formed));
 
   const bool buys = kind.side == Side::buy;
   const Quantity none;
   RiskApproved approved{batch,
                         ApprovalScope::whole,
-                        buys ? said.ordered : none,
-                        buys ? none : said.ordered,
+                        buys ? values.ordered : none,
+                        buys ? none : values.ordered,
                         rules_.limits_version,
-                        opens ? said.expires_at : Time{}};
+                        opens ? values.expires_at : Time{}};
   approved.rules = newest_rules;
   const EntityRef risk{EntityKind::risk_authority, account};
-  log.step().say(risk.kind, risk.key, said.of_risk + 1, std::move(approved));
-  if (kind.sets_sweep) log.say(risk.kind, risk.key, said.of_risk + 2, DeadlineSet{risk, deadlines::sweep, said.expires_at});
+  log.step().record(risk.kind, risk.key, values.of_risk + 1, std::move(approved));
+  if (kind.sets_sweep)
+    log.record(risk.kind, risk.key, values.of_risk + 2, DeadlineSet{risk, deadlines::sweep, values.expires_at});
   if (kind.sets_day)
-    log.say(risk.kind, risk.key, said.of_risk + (kind.sets_sweep ? 3 : 2),
-            DeadlineSet{risk, deadlines::day_begin, said.next_day});
+    log.record(risk.kind, risk.key, values.of_risk + (kind.sets_sweep ? 3 : 2),
+               DeadlineSet{risk, deadlines::day_begin, values.next_day});
 
-  log.step().say(EntityKind::netting_book, id.symbol(), said.of_book + 2, NetOrderRequested{batch, kind.side, said.ordered});
-  log.step().say(EntityKind::broker_session, account, said.of_session + 1,
-                 command(said.order, said.batch, said.ordered, said.now, kind.side));
+  log.step().record(EntityKind::netting_book, id.symbol(), values.of_book + 2,
+                    NetOrderRequested{batch, kind.side, values.ordered});
+  log.step().record(EntityKind::broker_session, account, values.of_session + 1,
+                    command(values.order, values.batch, values.ordered, values.now, kind.side));
 
-  log.input("venue").say(acceptance(said.order, said.ordered, said.arrives_at, kind.side));
+  log.input("venue").record(acceptance(values.order, values.ordered, values.arrives_at, kind.side));
   log.step()
-      .say(EntityKind::broker_session, account, said.of_session + 2, OrderSubmitted{said.order, batch})
-      .say(EntityKind::broker_session, account, said.of_session + 3, OrderAccepted{said.order, batch, venue_order(said.order)});
-  log.input("venue").say(OrderSendReported{said.order, SendOutcome::sent, ""});
+      .record(EntityKind::broker_session, account, values.of_session + 2, OrderSubmitted{values.order, batch})
+      .record(EntityKind::broker_session, account, values.of_session + 3,
+              OrderAccepted{values.order, batch, venue_order(values.order)});
+  log.input("venue").record(OrderSendReported{values.order, SendOutcome::sent, ""});
   return log.entries();
 }
 
-std::vector<Entry> EntryBuilder::of(const OrderValues& said, const Kind& kind) const {
-  Log log(said.offset, said.now);
-  log.input("").say(command(said.order, said.batch, said.ordered, said.now, kind.side));
-  log.step().say(EntityKind::simulated_exchange, venue_, said.of_exchange + 1,
-                 acceptance(said.order, said.ordered, said.arrives_at, kind.side));
+std::vector<Entry> EntryBuilder::of(const OrderValues& values, const Kind& kind) const {
+  CascadeLog log(values.offset, values.now);
+  log.input("").record(command(values.order, values.batch, values.ordered, values.now, kind.side));
+  log.step().record(EntityKind::simulated_exchange, venue_, values.of_exchange + 1,
+                    acceptance(values.order, values.ordered, values.arrives_at, kind.side));
   return log.entries();
 }
 
-std::vector<Entry> EntryBuilder::of(const FillValues& said, const Kind& kind) const {
-  const BatchId batch{place_.product.product, BatchKind::shared, said.batch};
-  ExecutionReported trade = report(said.order, '1', kind.side);
+std::vector<Entry> EntryBuilder::of(const FillValues& values, const Kind& kind) const {
+  const BatchId batch{place_.product.product, BatchKind::shared, values.batch};
+  ExecutionReported trade = report(values.order, '1', kind.side);
   trade.type = ExecutionType::trade;
-  trade.last_quantity = trade.cumulative_quantity = said.ordered;
-  trade.last_price = said.price;
-  trade.fee = said.fee;
-  trade.at = said.at;
+  trade.last_quantity = trade.cumulative_quantity = values.ordered;
+  trade.last_price = values.price;
+  trade.fee = values.fee;
+  trade.at = values.at;
   OrderFilled filled;
-  filled.order = said.order;
+  filled.order = values.order;
   filled.batch = batch;
   filled.execution = trade.execution;
   filled.side = kind.side;
-  filled.last_quantity = filled.cumulative_quantity = said.ordered;
-  filled.last_price = said.price;
-  filled.fee = said.fee;
-  filled.at = said.at;
+  filled.last_quantity = filled.cumulative_quantity = values.ordered;
+  filled.last_price = values.price;
+  filled.fee = values.fee;
+  filled.at = values.at;
   FillSplit split;
   split.batch = batch;
-  split.order = said.order;
+  split.order = values.order;
   split.execution = trade.execution;
-  split.price = said.price;
-  split.quantity = said.change;
-  split.fee = said.fee;
+  split.price = values.price;
+  split.quantity = values.change;
+  split.fee = values.fee;
   split.multiplier = place_.product.multiplier;
-  split.sources.push_back({place_.source, said.change});
-  split.rows.push_back({{place_.subscription, said.intent}, place_.investor, said.change, said.cash, said.fee, said.residual});
-  split.at = said.at;
+  split.sources.push_back({place_.source, values.change});
+  split.rows.push_back(
+      {{place_.subscription, values.intent}, place_.investor, values.change, values.cash, values.fee, values.residual});
+  split.at = values.at;
 
-  Log log(said.offset, said.now);
-  log.input("venue").say(std::move(trade));
-  log.step().say(EntityKind::broker_session, rules_.account.symbol(), said.of_session + 1, filled);
-  log.step().say(EntityKind::netting_book, place_.product.product.symbol(), said.of_book + 1, std::move(split));
+  CascadeLog log(values.offset, values.now);
+  log.input("venue").record(std::move(trade));
+  log.step().record(EntityKind::broker_session, rules_.account.symbol(), values.of_session + 1, filled);
+  log.step().record(EntityKind::netting_book, place_.product.product.symbol(), values.of_book + 1, std::move(split));
   return log.entries();
 }
 
-std::vector<Entry> EntryBuilder::of(const BarValues& said, const Kind& kind) const {
-  ExecutionReported trade = report(said.order, '1', kind.side);
+std::vector<Entry> EntryBuilder::of(const BarValues& values, const Kind& kind) const {
+  ExecutionReported trade = report(values.order, '1', kind.side);
   trade.type = ExecutionType::trade;
-  trade.last_quantity = trade.cumulative_quantity = said.ordered;
-  trade.last_price = said.price;
-  trade.fee = said.fee;
-  trade.at = said.at;
-  Log log(said.offset, said.now);
+  trade.last_quantity = trade.cumulative_quantity = values.ordered;
+  trade.last_price = values.price;
+  trade.fee = values.fee;
+  trade.at = values.at;
+  CascadeLog log(values.offset, values.now);
   log.input("");
-  if (const std::vector<Price>& q = said.quotes; kind.quoted)
-    log.say(BarQuoted{place_.product.product, {q[0], q[1], q[2], q[3]}, {q[4], q[5], q[6], q[7]}, said.now});
-  log.say(BarObserved{place_.product.product, said.open, said.high, said.low, said.close, said.volume, said.opened_at, said.now});
-  log.step().say(EntityKind::simulated_exchange, venue_, said.of_exchange + 1, std::move(trade));
+  if (const std::vector<Price>& q = values.quotes; kind.quoted)
+    log.record(BarQuoted{place_.product.product, {q[0], q[1], q[2], q[3]}, {q[4], q[5], q[6], q[7]}, values.now});
+  log.record(BarObserved{place_.product.product, values.open, values.high, values.low, values.close, values.volume,
+                         values.opened_at, values.now});
+  log.step().record(EntityKind::simulated_exchange, venue_, values.of_exchange + 1, std::move(trade));
   return log.entries();
 }
 
-std::vector<Entry> words_of(const DeadlineValues& said, const Kind& kind, AccountId account, std::span<const ProductId> products,
-                            const std::string& price_source) {
+std::vector<Entry> words_of(const DeadlineValues& values, const Kind& kind, AccountId account,
+                            std::span<const ProductId> products, const std::string& price_source) {
   const EntityRef risk{EntityKind::risk_authority, account.symbol()};
   const char* const name = kind.of_day ? deadlines::day_begin : deadlines::sweep;
-  Log log(said.offset, said.at);
+  CascadeLog log(values.offset, values.at);
   log.input("timer");
   for (std::size_t i = 0; i < products.size(); ++i)
-    log.say(MarkCaptured{products[i], said.marks[i], price_source, said.marked_at[i], {}});
-  log.say(DeadlineReached{risk, name, said.at});
-  if (kind.sets_day) log.step().say(risk.kind, risk.key, said.of_risk + 1, DeadlineSet{risk, name, said.next_day});
+    log.record(MarkCaptured{products[i], values.marks[i], price_source, values.marked_at[i], {}});
+  log.record(DeadlineReached{risk, name, values.at});
+  if (kind.sets_day) log.step().record(risk.kind, risk.key, values.of_risk + 1, DeadlineSet{risk, name, values.next_day});
   return log.entries();
 }
 

@@ -1,4 +1,5 @@
-// Builder of the journal entries that the entities would record for one fast-path cascade.
+// Builder of the journal entries that the entities would record for one cascade (an input and all events that it causes) on the
+// backtest fast path.
 //
 // The entries depend only on the cascade's values and the product's fixed settings. They must equal the entities' byte for byte.
 #pragma once
@@ -8,9 +9,9 @@
 
 namespace tally::backtest::fast_path {
 
-// The values that vary between signals, in the account's shard, up to the venue's acceptance of the order.
+// The variable values of a signal's cascade in the account's shard, up to the venue's acceptance of the order.
 struct SignalValues {
-  std::uint64_t offset = 0;  // of the entry before the first
+  std::uint64_t offset = 0;  // journal offset of the preceding entry
   std::uint64_t of_signal = 0, of_subscription = 0, of_book = 0, of_risk = 0,
                 of_session = 0;         // the preceding sequence number of each stream
   std::uint64_t intent = 0, batch = 0;  // without an order, `batch` is the number of the returned intent
@@ -76,8 +77,8 @@ struct Kind {
   int direction = 0;      // of the signal
   Side side = Side::buy;  // of the order
   bool has_stop = false, sets_sweep = false, sets_day = false, two_sided = false;
-  bool of_day = false;                    // a deadline
-  bool quoted = false;                    // a bar with bids and asks
+  bool of_day = false;                    // the deadline starts a day
+  bool quoted = false;                    // the bar has bids and asks
   bool below_lot = false, trades = true;  // as in SizedIntent
   bool operator==(const Kind&) const = default;
 };
@@ -91,10 +92,10 @@ class EntryBuilder {
                const std::string& key)
       : rules_(rules), place_(place), venue_(venue), price_source_(price_source), key_(key) {}
 
-  std::vector<Entry> of(const SignalValues& said, const Kind& kind) const;
-  std::vector<Entry> of(const OrderValues& said, const Kind& kind) const;
-  std::vector<Entry> of(const FillValues& said, const Kind& kind) const;
-  std::vector<Entry> of(const BarValues& said, const Kind& kind) const;
+  std::vector<Entry> of(const SignalValues& values, const Kind& kind) const;
+  std::vector<Entry> of(const OrderValues& values, const Kind& kind) const;
+  std::vector<Entry> of(const FillValues& values, const Kind& kind) const;
+  std::vector<Entry> of(const BarValues& values, const Kind& kind) const;
 
  private:
   ExecutionReported report(const ClientOrderId& order, char which, Side side) const;
@@ -108,7 +109,8 @@ class EntryBuilder {
   const std::string& key_;
 };
 
-std::vector<Entry> words_of(const DeadlineValues& said, const Kind& kind, AccountId account, std::span<const ProductId> products,
-                            const std::string& price_source);
+// Builds the journal entries for a deadline of the risk authority.
+std::vector<Entry> words_of(const DeadlineValues& values, const Kind& kind, AccountId account,
+                            std::span<const ProductId> products, const std::string& price_source);
 
 }  // namespace tally::backtest::fast_path

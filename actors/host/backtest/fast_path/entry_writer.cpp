@@ -11,7 +11,7 @@ namespace tally::backtest::fast_path {
 namespace {
 
 // Generator of unique marker values or, with `common`, of typical values.
-struct MadeUp {
+struct SampleGenerator {
   std::mt19937_64 random;
   bool common;
 
@@ -19,7 +19,7 @@ struct MadeUp {
     return common ? random() >> (8 + random() % 50) : (random() | std::uint64_t{3} << 60) & ~(std::uint64_t{1} << 63);
   }
   void make(std::uint64_t& value) { value = common ? bits() : bits() & ~std::uint64_t{127}; }
-  void make(Time& value) {  // as many digits as a time has
+  void make(Time& value) {  // 19 digits, like a present-day timestamp
     value.ns = static_cast<std::int64_t>(common ? 1'600'000'000'000'000'000 + random() % 400'000'000'000'000'000 : bits());
   }
   template <class Tag, class Rep, int Scale>
@@ -35,25 +35,25 @@ struct MadeUp {
     value = Token<Tag, Capacity>(text);
   }
   template <class T>
-  void make(std::vector<T>& values) {
-    for (T& value : values) make(value);
+  void make(std::vector<T>& items) {
+    for (T& value : items) make(value);
   }
 };
 
-template <class Said>
-Said made_up(Said said, std::uint64_t seed, bool common) {
-  MadeUp make{std::mt19937_64(seed), common};
-  shape::for_each_member<Said>([&](auto member) { make.make(said.*(member.pointer)); });
-  return said;
+template <class Values>
+Values sample_values(Values values, std::uint64_t seed, bool common) {
+  SampleGenerator make{std::mt19937_64(seed), common};
+  shape::for_each_member<Values>([&](auto member) { make.make(values.*(member.pointer)); });
+  return values;
 }
 
-// Returns none if the stored bytes do not fit a template.
-template <class Said, class EntriesOf>
-std::optional<Form> form_of(const Said& like, const EntriesOf& entries_of) {
-  const Said trial = made_up(like, 1, false);
+// Derives a template from marker values and verifies it on two random samples. Returns nullopt if the bytes differ.
+template <class Values, class EntriesOf>
+std::optional<Form> form_of(const Values& like, const EntriesOf& entries_of) {
+  const Values trial = sample_values(like, 1, false);
   Form form(entries_of(trial), Row(trial));
   for (const std::uint64_t seed : {2, 3}) {
-    const Said other = made_up(like, seed, true);
+    const Values other = sample_values(like, seed, true);
     std::vector<std::byte> stored;
     for (const Entry& entry : entries_of(other)) store_entry(entry, stored);
     if (!std::ranges::equal(form.fill(Row(other)), stored)) return std::nullopt;
@@ -70,129 +70,131 @@ EntryWriter::EntryWriter(const Account& account, DeterministicHost& of_account, 
       venue_(of_venue.core().shard()),
       keeper_(std::move(keeper)),
       price_source_(std::move(price_source)),
-      of_account_(of_account.core().state().end),
-      of_venue_(of_venue.core().state().end) {
+      account_offset_(of_account.core().state().end),
+      venue_offset_(of_venue.core().state().end) {
   const auto sequence = [](DeterministicHost& host, EntityKind kind, Symbol key) { return host.cell({kind, key}).sequence(); };
-  of_risk_ = sequence(of_account, EntityKind::risk_authority, shard_);
-  of_session_ = sequence(of_account, EntityKind::broker_session, shard_);
-  of_exchange_ = sequence(of_venue, EntityKind::simulated_exchange, venue_);
+  risk_sequence_ = sequence(of_account, EntityKind::risk_authority, shard_);
+  session_sequence_ = sequence(of_account, EntityKind::broker_session, shard_);
+  exchange_sequence_ = sequence(of_venue, EntityKind::simulated_exchange, venue_);
   for (const TradedProduct& place : account_.places()) {
     const Symbol product = place.product.product.symbol();
-    Lane& lane = lanes_.emplace_back(OrderNames(account_.rules().account, place.product.product));
-    lane.of_signal = sequence(of_account, EntityKind::signal, product);
-    lane.of_book = sequence(of_account, EntityKind::netting_book, product);
+    ProductStreams& streams = streams_.emplace_back(OrderNames(account_.rules().account, place.product.product));
+    streams.of_signal = sequence(of_account, EntityKind::signal, product);
+    streams.of_book = sequence(of_account, EntityKind::netting_book, product);
     if (!place.subscription.empty())
-      lane.of_subscription = sequence(of_account, EntityKind::subscription, place.subscription.symbol());
+      streams.of_subscription = sequence(of_account, EntityKind::subscription, place.subscription.symbol());
   }
 }
 
-template <class Said, class EntriesOf>
-void EntryWriter::keep(Symbol shard, Forms& forms, const Kind& kind, const Said& said, const EntriesOf& entries_of) {
+template <class Values, class EntriesOf>
+void EntryWriter::write_entries(Symbol shard, Forms& forms, const Kind& kind, const Values& values, const EntriesOf& entries_of) {
   auto known = std::ranges::find(forms, kind, [](const auto& form) { return form.first; });
-  if (known == forms.end()) known = forms.insert(forms.end(), {kind, form_of(said, entries_of)});
-  if (const Row row(said); known->second && known->second->fits(row)) return keeper_.row(shard, *known->second, row);
-  for (const Entry& entry : entries_of(said)) keeper_.entry(shard, entry);
+  if (known == forms.end()) known = forms.insert(forms.end(), {kind, form_of(values, entries_of)});
+  if (const Row row(values); known->second && known->second->fits(row)) return keeper_.row(shard, *known->second, row);
+  for (const Entry& entry : entries_of(values)) keeper_.entry(shard, entry);
 }
 
-template <class Said>
-void EntryWriter::say(Symbol shard, Forms& forms, std::size_t place, const Kind& kind, const Said& said) {
-  keep(shard, forms, kind, said, [&](const Said& any) {
-    return EntryBuilder(account_.rules(), account_.places()[place], venue_, price_source_, lanes_[place].key).of(any, kind);
+template <class Values>
+void EntryWriter::write_cascade(Symbol shard, Forms& forms, std::size_t place, const Kind& kind, const Values& values) {
+  write_entries(shard, forms, kind, values, [&](const Values& any) {
+    return EntryBuilder(account_.rules(), account_.places()[place], venue_, price_source_, streams_[place].key).of(any, kind);
   });
 }
 
-void EntryWriter::signal(std::size_t which, const SizedIntent& wished, const StrategyIntent& intent, Quantity held) {
+void EntryWriter::signal(std::size_t which, const SizedIntent& sized, const StrategyIntent& intent, Quantity held) {
   const TradedProduct& place = account_.places()[which];
-  Lane& lane = lanes_[which];
+  ProductStreams& streams = streams_[which];
   const VenueConfigured& venue = account_.rules().venue;
-  if (lane.key.empty()) {
+  if (streams.key.empty()) {
     const IdempotencyKey whole = strategy::signal_key_of(intent);
-    lane.key = whole.text().substr(0, whole.text().size() - std::to_string(intent.anchor_closed_at.ns).size());
+    streams.key = whole.text().substr(0, whole.text().size() - std::to_string(intent.anchor_closed_at.ns).size());
   }
-  lane.order = lane.names.of(place.batches);
+  streams.order = streams.names.of(place.batches);
 
   const Price half = Price::from_units(place.product.tick.units() * venue.half_spread_ticks);
   const Order order = place.order.value_or(Order{});
-  Kind kind{intent.direction.value, order.side,      intent.stop_loss_ratio.has_value(),
-            wished.sets_sweep,      wished.sets_day, half != Price{}};
-  kind.below_lot = wished.below_lot;
-  kind.trades = wished.trades();
-  SignalValues said;
-  said.offset = of_account_;
-  said.of_signal = lane.of_signal;
-  said.of_subscription = lane.of_subscription;
-  said.of_book = lane.of_book;
-  said.of_risk = of_risk_;
-  said.of_session = of_session_;
-  said.intent = place.intents;
-  said.batch = kind.trades ? place.batches : place.returns;
-  said.now = intent.anchor_closed_at;
-  said.mark = place.price;
-  said.bid = place.price - half;
-  said.ask = place.price + half;
-  said.book_hash = book_hash_of(said.bid, said.ask);
-  said.stop = intent.stop_loss_ratio.value_or(Ratio{});
-  said.position = held;
-  said.closes = wished.closes;
-  said.opens = wished.opens;
-  said.ordered = order.quantity;
-  said.capital = wished.capital;
-  said.expires_at = wished.expires_at;
-  said.next_day = account_.risk().day_at;
-  said.arrives_at = order.arrives_at;
-  said.order = lane.order;
-  say(shard_, lane.signals, which, kind, said);
-  ++lane.of_signal;
-  if (!wished.exists()) {
-    of_account_ += 3;
-    ++lane.of_subscription;
+  Kind kind{intent.direction.value, order.side,     intent.stop_loss_ratio.has_value(),
+            sized.sets_sweep,       sized.sets_day, half != Price{}};
+  kind.below_lot = sized.below_lot;
+  kind.trades = sized.trades();
+  SignalValues values;
+  values.offset = account_offset_;
+  values.of_signal = streams.of_signal;
+  values.of_subscription = streams.of_subscription;
+  values.of_book = streams.of_book;
+  values.of_risk = risk_sequence_;
+  values.of_session = session_sequence_;
+  values.intent = place.intents;
+  values.batch = kind.trades ? place.batches : place.returns;
+  values.now = intent.anchor_closed_at;
+  values.mark = place.price;
+  values.bid = place.price - half;
+  values.ask = place.price + half;
+  values.book_hash = book_hash_of(values.bid, values.ask);
+  values.stop = intent.stop_loss_ratio.value_or(Ratio{});
+  values.position = held;
+  values.closes = sized.closes;
+  values.opens = sized.opens;
+  values.ordered = order.quantity;
+  values.capital = sized.capital;
+  values.expires_at = sized.expires_at;
+  values.next_day = account_.risk().day_at;
+  values.arrives_at = order.arrives_at;
+  values.order = streams.order;
+  write_cascade(shard_, streams.signals, which, kind, values);
+  ++streams.of_signal;
+  if (!sized.exists()) {
+    account_offset_ += 3;
+    ++streams.of_subscription;
     return;
   }
-  lane.of_subscription += wished.opens != Quantity{} ? 1 : 2;
+  streams.of_subscription += sized.opens != Quantity{} ? 1 : 2;
   if (!kind.trades) {
-    of_account_ += 4;
-    ++lane.of_book;
+    account_offset_ += 4;
+    ++streams.of_book;
     return;
   }
   const Kind of_venue{0, kind.side};
-  say(venue_, lane.orders, which, of_venue,
-      OrderValues{of_venue_, of_exchange_, place.batches, said.now, said.arrives_at, said.ordered, said.order});
+  write_cascade(
+      venue_, streams.orders, which, of_venue,
+      OrderValues{venue_offset_, exchange_sequence_, place.batches, values.now, values.arrives_at, values.ordered, values.order});
 
-  of_account_ += 10;
-  of_venue_ += 2;
-  lane.of_book += 2;
-  of_risk_ += 1 + kind.sets_sweep + kind.sets_day;
-  of_session_ += 3;
-  ++of_exchange_;
+  account_offset_ += 10;
+  venue_offset_ += 2;
+  streams.of_book += 2;
+  risk_sequence_ += 1 + kind.sets_sweep + kind.sets_day;
+  session_sequence_ += 3;
+  ++exchange_sequence_;
 }
 
 void EntryWriter::trade(std::size_t which, const Traded& traded, const BarObserved& bar, const BarQuoted* quotes) {
   const TradedProduct& place = account_.places()[which];
-  Lane& lane = lanes_[which];
+  ProductStreams& streams = streams_[which];
   const Quantity ordered = abs(traded.quantity);
   const Kind kind{0, traded.quantity > Quantity{} ? Side::buy : Side::sell};
-  BarValues values{of_venue_,     of_exchange_,  bar.open,  bar.high,     bar.low, bar.close,  bar.volume,
-                   bar.opened_at, bar.closed_at, traded.at, traded.price, ordered, traded.fee, lane.order};
+  BarValues values{venue_offset_, exchange_sequence_, bar.open,  bar.high,     bar.low, bar.close,  bar.volume,
+                   bar.opened_at, bar.closed_at,      traded.at, traded.price, ordered, traded.fee, streams.order};
   Kind of_bar = kind;
   of_bar.quoted = quotes != nullptr;
   if (quotes) {
     const QuoteBar &bid = quotes->bid, &ask = quotes->ask;
     values.quotes = {bid.open, bid.high, bid.low, bid.close, ask.open, ask.high, ask.low, ask.close};
   }
-  say(venue_, lane.bars, which, of_bar, values);
-  say(shard_, lane.fills, which, kind,
-      FillValues{of_account_, lane.of_book, of_session_, place.intents, place.batches, bar.closed_at, traded.at, traded.price,
-                 ordered, traded.quantity, traded.fee, traded.cash, traded.residual, lane.order});
-  of_account_ += 3;
-  of_venue_ += 2;
-  ++lane.of_book;
-  ++of_session_;
-  ++of_exchange_;
+  write_cascade(venue_, streams.bars, which, of_bar, values);
+  write_cascade(
+      shard_, streams.fills, which, kind,
+      FillValues{account_offset_, streams.of_book, session_sequence_, place.intents, place.batches, bar.closed_at, traded.at,
+                 traded.price, ordered, traded.quantity, traded.fee, traded.cash, traded.residual, streams.order});
+  account_offset_ += 3;
+  venue_offset_ += 2;
+  ++streams.of_book;
+  ++session_sequence_;
+  ++exchange_sequence_;
 }
 
-void EntryWriter::deadline(bool of_day, bool next, std::span<const ProductId> products, DeadlineValues& said) {
-  said.offset = of_account_;
-  said.of_risk = of_risk_;
+void EntryWriter::deadline(bool of_day, bool next, std::span<const ProductId> products, DeadlineValues& values) {
+  values.offset = account_offset_;
+  values.of_risk = risk_sequence_;
   Kind kind{static_cast<int>(products.size())};
   kind.of_day = of_day;
   kind.sets_day = next;
@@ -201,17 +203,17 @@ void EntryWriter::deadline(bool of_day, bool next, std::span<const ProductId> pr
   };
   constexpr std::size_t products_max = (Row::values_max - 4) / 2;
   if (products.size() <= products_max)
-    keep(shard_, deadlines_, kind, said, entries_of);
+    write_entries(shard_, deadlines_, kind, values, entries_of);
   else
-    for (const Entry& entry : entries_of(said)) keeper_.entry(shard_, entry);
-  of_account_ += 1 + next;
-  of_risk_ += next;
+    for (const Entry& entry : entries_of(values)) keeper_.entry(shard_, entry);
+  account_offset_ += 1 + next;
+  risk_sequence_ += next;
 }
 
 void EntryWriter::input(Time now, const char* producer, std::vector<Message> messages) {
   entry_.events.clear();
   for (Message& message : messages) entry_.events.push_back({EntityRef{}, 0, std::move(message)});
-  entry_.offset = entry_.correlation = ++of_account_;
+  entry_.offset = entry_.correlation = ++account_offset_;
   entry_.causation = 0;
   entry_.at = entry_.recorded_at = now;
   entry_.producer = producer;
@@ -221,11 +223,11 @@ void EntryWriter::input(Time now, const char* producer, std::vector<Message> mes
 void EntryWriter::follow(EntityKind kind, std::size_t place, Message message) {
   const bool of_subscription = kind == EntityKind::subscription;
   const Symbol key = of_subscription ? account_.places()[place].subscription.symbol() : shard_;
-  std::uint64_t& sequence = of_subscription ? lanes_[place].of_subscription : of_risk_;
+  std::uint64_t& sequence = of_subscription ? streams_[place].of_subscription : risk_sequence_;
   entry_.events.clear();
   entry_.events.push_back({EntityRef{kind, key}, ++sequence, std::move(message)});
-  entry_.causation = of_account_;
-  entry_.offset = ++of_account_;
+  entry_.causation = account_offset_;
+  entry_.offset = ++account_offset_;
   entry_.producer.clear();
   keeper_.entry(shard_, entry_);
 }

@@ -17,7 +17,7 @@ constexpr std::uint64_t events_of_signal = 15, events_of_forced_flat = 1, events
 constexpr std::uint64_t events_of_prices = 1, events_of_alert = 1;                              // plus the price, if it is new
 constexpr std::uint64_t events_without_order = 6;                                               // plus the emitted release
 constexpr std::uint64_t events_without_intent = 4, events_of_quiet_day = 3;
-constexpr int told_max = 4;  // consecutive deliveries of the same prices
+constexpr int deliveries_max = 4;  // consecutive deliveries of the same prices
 
 }  // namespace
 
@@ -26,7 +26,7 @@ FastPath::FastPath(Account account, OnFill on_fill, const NewestBars& newest, st
       on_fill_(std::move(on_fill)),
       newest_(newest),
       price_source_(std::move(price_source)),
-      speakers_(account_.places().size()) {
+      first_intents_(account_.places().size()) {
   for (const TradedProduct& place : account_.places()) {
     by_name_.push_back(names_.size());
     names_.emplace_back(account_.rules().account, place.product.product);
@@ -36,22 +36,22 @@ FastPath::FastPath(Account account, OnFill on_fill, const NewestBars& newest, st
   split.sources.resize(1);
   split.rows.resize(1);
   fill_.events.push_back({{}, 0, std::move(split)});
-  look();
-  account_.renew_quiet();  // something may be held already
+  read_newest_bars();
+  account_.renew_quiet();  // the account may already have positions
 }
 
 void FastPath::write(DeterministicHost& account, DeterministicHost& venue, const Keeper& keeper) {
-  pen_.emplace(account_, account, venue, keeper, price_source_);
+  writer_.emplace(account_, account, venue, keeper, price_source_);
 }
 
-[[gnu::always_inline]] inline void FastPath::look() {
-  if (std::exchange(looked_, newest_.changes) == newest_.changes) return;
+[[gnu::always_inline]] inline void FastPath::read_newest_bars() {
+  if (std::exchange(bars_version_, newest_.changes) == newest_.changes) return;
   for (std::size_t i = 0; i < names_.size(); ++i)
     if (const BarObserved* bar = newest_.of(i)) account_.see(i, *bar);
 }
 
 BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time now) {
-  BufferedInput& taken = taken_.emplace_back();
+  BufferedInput& taken = buffered_.emplace_back();
   taken.what = what;
   taken.place = static_cast<std::uint32_t>(place);
   taken.now = now;
@@ -60,7 +60,7 @@ BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time 
 }
 
 [[gnu::always_inline]] inline void FastPath::note_deadline(bool is_day, Time at) {
-  BufferedInput* last = taken_.empty() ? nullptr : &taken_.back();
+  BufferedInput* last = buffered_.empty() ? nullptr : &buffered_.back();
   if (is_day && last && last->is_day && last->now + last->days * ns_per_day == at) {
     ++last->days;
     ++inputs_;
@@ -71,31 +71,31 @@ BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time 
 
 bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
   const TradedProduct& place = account_.places()[which];
-  std::optional<StrategyIntent>& speaker = speakers_[which];
+  std::optional<StrategyIntent>& first_intent = first_intents_[which];
   if (place.source != intent.strategy) return false;
   const std::size_t kept_bytes =
-      inputs_ * sizeof(BufferedInput) + found_.size() * sizeof(PriceAtDeadline) + quotes_.size() * sizeof(BarQuoted);
+      inputs_ * sizeof(BufferedInput) + deadline_prices_.size() * sizeof(PriceAtDeadline) + quotes_.size() * sizeof(BarQuoted);
   if (kept_bytes >= kept_bytes_max) return false;
-  if (speaker && (speaker->version != intent.version || speaker->params_hash != intent.params_hash)) return false;
-  look();
-  const auto wished = account_.signal(which, intent.direction, intent.stop_loss_ratio, intent.anchor_closed_at);
-  if (!wished) return false;
-  if (!speaker) {
-    speaker = intent;
-    speaker->evidence.clear();
+  if (first_intent && (first_intent->version != intent.version || first_intent->params_hash != intent.params_hash)) return false;
+  read_newest_bars();
+  const auto sized = account_.signal(which, intent.direction, intent.stop_loss_ratio, intent.anchor_closed_at);
+  if (!sized) return false;
+  if (!first_intent) {
+    first_intent = intent;
+    first_intent->evidence.clear();
   }
   BufferedInput& taken = note(BufferedInput::What::signal, which, intent.anchor_closed_at);
   taken.direction = intent.direction;
   taken.stop = intent.stop_loss_ratio;
   taken.bar = *newest_.of(which);
-  if (pen_) pen_->signal(which, *wished, intent, place.position);
-  ++untold_.signals;
-  untold_.orders += wished->trades();
-  untold_.events += (wished->trades()   ? events_of_signal
-                     : wished->exists() ? events_without_order
+  if (writer_) writer_->signal(which, *sized, intent, place.position);
+  ++skipped_.signals;
+  skipped_.orders += sized->trades();
+  skipped_.events += (sized->trades()   ? events_of_signal
+                      : sized->exists() ? events_without_order
                                         : events_without_intent) +
-                    (intent.direction.value == 0 ? events_of_forced_flat : 0) + wished->sets_sweep + wished->sets_day;
-  if (wished->below_lot) {
+                     (intent.direction.value == 0 ? events_of_forced_flat : 0) + sized->sets_sweep + sized->sets_day;
+  if (sized->below_lot) {
     Entry refusal;
     refusal.at = intent.anchor_closed_at;
     refusal.events.push_back({{}, 0, released_below_lot(place, place.intents)});
@@ -105,7 +105,7 @@ bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
 }
 
 bool FastPath::trade(std::size_t which, const BarObserved& bar) {
-  look();
+  read_newest_bars();
   const BarQuoted* quotes = newest_.quotes_of(which);
   if (quotes && !covers(*quotes)) return false;
   const auto traded = account_.trade(which, bar, quotes);
@@ -114,13 +114,13 @@ bool FastPath::trade(std::size_t which, const BarObserved& bar) {
   taken.bar = bar;
   taken.quoted = quotes != nullptr;
   if (quotes) quotes_.push_back(*quotes);
-  if (pen_) pen_->trade(which, *traded, bar, quotes);
-  untold_.events += events_of_trade + taken.quoted;
+  if (writer_) writer_->trade(which, *traded, bar, quotes);
+  skipped_.events += events_of_trade + taken.quoted;
 
   const TradedProduct& place = account_.places()[which];
   auto& split = std::get<FillSplit>(fill_.events.front().body);
   split.batch = {place.product.product, BatchKind::shared, place.batches};
-  split.order = pen_ ? pen_->order(which) : names_[which].of(place.batches);
+  split.order = writer_ ? writer_->order(which) : names_[which].of(place.batches);
   split.execution = execution_of(split.order, '1');
   split.price = traded->price;
   split.quantity = traded->quantity;
@@ -161,40 +161,40 @@ bool FastPath::stays_solvent(Time now) const try {
 }
 
 bool FastPath::deadline(bool prices_held) {
-  look();
+  read_newest_bars();
   const Time at = account_.next_deadline();
   const bool is_day = account_.next_is_day();
   const auto next = account_.deadline(prices_held);
   if (!next) return false;
   note_deadline(is_day, at);
-  if (pen_) write_deadline(is_day, at, *next);
+  if (writer_) write_deadline(is_day, at, *next);
   for (std::size_t i = 0; i < names_.size(); ++i) {
     const BarObserved* bar = newest_.of(i);
-    PriceAtDeadline& found = found_.emplace_back();
+    PriceAtDeadline& found = deadline_prices_.emplace_back();
     if (!bar) continue;
     found.price = bar->close;
     found.at = bar->closed_at;
-    ++untold_.events;
+    ++skipped_.events;
   }
-  untold_.events += 1 + *next;
+  skipped_.events += 1 + *next;
   return true;
 }
 
 std::size_t FastPath::pass_quiet_days(std::span<const BarObserved> bars, Time before) {
-  if (pen_) return 0;
-  look();
+  if (writer_) return 0;
+  read_newest_bars();
   const Time first_day = account_.next_deadline();
   const std::size_t count = account_.pass_quiet_days(bars, before);
   if (count == 0) return 0;
   const auto days = static_cast<std::uint32_t>((account_.next_deadline() - first_day) / ns_per_day);
   note(BufferedInput::What::deadline, 0, first_day).is_day = true;
-  taken_.back().days = days;
+  buffered_.back().days = days;
   inputs_ += days - 1;
-  untold_.events += events_of_quiet_day * days;
+  skipped_.events += events_of_quiet_day * days;
   const BarObserved *newest = newest_.of(0), *next = bars.data();
   for (Time day = first_day, end = account_.next_deadline(); day < end; day = day + ns_per_day) {
     if (next->closed_at == day) newest = next++;
-    PriceAtDeadline& found = found_.emplace_back();
+    PriceAtDeadline& found = deadline_prices_.emplace_back();
     found.price = newest->close;
     found.at = newest->closed_at;
   }
@@ -202,22 +202,22 @@ std::size_t FastPath::pass_quiet_days(std::span<const BarObserved> bars, Time be
 }
 
 bool FastPath::tell(Time now, bool all, std::size_t which) try {
-  look();
+  read_newest_bars();
   for (int times = 0;; ++times) {
     const auto whom = all || times > 0 ? account_.reached(all, which) : account_.reached_by_input();
     if (!whom) return false;
     if (!whom->any()) return true;
     const std::size_t place = account_.place_of(*whom);
     const bool known = account_.knows_price(*whom);
-    if (times == told_max || !account_.tell(*whom)) return false;
+    if (times == deliveries_max || !account_.tell(*whom)) return false;
     BufferedInput& taken = note(BufferedInput::What::prices, place, now);
     taken.whom = *whom;
     taken.known = known;
     taken.bar = *newest_.of(place);
-    if (pen_) write_prices(taken);
+    if (writer_) write_prices(taken);
     const bool crossed = whom->crossed != Reached::nobody;
-    untold_.alerts += crossed;
-    untold_.events += events_of_prices + !known + (crossed ? events_of_alert : 0);
+    skipped_.alerts += crossed;
+    skipped_.events += events_of_prices + !known + (crossed ? events_of_alert : 0);
   }
 } catch (const DecimalError&) {  // the market value overflows
   return false;
@@ -229,19 +229,19 @@ MarkCaptured FastPath::mark_of(std::size_t place) const {
 }
 
 void FastPath::write_deadline(bool is_day, Time at, bool next) {
-  said_.at = at;
-  said_.next_day = account_.risk().day_at;
-  said_.marks.clear();
-  said_.marked_at.clear();
+  deadline_values_.at = at;
+  deadline_values_.next_day = account_.risk().day_at;
+  deadline_values_.marks.clear();
+  deadline_values_.marked_at.clear();
   marked_.clear();
   for (const std::size_t place : by_name_) {
     const BarObserved* bar = newest_.of(place);
     if (!bar) continue;
     marked_.push_back(bar->product);
-    said_.marks.push_back(bar->close);
-    said_.marked_at.push_back(bar->closed_at);
+    deadline_values_.marks.push_back(bar->close);
+    deadline_values_.marked_at.push_back(bar->closed_at);
   }
-  pen_->deadline(is_day, next, marked_, said_);
+  writer_->deadline(is_day, next, marked_, deadline_values_);
 }
 
 void FastPath::write_prices(const BufferedInput& taken) {
@@ -255,15 +255,15 @@ void FastPath::write_prices(const BufferedInput& taken) {
   const bool crossed = taken.whom.crossed != Reached::nobody;
   if (crossed) reached(EntityKind::subscription, subscription.symbol());
   if (taken.whom.peak) reached(EntityKind::risk_authority, account_.rules().account.symbol());
-  pen_->input(taken.now, "prices", std::move(input));
+  writer_->input(taken.now, "prices", std::move(input));
   if (!crossed) return;
-  pen_->follow(EntityKind::subscription, taken.place,
-               AlertTriggered{rules::stop_loss_crossed, Severity::info, std::string(subscription.text()),
-                              rules::stop_loss_crossed_text(newest_rules, mark.price), taken.now});
+  writer_->follow(EntityKind::subscription, taken.place,
+                  AlertTriggered{rules::stop_loss_crossed, Severity::info, std::string(subscription.text()),
+                                 rules::stop_loss_crossed_text(newest_rules, mark.price), taken.now});
 }
 
 StrategyIntent FastPath::word_of(const BufferedInput& signal) const {
-  StrategyIntent intent = *speakers_[signal.place];
+  StrategyIntent intent = *first_intents_[signal.place];
   intent.anchor_closed_at = signal.now;
   intent.direction = signal.direction;
   intent.stop_loss_ratio = signal.stop;

@@ -1,6 +1,7 @@
-// The backtest fast path: handles common inputs in place of the account's entities and reports the results to the run.
+// The backtest fast path: handles common inputs instead of the account's entities (actors), and reports the results to the run.
 //
-// Every accepted input is buffered, so that the entities can replay it when they take over.
+// Every accepted input is buffered, so that the entities can replay it when they take over. A `place` is the index of a product
+// in the Account.
 #pragma once
 
 #include <boost/container/deque.hpp>
@@ -32,7 +33,7 @@ struct BufferedInput {
 // A product's latest price when a deadline was reached.
 struct PriceAtDeadline {
   Price price;
-  Time at;  // ns 0: no price yet
+  Time at;  // zero if there is no price yet
 };
 
 // A buffer that grows in large blocks and never moves its elements.
@@ -54,8 +55,8 @@ struct SkippedCounts {
 
 class FastPath {
  public:
-  // Called for each fill with an entry that holds only its FillSplit, and for each refused entry with its IntentReleased.
-  // The entry is reused after the call.
+  // Receives a journal entry with a single event: a FillSplit for each fill, or an IntentReleased for each position that is
+  // refused as less than one lot. The journal entry is reused after the call.
   using OnFill = std::function<void(const Entry&)>;
 
   static constexpr std::size_t kept_bytes_max = 150'000'000;  // buffer size at which the entities catch up
@@ -74,26 +75,26 @@ class FastPath {
   bool signal(std::size_t place, const StrategyIntent& intent);
   bool trade(std::size_t place, const BarObserved& bar);
   bool deadline(bool prices_held = false);
-  // As in Account. It takes no bars while journal entries are written.
+  // See Account::pass_quiet_days(). Consumes no bars if journal entries are being written.
   std::size_t pass_quiet_days(std::span<const BarObserved> bars, Time before);
   // Whether no liquidation is possible within the bars that close at `now`, even with all products at their worst prices.
   bool stays_solvent(Time now) const;
   // Delivers the latest prices to all price watchers or, right after an input for `place`, to those it affects.
   bool tell(Time now, bool all, std::size_t place = Reached::nobody);
 
-  // Both are in input order. found() holds one price per product for each deadline.
-  const Kept<BufferedInput>& taken() const { return taken_; }
-  const Kept<PriceAtDeadline>& found() const { return found_; }
+  // The replay buffers, in input order. taken() holds the inputs, and found() one price per product for each deadline.
+  const Kept<BufferedInput>& taken() const { return buffered_; }
+  const Kept<PriceAtDeadline>& found() const { return deadline_prices_; }
   const Kept<BarQuoted>& quotes() const { return quotes_; }
   std::size_t inputs() const { return inputs_; }  // counts each day of a BufferedInput
   // The strategy intent of a buffered signal, without its evidence.
   StrategyIntent word_of(const BufferedInput& signal) const;
 
-  SkippedCounts& untold() { return untold_; }
-  const SkippedCounts& untold() const { return untold_; }
+  SkippedCounts& untold() { return skipped_; }
+  const SkippedCounts& untold() const { return skipped_; }
 
  private:
-  void look();
+  void read_newest_bars();
   void note_deadline(bool is_day, Time at);
   void write_deadline(bool is_day, Time at, bool next);
   void write_prices(const BufferedInput& taken);
@@ -102,18 +103,18 @@ class FastPath {
 
   Account account_;
   OnFill on_fill_;
-  const NewestBars& newest_;                 // by place
-  std::uint64_t looked_ = ~std::uint64_t{};  // the version of newest_ last read
+  const NewestBars& newest_;                       // by place
+  std::uint64_t bars_version_ = ~std::uint64_t{};  // the version of newest_ last read
   std::string price_source_;
-  std::optional<EntryWriter> pen_;
-  std::vector<OrderNames> names_;                        // by place
-  std::vector<std::size_t> by_name_;                     // places, ascending by product
-  std::vector<std::optional<StrategyIntent>> speakers_;  // by place: fields common to a version's intents
-  Kept<BufferedInput> taken_;
-  Kept<PriceAtDeadline> found_;
+  std::optional<EntryWriter> writer_;
+  std::vector<OrderNames> names_;                             // by place
+  std::vector<std::size_t> by_name_;                          // places, ascending by product
+  std::vector<std::optional<StrategyIntent>> first_intents_;  // by place: fields common to a version's intents
+  Kept<BufferedInput> buffered_;
+  Kept<PriceAtDeadline> deadline_prices_;
   std::vector<ProductId> marked_;  // products marked by the current deadline
-  DeadlineValues said_;
-  SkippedCounts untold_;
+  DeadlineValues deadline_values_;
+  SkippedCounts skipped_;
   Entry fill_;
   Kept<BarQuoted> quotes_;
   std::size_t inputs_ = 0;

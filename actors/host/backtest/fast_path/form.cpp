@@ -9,11 +9,11 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-constexpr std::uint64_t counted_max = 12;  // entries and events of a stream in one form
-constexpr std::size_t least_mark = 8;      // bytes: a shorter marker might not be unique
+constexpr std::uint64_t counted_max = 12;    // the most that an offset or sequence number can advance within one form
+constexpr std::size_t marker_bytes_min = 8;  // a shorter marker might not be unique
 constexpr std::size_t digits_max = 20;
 
-// Goes through an entry's stored bytes (docs/internals/formats/stored-bytes.md).
+// A cursor over an entry's stored bytes (docs/internals/formats/stored-bytes.md).
 struct Walk {
   std::span<const std::uint8_t> left;
 
@@ -38,9 +38,9 @@ struct Walk {
     const int numbers = 4 + !(shape & 1) + !(shape & 2);
     for (int i = 0; i < numbers; ++i) number();
     if (shape & 4) skip(number());
-    number();  // of events
+    number();  // the event count
   }
-  // To the length of an event's payload, which it returns.
+  // Advances to the length prefix of an event's payload, and returns that length without consuming it.
   std::uint64_t event() {
     number();  // the kind
     name();
@@ -53,7 +53,7 @@ bool begins_with(std::span<const std::uint8_t> bytes, std::span<const std::uint8
   return bytes.size() >= what.size() && bytes.front() == what.front() && std::memcmp(bytes.data(), what.data(), what.size()) == 0;
 }
 
-// A number in digits; returns the end.
+// Writes `number` in decimal, and returns the end of the text.
 std::uint8_t* put_digits(Int128 number, std::uint8_t* to) {
   char* const text = reinterpret_cast<char*>(to);
   return reinterpret_cast<std::uint8_t*>(std::to_chars(text, text + digits_max, static_cast<std::int64_t>(number)).ptr);
@@ -116,11 +116,11 @@ void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
     text = bytes = bytes.subspan(size);
     return true;
   };
-  std::array<bool, 256> third_bytes{};  // that a gap can have: those before may be counted on
+  std::array<bool, 256> third_bytes{};  // prefilter on a marker's third byte, because adding a constant may change the first two
   for (std::size_t digit = '0'; digit <= '9'; ++digit) third_bytes[digit] = true;
   for (std::size_t i = 0; i < values.size(); ++i) third_bytes[slots_[i][2]] = third_bytes[slots_[i][3]] = true;
   const auto found = [&] {
-    if (bytes.size() < least_mark || !third_bytes[bytes[2]]) return false;
+    if (bytes.size() < marker_bytes_min || !third_bytes[bytes[2]]) return false;
     for (std::size_t i = 0; i < values.size(); ++i) {
       const std::span value(slots_[i].data(), sizes_[i]);
       if (begins_with(bytes, value)) return gap(Gap::value, value.size(), i);
@@ -130,7 +130,7 @@ void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
         const std::span digits(other.data(), put_digits(values.number(i), other.data()));
         if (begins_with(bytes, digits)) return gap(Gap::digits, digits.size(), i);
       }
-      if (values.kind(i) != As::count || std::memcmp(bytes.data() + 2, value.data() + 2, least_mark - 3) != 0) continue;
+      if (values.kind(i) != As::count || std::memcmp(bytes.data() + 2, value.data() + 2, marker_bytes_min - 3) != 0) continue;
       for (std::uint64_t plus = 1; plus <= counted_max; ++plus) {
         const std::span sum(other.data(), put_varint(static_cast<std::uint64_t>(values.number(i)) + plus, other.data()));
         if (begins_with(bytes, sum)) return gap(Gap::counted, sum.size(), i, plus);
@@ -162,7 +162,7 @@ void Form::store_values(const Row& row) {
   for (std::size_t i = 0; i < count; ++i) sizes[i] = static_cast<std::uint8_t>(row.store(i, slots[i].data()));
 }
 
-// A sum has the bytes of the number that was counted from but for the lowest, unless seven bits are too few for that one.
+// Encodes the derived values. Adding a constant changes only the first byte of a varint, unless its low seven bits carry.
 void Form::derive(const Row& row) {
   Slot *const slots = slots_.data(), *slot = slots + kinds_.size();
   std::uint8_t *const sizes = sizes_.data(), *size = sizes + kinds_.size();
@@ -202,7 +202,7 @@ void Form::lay_out(Layout& layout) const {
   const auto copy = [&](std::size_t from, std::size_t size) {
     if (size == 0) return;
     const std::size_t width =
-        std::min<std::size_t>(std::bit_width(size) - 1, 4);  // two copies of that many bytes reach from end to end
+        std::min<std::size_t>(std::bit_width(size) - 1, 4);  // two overlapping copies of 2^width bytes cover the value
     layout.copies[width].push_back({static_cast<std::uint32_t>(to - begin), static_cast<std::uint32_t>(from),
                                     static_cast<std::uint32_t>(size) - (1U << width)});
     to += size;

@@ -19,8 +19,8 @@ class Form {
   // `entries` must be built from `values`, each of which is long and unique within them.
   Form(std::span<const Entry> entries, const Row& values);
 
-  // Whether fill() is exact for this row. The length of a text that contains a time is fixed for 19 digits (since September
-  // 2001).
+  // Whether fill() is exact for this row. A timestamp inside a text must have 19 digits (September 2001 or later), because the
+  // text's length is fixed.
   bool fits(const Row& row) const;
   // The stored bytes of the entries with other values. Valid until the next call.
   std::span<const std::byte> fill(const Row& row);
@@ -32,18 +32,18 @@ class Form {
   // Serialization, for storage next to the rows. read() throws StoredError on invalid bytes.
   void store(std::vector<std::byte>& out) const;
   static Form read(std::span<const std::byte> stored);
-  std::span<const As> kinds() const { return kinds_; }        // of a row's values
+  std::span<const As> kinds() const { return kinds_; }        // the encoding of each value of a row
   std::uint64_t fingerprint() const { return fingerprint_; }  // differs between forms
 
  private:
   // The gap after a literal piece: a value, part of a value, or a length prefix.
   enum class Gap : std::uint8_t { none, value, inner, counted, digits, open, close, end };
   struct Piece {
-    std::uint32_t at = 0;  // of its text
+    std::uint32_t at = 0;  // offset of the literal bytes in text_
     std::uint16_t size = 0;
     Gap gap = Gap::none;
-    std::uint8_t value = 0;  // which one
-    std::uint8_t plus = 0;   // of `counted`: what is added
+    std::uint8_t value = 0;  // index of the gap's value in the row
+    std::uint8_t plus = 0;   // the constant that a `counted` gap adds to the value
     std::uint16_t slot = 0;  // index of its encoded bytes
   };
   using Slot = std::array<std::uint8_t, Row::room>;
@@ -53,14 +53,14 @@ class Form {
     bool digits;
     bool operator==(const Derived&) const = default;
   };
-  // Bytes that are copied from a slot into the entries: the first ones, and the last ones.
+  // A copy from a slot into the entries, as two fixed-size blocks that may overlap. The second starts `rest` bytes later.
   struct Copy {
     std::uint32_t to, from, rest;
   };
   // The filled entries of one row. A row with values of the same sizes reuses it and repeats only the copies.
   struct Layout {
-    std::vector<std::uint8_t> sizes;   // of all slots; empty: there is none yet
-    std::vector<std::uint8_t> filled;  // and room behind them
+    std::vector<std::uint8_t> sizes;   // the size of each slot. Empty while the layout is unused
+    std::vector<std::uint8_t> filled;  // the entries' bytes, followed by spare capacity
     std::size_t size = 0;
     std::array<std::vector<Copy>, 5> copies;  // of 1, 2, 4, 8 and 16 bytes
     std::vector<std::uint32_t> ends;
@@ -82,9 +82,9 @@ class Form {
   std::vector<As> kinds_;
   std::vector<Derived> derived_;
   std::vector<Slot> slots_;          // encoded values, then derived values
-  std::vector<std::uint8_t> sizes_;  // of each
+  std::vector<std::uint8_t> sizes_;  // the encoded size of each slot
   std::vector<Layout> layouts_;      // by the hash of their sizes
-  std::size_t last_ = 0;             // the one that was filled in last
+  std::size_t last_ = 0;             // index of the layout used by the last fill()
   std::size_t entries_ = 0;
   std::uint32_t events_ = 0;
   std::uint64_t fingerprint_ = 0;

@@ -18,57 +18,58 @@ bool is_like(const StrategyIntent& one, const StrategyIntent& other) {
          one.run_id == other.run_id && std::ranges::equal(one.evidence, other.evidence, reads_the_same);
 }
 
-bool fits(const Entry& entry, const StrategyIntent& word) {
+bool fits(const Entry& entry, const StrategyIntent& intent) {
   const auto fits = [](const StrategyReading& reading) { return reading.value.size() <= Row::text_max; };
-  return !word.tape && entry.at == word.anchor_closed_at && entry.recorded_at == entry.at && entry.correlation == entry.offset &&
-         word.evidence.size() + numbers_max <= Row::values_max && std::ranges::all_of(word.evidence, fits);
+  return !intent.tape && entry.at == intent.anchor_closed_at && entry.recorded_at == entry.at &&
+         entry.correlation == entry.offset && intent.evidence.size() + numbers_max <= Row::values_max &&
+         std::ranges::all_of(intent.evidence, fits);
 }
 
-void write(const Event& event, Offset offset, const StrategyIntent& word, Row& row) {
+void write(const Event& event, Offset offset, const StrategyIntent& intent, Row& row) {
   row.clear();
   row.add(offset);
   row.add(event.stream_sequence);
-  row.add(word.anchor_closed_at);
-  if (word.stop_loss_ratio) row.add(*word.stop_loss_ratio);
-  if (word.size_hint) row.add(*word.size_hint);
-  if (word.confidence) row.add(*word.confidence);
-  for (const StrategyReading& reading : word.evidence) row.add(std::string_view(reading.value));
+  row.add(intent.anchor_closed_at);
+  if (intent.stop_loss_ratio) row.add(*intent.stop_loss_ratio);
+  if (intent.size_hint) row.add(*intent.size_hint);
+  if (intent.confidence) row.add(*intent.confidence);
+  for (const StrategyReading& reading : intent.evidence) row.add(std::string_view(reading.value));
 }
 
 }  // namespace
 
 std::optional<IntentRows::Said> IntentRows::row_of(const Entry& entry) {
-  const auto* word = entry.events.size() == 1 ? std::get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
-  if (!word || !fits(entry, *word)) return std::nullopt;
-  std::vector<Known>& near = known_[std::uint64_t{word->product.symbol().index()} << 2 | (word->direction.value & 3)];
-  auto known = std::ranges::find_if(near, [&](const Known& one) { return is_like(one.like, *word); });
-  if (known == near.end()) known = near.insert(near.end(), learn(entry, *word));
+  const auto* intent = entry.events.size() == 1 ? std::get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
+  if (!intent || !fits(entry, *intent)) return std::nullopt;
+  std::vector<Known>& candidates = known_[std::uint64_t{intent->product.symbol().index()} << 2 | (intent->direction.value & 3)];
+  auto known = std::ranges::find_if(candidates, [&](const Known& one) { return is_like(one.like, *intent); });
+  if (known == candidates.end()) known = candidates.insert(candidates.end(), learn(entry, *intent));
   if (!known->form) return std::nullopt;
-  write(entry.events.front(), entry.offset, *word, row_);
+  write(entry.events.front(), entry.offset, *intent, row_);
   return Said{*known->form, row_};
 }
 
-// Rebuilds the entry from unique marker values.
-IntentRows::Known IntentRows::learn(const Entry& entry, const StrategyIntent& word) {
-  constexpr std::int64_t far = 0x3A5B'7C9D'1E2F'4638;
+// Derives a template for intents like this one, by rebuilding the entry from unique marker values.
+IntentRows::Known IntentRows::learn(const Entry& entry, const StrategyIntent& intent) {
+  constexpr std::int64_t marker_base = 0x3A5B'7C9D'1E2F'4638;
   Entry trial = entry;
   Event& event = trial.events.front();
   auto& like = std::get<StrategyIntent>(event.body);
-  trial.offset = trial.correlation = std::uint64_t{far} + 0x0101'0000'0000;
-  event.stream_sequence = std::uint64_t{far} + 0x0202'0000'0000;
-  trial.at = trial.recorded_at = like.anchor_closed_at = Time{far + 0x0303'0303'0303};
-  if (like.stop_loss_ratio) like.stop_loss_ratio = Ratio::from_units(far + 0x0404'0404'0404);
-  if (like.size_hint) like.size_hint = Quantity::from_units(far + 0x0505'0505'0505);
-  if (like.confidence) like.confidence = Ratio::from_units(far + 0x0606'0606'0606);
+  trial.offset = trial.correlation = std::uint64_t{marker_base} + 0x0101'0000'0000;
+  event.stream_sequence = std::uint64_t{marker_base} + 0x0202'0000'0000;
+  trial.at = trial.recorded_at = like.anchor_closed_at = Time{marker_base + 0x0303'0303'0303};
+  if (like.stop_loss_ratio) like.stop_loss_ratio = Ratio::from_units(marker_base + 0x0404'0404'0404);
+  if (like.size_hint) like.size_hint = Quantity::from_units(marker_base + 0x0505'0505'0505);
+  if (like.confidence) like.confidence = Ratio::from_units(marker_base + 0x0606'0606'0606);
   for (std::size_t i = 0; i < like.evidence.size(); ++i)
     like.evidence[i].value = "~reading~" + std::to_string(1'000'000 + i) + '~';
   write(event, trial.offset, like, row_);
   Form form({&trial, 1}, row_);
 
-  write(entry.events.front(), entry.offset, word, row_);
+  write(entry.events.front(), entry.offset, intent, row_);
   std::vector<std::byte> stored;
   store_entry(entry, stored);
-  return {word, std::ranges::equal(form.fill(row_), stored) ? std::optional(std::move(form)) : std::nullopt};
+  return {intent, std::ranges::equal(form.fill(row_), stored) ? std::optional(std::move(form)) : std::nullopt};
 }
 
 }  // namespace tally::backtest::fast_path

@@ -1,4 +1,5 @@
-// Compact rows for the strategy intents of a run. Intents from one rule differ only in their time and evidence values.
+// Compact storage of a run's strategy intents, as rows of a journal entry template (Form). Intents from one rule differ only in
+// their time and evidence values.
 #pragma once
 
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -9,7 +10,7 @@ namespace tally::backtest::fast_path {
 
 class IntentRows {
  public:
-  struct Said {
+  struct Said {  // an encoded entry
     Form& form;
     const Row& row;
   };
@@ -19,9 +20,9 @@ class IntentRows {
  private:
   struct Known {
     StrategyIntent like;
-    std::optional<Form> form;  // none: its entries do not fit a template
+    std::optional<Form> form;  // unset if the entries of such intents do not fit a template
   };
-  Known learn(const Entry& entry, const StrategyIntent& word);
+  Known learn(const Entry& entry, const StrategyIntent& intent);
 
   boost::unordered_flat_map<std::uint64_t, std::vector<Known>> known_;  // by product and direction
   Row row_;

@@ -8,7 +8,7 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-// The low 40 bits as eight of A to Z and 2 to 7, the highest five bits first in memory.
+// Encodes the low 40 bits as eight base32 characters (A-Z, 2-7), with the most significant character first in memory.
 constexpr std::uint64_t base32_of(std::uint64_t bits) {
   constexpr std::uint64_t each = 0x0101'0101'0101'0101;
   bits = (bits >> 20 & 0xF'FFFF) | (bits & 0xF'FFFF) << 32;
@@ -42,7 +42,7 @@ ClientOrderId OrderNames::of(std::uint64_t batch) {
 
 ExecutionId execution_of(const ClientOrderId& order, char which) {
   std::array<char, sizeof(ExecutionId)> text{};
-  const std::string_view id = order.text();  // with zeros behind it
+  const std::string_view id = order.text();  // zero-padded to length_max
   std::memcpy(text.data(), id.data(), ClientOrderId::length_max);
   text[id.size()] = '-';
   text[id.size() + 1] = which;

@@ -21,7 +21,7 @@ class OrderNames {
   std::size_t number_;  // position of the batch number in text_
 };
 
-// The venue's execution id for an order's acceptance or for its first trade.
+// The venue's execution id for an order's acceptance (`which` is 'a') or for its first trade ('1').
 ExecutionId execution_of(const ClientOrderId& order, char which);
 
 }  // namespace tally::backtest::fast_path

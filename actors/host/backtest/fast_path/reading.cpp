@@ -19,7 +19,8 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-constexpr std::int64_t lifetime_max_ms = 36'500 * (ns_per_day / ns_per_ms);  // of an approval: a later end may be beyond all time
+// The expiry time of a longer approval could overflow.
+constexpr std::int64_t lifetime_max_ms = 36'500 * (ns_per_day / ns_per_ms);
 
 bool covers_terms(const SubscriptionTerms& terms) {
   return sets_only<"risk_fraction leverage_max loss_max notional_max stop_required active">(terms);
@@ -79,7 +80,7 @@ class StateReader {
     }
   }
 
-  // Whether the account waits for its risk authority's two deadlines and no other.
+  // Whether the only pending deadlines are the risk authority's sweep and day start.
   bool has_no_other(const std::set<Deadline>& deadlines) const {
     std::size_t known = 0;
     for (const Deadline& deadline : deadlines) {
@@ -102,7 +103,7 @@ class StateReader {
     return place == places_.end() ? nullptr : &*place;
   }
 
-  // The product has had at most one subscription.
+  // The product must never have had more than one subscription.
   bool take(ProductId, const Signal::State& state) {
     return sets_only<
                "lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick openings "
@@ -194,7 +195,8 @@ class StateReader {
         "rules answered cash balance transit transit_ms clean_to remainder pending">(state);
   }
 
-  // A price jump or a doubt about the books only delays payouts, and the fast path takes none. Bookings serve only reversals.
+  // A price jump or unverified books only delay payouts, which the fast path never handles. `bookings` is used only for
+  // reversals.
   bool take(const TreasuryState& state) {
     return sets_only<
         "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "

@@ -8,8 +8,8 @@
 
 namespace tally::backtest::fast_path {
 
-// Returns nothing unless the fast path covers the state and settings of every entity (coverage.hpp). `products` are those with
-// bars. The result does not have their newest prices yet.
+// Returns nullopt unless the fast path covers the state and settings of every entity (coverage.hpp). `products` lists the
+// products that have bars. The caller must still pass their newest prices to the result.
 std::optional<Account> read(DeterministicHost& account, DeterministicHost& venue, std::span<const ProductId> products,
                             std::optional<Ratio> liquidation);
 

@@ -1,4 +1,4 @@
-// The names under which release 840a019 installed the fast path's types. New code does not use them.
+// Compatibility aliases for the type names that release 840a019 published. Do not use them in new code.
 #pragma once
 
 namespace tally::backtest {

@@ -1,4 +1,4 @@
-// A row of values for a Form, and their encoding as stored bytes.
+// A row of values for a journal entry template (Form), and their encoding as stored bytes.
 #pragma once
 
 #include <array>
@@ -15,8 +15,8 @@ namespace tally::backtest::fast_path {
 // The encoding of a value: unsigned varint, signed varint, signed varint of up to 128 bits, or length-prefixed text.
 enum class As : std::uint8_t { count, number, wide, text };
 
-// The low 56 bits of a number, all groups but the last of `size` (from 2 on) marked as continued. Eight bytes are written
-// whatever the size.
+// Writes the low 56 bits of `value` as the 7-bit groups of a varint of `size` bytes (at least 2). The first `size` - 1 groups get
+// the continuation bit. Always writes eight bytes.
 inline void put_groups(std::uint64_t value, int size, std::uint8_t* to) {
   const std::uint64_t groups = spread_groups(value & 0x00FF'FFFF'FFFF'FFFF) | 0x8080'8080'8080'8080 >> (8 * (9 - size));
   std::memcpy(to, &groups, sizeof groups);
@@ -55,16 +55,16 @@ class Row {
   static constexpr std::size_t text_max = room - 1;
 
   Row() = default;
-  // All members of a described struct.
-  template <class Said>
-  requires(boost::describe::has_describe_members<Said>::value) __attribute__((flatten)) explicit Row(const Said& said) {
-    shape::for_each_member<Said>([&](auto member) { add(said.*(member.pointer)); });
+  // Builds a row from all members of a Boost.Describe struct.
+  template <class Fields>
+  requires(boost::describe::has_describe_members<Fields>::value) __attribute__((flatten)) explicit Row(const Fields& fields) {
+    shape::for_each_member<Fields>([&](auto member) { add(fields.*(member.pointer)); });
   }
 
   std::size_t size() const { return count_; }
   void clear() { count_ = 0; }
   As kind(std::size_t i) const { return values_[i].as; }
-  Int128 number(std::size_t i) const { return values_[i].number.whole(); }  // not of a text
+  Int128 number(std::size_t i) const { return values_[i].number.whole(); }  // value `i` must not be text
   std::string_view text(std::size_t i) const {
     return {reinterpret_cast<const char*>(values_[i].text.data() + 1), values_[i].text[0]};
   }
@@ -116,7 +116,7 @@ class Row {
   }
 
  private:
-  // A number in two parts: they are read as they were written.
+  // A 128-bit number as two 64-bit halves, so that loads have the same width as the stores.
   struct Halves {
     std::uint64_t low;
     std::int64_t high;

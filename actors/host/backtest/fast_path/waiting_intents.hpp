@@ -1,4 +1,5 @@
-// A query of a netting book for the engine. Only this folder of the backtest host reads the state of entities.
+// Lets the backtest engine query a netting book for waiting intents. It is in this folder because no other part of the backtest
+// host reads the state of entities.
 #pragma once
 
 #include "actors/host/deterministic/deterministic_host.hpp"
