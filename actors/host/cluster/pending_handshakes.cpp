@@ -7,28 +7,28 @@ namespace tally::cluster {
 
 std::optional<std::uint64_t> PendingHandshakes::enter(std::string address, Socket connection) {
   std::lock_guard lock(mutex_);
-  if (places_.size() >= all_max) return std::nullopt;
-  places_.push_back({++last_, std::move(address), std::move(connection)});
-  const auto waiting = std::count_if(places_.begin(), places_.end(), [](const Place& place) { return !place.given_up; });
-  if (static_cast<std::size_t>(waiting) > places_max) give_one_up();
+  if (slots_.size() >= all_max) return std::nullopt;
+  slots_.push_back({++last_, std::move(address), std::move(connection)});
+  const auto waiting = std::count_if(slots_.begin(), slots_.end(), [](const Slot& slot) { return !slot.evicted; });
+  if (static_cast<std::size_t>(waiting) > places_max) evict_one();
   return last_;
 }
 
-void PendingHandshakes::give_one_up() {
+void PendingHandshakes::evict_one() {
   std::map<std::string, std::size_t> counts;
-  for (const Place& place : places_)
-    if (!place.given_up) ++counts[place.address];
+  for (const Slot& slot : slots_)
+    if (!slot.evicted) ++counts[slot.address];
   const auto most =
       std::max_element(counts.begin(), counts.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
-  const auto oldest = std::find_if(places_.begin(), places_.end(),
-                                   [&](const Place& place) { return !place.given_up && place.address == most->first; });
-  oldest->given_up = true;
+  const auto oldest =
+      std::find_if(slots_.begin(), slots_.end(), [&](const Slot& slot) { return !slot.evicted && slot.address == most->first; });
+  oldest->evicted = true;
   oldest->connection.shut_down();
 }
 
-void PendingHandshakes::leave(std::uint64_t place) {
+void PendingHandshakes::leave(std::uint64_t slot) {
   std::lock_guard lock(mutex_);
-  places_.remove_if([&](const Place& one) { return one.number == place; });
+  slots_.remove_if([&](const Slot& one) { return one.number == slot; });
 }
 
 }  // namespace tally::cluster

@@ -22,22 +22,22 @@ class PendingHandshakes {
   // `connection` is a duplicate socket, used for eviction. Returns none if the set is full: the caller then closes the
   // connection. Thread-safe.
   std::optional<std::uint64_t> enter(std::string address, Socket connection);
-  void leave(std::uint64_t place);
+  void leave(std::uint64_t slot);
 
  private:
-  struct Place {
+  struct Slot {
     std::uint64_t number;
     std::string address;
     Socket connection;
-    bool given_up = false;
+    bool evicted = false;
   };
 
-  void give_one_up();
+  void evict_one();
 
   std::mutex mutex_;
   std::uint64_t last_ = 0;
-  std::list<Place> places_;  // the oldest first
+  std::list<Slot> slots_;  // the oldest first
 };
-using Strangers = PendingHandshakes;  // released name
+using Strangers = PendingHandshakes;  // alias kept for API compatibility
 
 }  // namespace tally::cluster

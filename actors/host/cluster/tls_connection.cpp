@@ -22,7 +22,8 @@ int select_join_protocol(SSL*, const unsigned char** chosen, unsigned char* chos
   return SSL_TLSEXT_ERR_OK;
 }
 
-// OpenSSL's socket BIO raises SIGPIPE when it writes to a closed connection. This filter, on top of one, does not.
+// OpenSSL's socket BIO raises SIGPIPE when it writes to a closed connection. This filter wraps a socket BIO and avoids the
+// signal.
 const BIO_METHOD* quiet_socket_writer() {
   static const BIO_METHOD* const method = [] {
     BIO_METHOD* made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_FILTER, "send without SIGPIPE");
@@ -181,7 +182,7 @@ std::string TlsConnection::read_line(std::size_t bytes_max, Deadline deadline) {
 void TlsConnection::write_line(const std::string& line, Deadline deadline) {
   const std::string text = line + '\n';
   for (;;) {
-    const auto bytes = write_some(text.data(), text.size());  // reports all of it or nothing
+    const auto bytes = write_some(text.data(), text.size());  // never reports a partial write
     if (!bytes) throw SocketError(failure());
     if (*bytes != 0) return;
     if (!wait(deadline)) throw SocketError("the peer did not read in time");

@@ -3,7 +3,7 @@
 namespace tally {
 
 bool is_optimized_build() {
-#ifdef __OPTIMIZE__  // so this source must stay in a hot unit
+#ifdef __OPTIMIZE__  // keep this file in a unity unit that release builds optimize
   return true;
 #else
   return false;

@@ -1,4 +1,4 @@
-// The version and the commit of this build. They are for display: formats alone decide which data and peers are accepted.
+// The version and the commit of this build, for display only. Compatibility with data and peers depends on format versions.
 #pragma once
 
 namespace tally {
@@ -8,7 +8,8 @@ inline constexpr const char* build_version = "0.3.0";  // tools/cmake/version.cm
 // A generated source sets this before main(). Only tally and tallyd link it, so a commit rebuilds no library.
 inline constinit const char* build_commit = "unknown";
 
-// False in the programs that ./run builds first, and in debug builds. A release build's cold units do not count.
+// False in debug builds and in the quick first build of ./run. True in a release build, even if its rarely run code is
+// unoptimized.
 bool is_optimized_build();
 
 }  // namespace tally

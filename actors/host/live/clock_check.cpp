@@ -16,7 +16,8 @@ Time ClockCheck::advance(const ClockReadings& read) {
   boot_ns_ = read.boottime_ns;
   const std::int64_t system = read.realtime_ns - boot_ns_, asleep = boot_ns_ - read.monotonic_ns;
   const bool jumps = std::abs(system - system_) >= tolerance_ns;
-  const bool slept = asleep - std::exchange(asleep_ns_, asleep) >= tolerance_ns;  // the hardware clock measured its length
+  // A suspend is timed by the hardware clock, so it needs a check too.
+  const bool slept = asleep - std::exchange(asleep_ns_, asleep) >= tolerance_ns;
   if (!jumps && used_ == system_) used_ = system;
   system_ = system;
   jumped_ = jumped_ || jumps;
@@ -36,7 +37,7 @@ void ClockCheck::begin_check() {
   for (auto& [number, reference] : references_) reference.proposed.reset();
 }
 
-// Without a new jump, an earlier correction still holds.
+// Ends a check without a sample. Any earlier correction is kept unless the system clock has jumped since.
 void ClockCheck::accept(ClockVerdict verdict) {
   verdict_ = verdict;
   if (!std::exchange(jumped_, false)) return;
@@ -76,7 +77,7 @@ void ClockCheck::take(int reference, const ClockSample& sample) {
   const auto fits = [&](std::int64_t offset) { return offset >= earliest - tolerance_ns && offset <= latest + tolerance_ns; };
   const std::optional<std::int64_t> proposed = std::exchange(references_.at(reference).proposed, std::nullopt);
   references_.at(reference).sampled_ns = boot_ns_;
-  // A slow response may fit both times, and must not undo a correction.
+  // A slow response may fit both the system time and the corrected time. It must not undo the correction.
   if (fits(system_) && (jumped_ || !fits(used_) || std::abs(system_ - used_) < tolerance_ns)) {
     used_ = system_;
   } else if (!fits(used_)) {
@@ -92,8 +93,8 @@ void ClockCheck::take(int reference, const ClockSample& sample) {
 }
 
 std::int64_t ClockCheck::sample_interval_ns(int reference) const {
-  const Reference& asked = references_.at(reference);
-  if (verdict_ == ClockVerdict::checking || (asked.proposed && boot_ns_ - asked.sampled_ns < round_trip_ns_max)) return 0;
+  const Reference& queried = references_.at(reference);
+  if (verdict_ == ClockVerdict::checking || (queried.proposed && boot_ns_ - queried.sampled_ns < round_trip_ns_max)) return 0;
   return (verdict_ == ClockVerdict::confirmed ? 30 : 5) * ns_per_s;
 }
 

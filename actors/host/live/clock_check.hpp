@@ -1,10 +1,10 @@
-// The check of a machine's clock against a broker or the cluster's other nodes. Pure and internal.
+// Verification of the system clock against time references: a broker or the cluster's other nodes. Internal, and free of I/O.
 //
-// - The time in use advances with the boot clock, which nobody can set. It follows a jump of the system clock only once a
-//   reference confirms the jump, nobody has responded in time, or there is nobody to ask.
+// - The time in use advances with the boot clock, which cannot be set. It follows a jump of the system clock only if a reference
+//   confirms the jump, the check times out, or there is no reference.
 // - A sample counts only if it was requested after the check began.
-// - A correction needs two samples that agree, and takes the earliest time that fits, so that it extends no deadline.
-// - While a reference keeps responding, only a more trusted one can overrule it.
+// - A correction needs two samples that agree. It takes the earliest time that fits them, so that it extends no deadline.
+// - While a reference keeps responding, only a more trusted reference can overrule it.
 #pragma once
 
 #include <map>
@@ -18,8 +18,8 @@ namespace tally {
 struct ClockStatus {
   ClockVerdict verdict = ClockVerdict::unchecked;
   ClockSource source = ClockSource::none;
-  std::int64_t ahead_ms = 0;          // the system clock less the time in use
-  std::int64_t accepted_jump_ms = 0;  // the sum of the jumps that were followed because nobody responded
+  std::int64_t ahead_ms = 0;          // the system clock minus the time in use
+  std::int64_t accepted_jump_ms = 0;  // the sum of the jumps that were accepted because no reference responded
 };
 
 // Another clock showed `time`, rounded down to `resolution_ns`, at some moment between the request and now.
@@ -40,14 +40,14 @@ class ClockCheck {
 
   explicit ClockCheck(const ClockReadings& first);
 
-  // Returns the time in use. The other methods act as of the last call.
+  // Returns the time in use. The other methods use the readings of the last call.
   Time advance(const ClockReadings& read);
 
-  // Registers somebody to ask, and returns their number.
+  // Registers a time reference, and returns its id.
   int add_reference(ClockSource source);
   void remove_reference(int reference);
   void take(int reference, const ClockSample& sample);
-  // The time since the reference's last request after which it should be asked again.
+  // The delay between the last request to this reference and the next.
   std::int64_t sample_interval_ns(int reference) const;
 
   ClockStatus status() const { return {verdict_, source_, (system_ - used_) / ns_per_ms, accepted_jump_ns_ / ns_per_ms}; }
@@ -66,9 +66,9 @@ class ClockCheck {
 
   std::int64_t boot_ns_;
   std::int64_t asleep_ns_;
-  std::int64_t system_;  // these two, and `proposed`, are offsets from the boot clock
+  std::int64_t system_;  // system_, used_ and Reference::proposed are offsets from the boot clock
   std::int64_t used_;
-  bool jumped_ = false;  // since the last result
+  bool jumped_ = false;  // the system clock has jumped since the last verdict
   std::int64_t accepted_jump_ns_ = 0;
   std::int64_t began_ns_ = 0;
   ClockVerdict verdict_ = ClockVerdict::unchecked;

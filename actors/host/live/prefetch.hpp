@@ -1,4 +1,4 @@
-// A hint to load memory early. A wide step touches thousands of actors and states that are not in the processor's cache, and
+// A cache prefetch hint. A step that fans out to thousands of actors touches state that is not in the processor's cache, and
 // would otherwise wait for each cache line in turn.
 #pragma once
 

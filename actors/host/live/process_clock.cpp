@@ -20,7 +20,7 @@ namespace {
 constexpr const char* parent_clock_variable = "TALLY_PARENT_CLOCK";
 constexpr std::int64_t reading_ns_max = 10 * ns_per_ms;
 
-// A parent's time as an offset from the boot clock. Zero: it uses the system clock.
+// The parent process's time as an offset from the boot clock, or zero if the parent uses the system clock.
 using SharedOffset = std::atomic<std::int64_t>;
 
 std::int64_t read_ns(clockid_t clock) {
@@ -29,7 +29,7 @@ std::int64_t read_ns(clockid_t clock) {
   return static_cast<std::int64_t>(spec.tv_sec) * ns_per_s + spec.tv_nsec;
 }
 
-// A pause between the readings would look like a jump.
+// Retries if the thread was paused between the readings, because the pause would look like a clock jump.
 ClockReadings read_system_clocks() {
   for (;;) {
     const std::int64_t boot = read_ns(CLOCK_BOOTTIME);
@@ -112,7 +112,7 @@ bool is_unverified() {
 ClockReadings read_clocks() {
   if (!clock_is_shifted()) return with_process_clock([](ProcessClock& clock) { return clock.advance(); });
   const std::int64_t now = system_time().ns;
-  return {now, now, now};  // a jump is time that has passed, not a correction to slew towards
+  return {now, now, now};  // a jump of the shifted clock counts as elapsed time, not as a correction to slew towards
 }
 
 Time wall_clock() { return {read_clocks().realtime_ns}; }
@@ -163,7 +163,7 @@ void ClockReference::take(const ClockSample& sample) const {
   if (number_ == 0) return;
   with_process_clock([&](ProcessClock& clock) {
     clock.current().take(number_, sample);
-    clock.advance();  // for the children
+    clock.advance();  // publishes the new offset to child processes
   });
 }
 

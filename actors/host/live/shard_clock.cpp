@@ -10,7 +10,7 @@
 
 namespace tally::live {
 
-// The time must be the one that the status describes, although a check may begin or end at any moment.
+// Reads the time and the clock status as a consistent pair. It retries if a clock check begins or ends in between.
 void ShardActor::read_clock() {
   for (;;) {
     now_ = services_.time->now();
@@ -21,7 +21,7 @@ void ShardActor::read_clock() {
   }
 }
 
-// During a check, the journal's time may be the right one.
+// Whether the shard's time must be set back. Never true during a clock check, because the journal's time may prove right.
 bool ShardActor::must_turn_back() const {
   if (clock_.verdict == ClockVerdict::checking || core_.state().now - now_ < ClockDiscipline::correction_ns) return false;
   return start_.live_clock || boundary::is_future(core_.state().now, wall_clock());
@@ -55,7 +55,8 @@ void ShardActor::date_start(ShardStarted& started) {
     core_.turn_back(now_, boundary::woken_instead(now_));
 }
 
-// Beyond a year, the treasury would charge fees without waiting for closing marks. That needs a response.
+// Whether a calendar deadline must wait for the clock check. If it is over a year overdue, it waits even after the check has
+// timed out, because the treasury would then charge fees without waiting for closing marks.
 bool ShardActor::awaits_clock(const Deadline& deadline) const {
   if (!follows_calendar(deadline)) return false;
   return clock_.verdict == ClockVerdict::checking ||

@@ -9,20 +9,22 @@
 namespace tally::live {
 namespace {
 
-constexpr Offset unsaved_at_end_max = 256;  // entries that a clean stop leaves to the next start
+constexpr Offset unsaved_at_end_max = 256;  // a clean shutdown takes a snapshot if the next start would replay more entries
 constexpr std::size_t few_entities = 4'096;
 
 }  // namespace
 
-// A stopped entity has no state to save, and the core's row vouches for all entities. No round begins while one is stopped.
+// No round begins while an entity is stopped. Such an entity has no state to save, and the shard core's row would mark the
+// snapshot as complete for all entities.
 void ShardActor::snapshot_if_due() {
-  // A round visits every entity, and some states list them all. In a large account it waits until it saves as much as it costs.
+  // A round visits every entity, and some states list them all. A large account therefore waits until the replay work that the
+  // snapshot saves matches its cost.
   if (storing_ || (entities_ > few_entities && tasks_since_snapshot_ < 2 * entities_)) return;
   if (core_.state().end - snapshot_at_ >= options_.snapshot_every && !kinds_.empty() && core_.state().stopped.empty())
     snapshot_round();
 }
 
-// In a cluster, another node takes over without waiting for this snapshot.
+// Whether to take a snapshot at shutdown. A cluster node does not, because another node takes over without waiting for it.
 bool ShardActor::worth_keeping_at_end() const {
   return !options_.standby && !step_ && !snapshot_ticket_ && core_.idle() && core_.state().stopped.empty() &&
          core_.state().end - saved_ > unsaved_at_end_max;
@@ -31,14 +33,14 @@ bool ShardActor::worth_keeping_at_end() const {
 void ShardActor::snapshot_round() {
   snapshot_at_ = saved_ = core_.state().end;
   entities_ = tasks_since_snapshot_ = 0;
-  while (!recovered_.empty()) kind_supervisor(recovered_.begin()->first);  // the core's row vouches for all kinds
+  while (!recovered_.empty()) kind_supervisor(recovered_.begin()->first);  // the snapshot must include every entity kind
   if (kinds_.empty()) return;
   snapshot_ticket_ = std::make_shared<Ticket>(services_.work, nullptr);
   snapshot_once_committed();
 }
 
-// Rows of an uncommitted entry would wait in memory. The core's row could then reach the disk without them, or they could be
-// stored after another leader had replaced that entry.
+// Collects the rows only after the snapshot's journal entry is committed. Otherwise they would be buffered in memory. The core's
+// row could then reach the disk without them, or they could be stored after another leader had replaced the entry.
 void ShardActor::snapshot_once_committed() {
   if (!snapshot_ticket_ || snapshot_open_ > 0 || reported_ < snapshot_at_) return;
   snapshot_open_ = kinds_.size();

@@ -1,4 +1,4 @@
-// The shifted clock of a rehearsal, and waits that follow a jump of the clock. Internal: not part of the library's interface.
+// The shifted clock of a rehearsal (a trial run on simulated time), and waits that notice clock jumps. Internal to the library.
 //
 // If TALLY_CLOCK_FILE is set, wall_clock() and read_clocks() return `offset + system time / slowdown`. The file holds these two
 // native 64-bit integers, and the rehearsal raises the offset in place. node/config/rehearsal_guard.hpp keeps such a process away
@@ -18,7 +18,7 @@ inline constexpr const char* clock_file_variable = "TALLY_CLOCK_FILE";
 bool clock_is_shifted();
 Time shifted_time(Time system);  // `system` itself if the clock is not shifted
 
-// The longest that a thread may sleep before it reads the clock again. The kernel's timers ignore a jump, and stand still while
+// The longest that a thread may sleep before it reads the clock again. The kernel's timers ignore clock jumps, and pause while
 // the machine is suspended.
 std::chrono::nanoseconds clock_check_interval();
 

@@ -5,7 +5,7 @@
 namespace tally::live {
 namespace {
 
-constexpr std::size_t rows_per_write = 1'024;  // a write copies its rows twice
+constexpr std::size_t rows_per_write = 1'024;  // bounds memory use, because a write copies its rows twice
 
 void store_rows(SnapshotToStore snapshot) {
   for (std::span<const Journal::SnapshotRow> left = snapshot.rows; !left.empty();) {
@@ -21,7 +21,7 @@ void store_rows(SnapshotToStore snapshot) {
 
 void store_in_background(caf::actor_system& system, SnapshotToStore snapshot) {
   const auto store = [held = std::make_shared<SnapshotToStore>(std::move(snapshot))](int) { store_rows(std::move(*held)); };
-  system.spawn<caf::detached>(store, 0);  // for a function without arguments, CAF goes through a null pointer
+  system.spawn<caf::detached>(store, 0);  // dummy argument: without one, CAF dereferences a null pointer
 }
 
 }  // namespace tally::live

@@ -1,4 +1,4 @@
-// Stores the rows of a snapshot on a thread of its own, so that no input waits for the cache.
+// Stores the rows of a snapshot on a background thread, so that inputs do not wait for the snapshot cache.
 #pragma once
 
 #include "actors/host/live/protocol.hpp"
@@ -8,7 +8,7 @@ namespace tally::live {
 struct SnapshotToStore {
   std::shared_ptr<Journal> journal;
   Symbol shard;
-  std::vector<Journal::SnapshotRow> rows;  // the core's row is last, because it vouches for the others
+  std::vector<Journal::SnapshotRow> rows;  // the shard core's row is last, because it marks the snapshot as complete
   caf::actor_addr requester;               // receives SnapshotStored
   std::shared_ptr<Ticket> ticket;          // may be null
 };

@@ -1,5 +1,5 @@
-// A map from Symbol to a small value, as an array by Symbol::index(). A lookup is one load. The memory follows the number of
-// names in the process, not the number of values.
+// A map from Symbol to a small value, stored as an array indexed by Symbol::index(). A lookup is one load. Memory use grows with
+// the number of symbols in the process, not with the number of values.
 #pragma once
 
 #include <vector>
@@ -11,7 +11,7 @@ namespace tally {
 template <class Value>
 class BySymbol {
  public:
-  // A new key has a default value, and may move the other values.
+  // A new key gets a default value. Adding it may invalidate references to other values.
   Value& operator[](Symbol key) {
     if (key.index() >= values_.size()) [[unlikely]]
       grow(key);

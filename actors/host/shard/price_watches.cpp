@@ -12,14 +12,14 @@ namespace {
 
 constexpr int fraction_bits = 20;
 constexpr Int128 whole = Int128{1} << fraction_bits;
-constexpr Int128 without_end = whole << 40;
+constexpr Int128 unbounded_fraction = whole << 40;
 
-struct Worth {
+struct HoldingsValue {
   Money net;
   Money gross;
 };
 
-// The price and the rate of a holding: those of `mark`, or else the ones that its entity knows.
+// The price and the exchange rate of a holding. They come from `mark` if there is one, and otherwise from the entity's watch.
 Price price_with(const Watched& held, const MarkCaptured* mark) { return mark ? mark->price : held.mark; }
 Price rate_with(const Watched& held, const MarkCaptured* mark) {
   return held.rate != Price{} && mark && mark->rate ? mark->rate->price : held.rate;
@@ -28,7 +28,7 @@ bool moved_between(const Watched& held, const MarkCaptured* before, const MarkCa
   return price_with(held, before) != price_with(held, after) || rate_with(held, before) != rate_with(held, after);
 }
 
-Worth worth_with(const Watched& held, const MarkCaptured* mark) {
+HoldingsValue value_with(const Watched& held, const MarkCaptured* mark) {
   const Money value = notional(price_with(held, mark), held.quantity, held.multiplier);
   if (held.rate == Price{}) return {value, abs(value)};
   const Price rate = rate_with(held, mark);
@@ -37,38 +37,38 @@ Worth worth_with(const Watched& held, const MarkCaptured* mark) {
 
 const MarkCaptured* pointer_to(const std::optional<MarkCaptured>& mark) { return mark ? &*mark : nullptr; }
 
-// Bounds that hold no price.
+// An empty range, so that every price triggers an evaluation.
 constexpr PriceWatches::Quiet never_quiet{Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
 
-// amount x leverage, towards zero; the furthest number where that does not fit.
-Int128 carried(Int128 amount, Ratio leverage) {
+// Returns amount x leverage, rounded towards zero. Saturates on overflow.
+Int128 times_leverage(Int128 amount, Ratio leverage) {
   constexpr Int128 furthest = static_cast<Int128>(~static_cast<unsigned __int128>(0) >> 1);
   constexpr Int128 one = Ratio::whole(1).units();
   Int128 wholes{}, sum{};
   if (leverage.units() % Ratio::whole(1).units() == 0 &&
       !__builtin_mul_overflow(amount, Int128{leverage.units() / Ratio::whole(1).units()}, &sum))
-    return sum;  // a whole number needs no division of 128 bits
+    return sum;  // a whole-number leverage needs no 128-bit division
   if (__builtin_mul_overflow(amount / one, Int128{leverage.units()}, &wholes) ||
       __builtin_add_overflow(wholes, amount % one * leverage.units() / one, &sum))
     return amount < 0 ? -furthest : furthest;
   return sum;
 }
 
-bool within(const PriceWatch& watch, const Worth& worth) {
-  if (watch.worth_least && worth.net < *watch.worth_least) return false;
-  if (watch.worth_most && worth.net > *watch.worth_most) return false;
-  if (watch.gross_most && worth.gross > *watch.gross_most) return false;
+bool within(const PriceWatch& watch, const HoldingsValue& valuation) {
+  if (watch.worth_least && valuation.net < *watch.worth_least) return false;
+  if (watch.worth_most && valuation.net > *watch.worth_most) return false;
+  if (watch.gross_most && valuation.gross > *watch.gross_most) return false;
   const auto holds = [&](const LeverageBound& bound) {
-    return worth.gross.units() <= carried((bound.cash + worth.net).units(), bound.most);
+    return valuation.gross.units() <= times_leverage((bound.cash + valuation.net).units(), bound.most);
   };
   if (watch.gross_fraction_most && !holds(*watch.gross_fraction_most)) return false;
   return !watch.leverage_most || holds({*watch.leverage_most, watch.cash});
 }
 
-// By which part of themselves prices may change until `room` is used up, rounded down.
+// The relative price change that uses up `room`, as a fixed-point number with `fraction_bits`, rounded down.
 Int128 fraction(Int128 room, Int128 gross) {
   if (room <= 0) return 0;
-  if (gross == 0) return without_end;
+  if (gross == 0) return unbounded_fraction;
   // The low bits are dropped in the safe direction, so that 64-bit division is enough.
   const auto width = [](Int128 value) {
     return value >> 64 != 0 ? 64 + std::bit_width(static_cast<std::uint64_t>(value >> 64))
@@ -76,40 +76,40 @@ Int128 fraction(Int128 room, Int128 gross) {
   };
   const int dropped = std::max(0, static_cast<int>(width(std::max(room, gross))) - (63 - fraction_bits));
   const auto top = static_cast<std::uint64_t>(room >> dropped) << fraction_bits;
-  return std::min<Int128>(top / static_cast<std::uint64_t>((gross >> dropped) + (dropped > 0 ? 1 : 0)), without_end);
+  return std::min<Int128>(top / static_cast<std::uint64_t>((gross >> dropped) + (dropped > 0 ? 1 : 0)), unbounded_fraction);
 }
 
-// The same downwards and upwards, in the direction in which the worth moves.
-struct Room {
-  Int128 falls = without_end;
-  Int128 rises = without_end;
+// The relative price changes that are allowed in the directions that lower and raise the market value.
+struct Headroom {
+  Int128 falls = unbounded_fraction;
+  Int128 rises = unbounded_fraction;
 };
 
-Room room_of(const PriceWatch& watch, const Worth& worth) {
-  Room room;
-  const Int128 gross = worth.gross.units();
-  if (watch.worth_least) room.falls = fraction((worth.net - *watch.worth_least).units(), gross);
-  if (watch.worth_most) room.rises = fraction((*watch.worth_most - worth.net).units(), gross);
-  Int128 both = without_end;
-  if (watch.gross_most) both = std::min(both, fraction((*watch.gross_most - worth.gross).units(), gross));
+Headroom headroom_of(const PriceWatch& watch, const HoldingsValue& valuation) {
+  Headroom room;
+  const Int128 gross = valuation.gross.units();
+  if (watch.worth_least) room.falls = fraction((valuation.net - *watch.worth_least).units(), gross);
+  if (watch.worth_most) room.rises = fraction((*watch.worth_most - valuation.net).units(), gross);
+  Int128 both = unbounded_fraction;
+  if (watch.gross_most) both = std::min(both, fraction((*watch.gross_most - valuation.gross).units(), gross));
   const auto narrow_by = [&](const LeverageBound& bound) {
-    // gross (1 + f) <= leverage (equity - f gross), in which a move costs 1 + leverage times its size.
-    const Int128 most = carried((bound.cash + worth.net).units(), bound.most);
-    const Int128 moved = carried(gross, bound.most);
-    both = std::min(both, fraction(most - gross, gross / 2 + moved / 2 + 1) / 2);  // halves: their sum may not fit
+    // Solves gross * (1 + f) <= leverage * (equity - f * gross) for the relative move f.
+    const Int128 most = times_leverage((bound.cash + valuation.net).units(), bound.most);
+    const Int128 moved = times_leverage(gross, bound.most);
+    both = std::min(both, fraction(most - gross, gross / 2 + moved / 2 + 1) / 2);  // halved, because the sum could overflow
   };
   if (watch.leverage_most) narrow_by({*watch.leverage_most, watch.cash});
   if (watch.gross_fraction_most) narrow_by(*watch.gross_fraction_most);
   return {std::min(room.falls, both), std::min(room.rises, both)};
 }
 
-PriceWatches::Quiet quiet_around(Price price, Quantity quantity, const Room& room) {
+PriceWatches::Quiet quiet_around(Price price, Quantity quantity, const Headroom& room) {
   const Int128 size = abs(Int128{price.units()});
   const bool bought = quantity > Quantity{};
   const Int128 down = bought ? room.falls : room.rises;
   const Int128 up = bought ? room.rises : room.falls;
   const auto moved = [&](Int128 by, int way) {
-    if (by == without_end) return way < 0 ? INT64_MIN : INT64_MAX;
+    if (by == unbounded_fraction) return way < 0 ? INT64_MIN : INT64_MAX;
     const Int128 to = price.units() + way * (size * by >> fraction_bits);
     return static_cast<std::int64_t>(std::clamp<Int128>(to, INT64_MIN, INT64_MAX));
   };
@@ -144,7 +144,7 @@ void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& by) {
 
 }  // namespace
 
-void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_asked, bool same_prices) {
+void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_evaluated, bool same_prices) {
   if (!same_prices) ++round_;
   if (!watch.splits.empty()) note_splits(std::exchange(watch.splits, {}));
   std::uint32_t& number = watcher_numbers_.at(static_cast<std::size_t>(entity.kind))[entity.key];
@@ -157,34 +157,34 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_ask
   Watcher& watcher = watchers_[index];
   if (same_but_for_marks(watcher.watch, watch)) {
     if (std::ranges::equal(watcher.watch.held, watch.held, {}, &Watched::mark, &Watched::mark)) {
-      if (watcher.told) ask(index, watcher.by);
+      if (watcher.notified) evaluate(index, watcher.by);
       return;
     }
-    if (!was_asked && take_marks_if_quiet(watcher, watch)) return;
+    if (!was_evaluated && take_marks_if_quiet(watcher, watch)) return;
   }
   if (std::exchange(watcher.beyond, false)) std::erase(beyond_, index);
-  watcher.told.reset();
+  watcher.notified.reset();
   const bool same_products = std::ranges::equal(watcher.watch.held, watch.held, {}, &Watched::product, &Watched::product);
   if (!same_products) leave(watcher);
-  if (watcher.watch.stale_most) std::erase(judges_, index);
+  if (watcher.watch.stale_most) std::erase(mark_recipients_, index);
   watcher.watch = std::move(watch);
-  if (watcher.watch.stale_most) judges_.push_back(index);
+  if (watcher.watch.stale_most) mark_recipients_.push_back(index);
   if (watcher.watch.held.empty()) return;
   if (!same_products) enter(index);
   for (const Place& held : watcher.places) {
     products_[held.product].holdings[held.index].quiet = {};
-    products_[held.product].loose = true;
+    products_[held.product].dirty = true;
   }
   ++changes_;
-  if (was_asked)
-    ask_with_next(watcher);
+  if (was_evaluated)
+    evaluate_at_next_price(watcher);
   else
-    ask(index, watcher.watch.held.front().product);
+    evaluate(index, watcher.watch.held.front().product);
 }
 
 // Most inputs change only the marks that an entity knows. If the present prices are still quiet, nothing needs to be computed.
 bool PriceWatches::take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch) {
-  if (watcher.beyond || watcher.told) return false;
+  if (watcher.beyond || watcher.notified) return false;
   for (const Place& place : watcher.places) {
     Product& product = products_[place.product];
     renew(product);
@@ -200,7 +200,7 @@ void PriceWatches::forget_after(Time now) {
     if (product.mark) product.mark->at = std::min(product.mark->at, now);
 }
 
-// All prices of a moment first: a worth between two of them was never seen by anybody.
+// Stores all prices before evaluating any watcher, because a mix of old and new prices gives a value that never existed.
 void PriceWatches::see(std::span<const MarkCaptured> marks) {
   ++round_;
   for (const MarkCaptured& mark : marks) {
@@ -215,8 +215,8 @@ void PriceWatches::see(std::span<const MarkCaptured> marks) {
     std::vector<Holding>& holdings = product.holdings;
     const Price price = product.mark->price;
     if (holdings.empty() || quiet(mark.product).holds(price)) continue;
-    for (std::size_t i = 0; i < holdings.size(); ++i)  // who is asked stays where it is
-      if (!holdings[i].quiet.holds(price)) ask(holdings[i].watcher, mark.product);
+    for (std::size_t i = 0; i < holdings.size(); ++i)  // evaluate() does not reorder the holdings
+      if (!holdings[i].quiet.holds(price)) evaluate(holdings[i].watcher, mark.product);
   }
 }
 
@@ -224,10 +224,10 @@ PriceWatches::Quiet PriceWatches::quiet(ProductId id) {
   const std::uint32_t number = product_numbers_.value_or_default(id.symbol());
   if (number == 0) return {};
   Product& product = products_[number - 1];
-  if (product.loose) {
+  if (product.dirty) {
     product.quiet = {};
     for (const Holding& holding : product.holdings) narrow(product.quiet, holding.quiet);
-    product.loose = false;
+    product.dirty = false;
   }
   return product.quiet;
 }
@@ -241,7 +241,7 @@ void PriceWatches::leave(Watcher& watcher) {
     gone = product.holdings.back();
     watchers_[gone.watcher].places[gone.which].index = watcher.places[i].index;
     product.holdings.pop_back();
-    product.loose = true;
+    product.dirty = true;
   }
   watcher.places.clear();
   ++changes_;
@@ -284,11 +284,11 @@ void PriceWatches::note_splits(const std::vector<RecentSplit>& splits) {
     if (before == split) continue;
     ++round_;
     Product& product = products_[index_of(split.product)];
-    if (product.mark && before.effective_at == split.effective_at && product.mark->at <= split.effective_at)  // it was reversed
+    if (product.mark && before.effective_at == split.effective_at && product.mark->at <= split.effective_at)  // a reversed split
       product.mark->price = price_after_split(product.mark->price, before.old_shares, before.new_shares);
     if (product.mark) convert(*product.mark);
-    // A holder may have been set just before this, and valued at the old price.
-    for (const Holding& holding : product.holdings) ask_with_next(watchers_[holding.watcher]);
+    // A holder's watch may have been set just before the split was noted, and evaluated at the unconverted price.
+    for (const Holding& holding : product.holdings) evaluate_at_next_price(watchers_[holding.watcher]);
   }
 }
 
@@ -310,63 +310,64 @@ const MarkCaptured* PriceWatches::mark_of(const Watched& held) const {
   return number == 0 ? nullptr : pointer_to(products_[number - 1].mark);
 }
 
-// Exactly: is it beyond its bounds? If not, what is left to them is shared out.
-void PriceWatches::ask(std::uint32_t index, ProductId by) {
+// Computes the watcher's exact market value. If it is out of bounds, queues the watcher for notification. Otherwise divides the
+// remaining headroom into new quiet ranges for its products.
+void PriceWatches::evaluate(std::uint32_t index, ProductId by) {
   Watcher& watcher = watchers_[index];
   if (watcher.beyond) return;
   if (watcher.watch.newest_at) {
     Product& product = products_[watcher.places.front().product];
     renew(product);
-    if (!product.mark || product.mark->at <= *watcher.watch.newest_at) return ask_with_next(watcher);
+    if (!product.mark || product.mark->at <= *watcher.watch.newest_at) return evaluate_at_next_price(watcher);
     watcher.beyond = true;
     return beyond_.push_back(index);
   }
-  Room room;
-  bool told_already = false;
+  Headroom room;
+  bool already_notified = false;
   try {
     bool moved = false;
-    Worth worth;
+    HoldingsValue valuation;
     for (std::size_t i = 0; i < watcher.places.size(); ++i) {
       Product& product = products_[watcher.places[i].product];
       renew(product);
-      const Worth one = worth_with(watcher.watch.held[i], pointer_to(product.mark));
-      worth.net += one.net;
-      worth.gross += one.gross;
+      const HoldingsValue one = value_with(watcher.watch.held[i], pointer_to(product.mark));
+      valuation.net += one.net;
+      valuation.gross += one.gross;
       if (const auto& most = watcher.watch.move_most)
         moved = moved || moved_beyond(watcher.watch.held[i], pointer_to(product.mark), *most);
     }
-    told_already = watcher.told == worth.net;
-    if ((moved || !within(watcher.watch, worth)) && !told_already) {
+    already_notified = watcher.notified == valuation.net;
+    if ((moved || !within(watcher.watch, valuation)) && !already_notified) {
       watcher.beyond = true;
       watcher.by = by;
-      watcher.told = worth.net;
+      watcher.notified = valuation.net;
       beyond_.push_back(index);
       return;
     }
-    if (!told_already) watcher.told.reset();
-    room = room_of(watcher.watch, worth);
-  } catch (const DecimalError&) {  // a worth that no number holds: its entity could not say more of it
+    if (!already_notified) watcher.notified.reset();
+    room = headroom_of(watcher.watch, valuation);
+  } catch (const DecimalError&) {  // the market value overflows, so the entity could not evaluate it either
   }
-  if (told_already) return ask_with_next(watcher);
+  if (already_notified) return evaluate_at_next_price(watcher);
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
     const Watched& held = watcher.watch.held[i];
     Product& product = products_[watcher.places[i].product];
-    // A price says nothing about the exchange rate that comes with it.
+    // A foreign holding is evaluated at every price, because the exchange rate may move even if the price does not.
     product.holdings[watcher.places[i].index].quiet =
         held.rate != Price{} ? never_quiet : quiet_around(price_with(held, pointer_to(product.mark)), held.quantity, room);
     if (const auto& most = watcher.watch.move_most)
       narrow(product.holdings[watcher.places[i].index].quiet, band_around(held.mark, *most));
-    product.loose = true;
+    product.dirty = true;
   }
   ++changes_;
 }
 
-// No price holds it.
-void PriceWatches::ask_with_next(const Watcher& watcher) {
+// Empties the watcher's quiet ranges, so that the next price triggers an evaluation.
+void PriceWatches::evaluate_at_next_price(const Watcher& watcher) {
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
     Product& product = products_[watcher.places[i].product];
     product.holdings[watcher.places[i].index].quiet = never_quiet;
-    product.loose = true;
+    product.dirty = true;
   }
   ++changes_;
 }
@@ -387,12 +388,12 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
             [this](std::uint32_t a, std::uint32_t b) { return watchers_[a].entity < watchers_[b].entity; });
   const std::size_t count = std::min(static_cast<std::size_t>(running_end - beyond_.begin()), told_max);
   std::map<ProductId, const MarkCaptured*> marks;
-  std::vector<Message> told;
+  std::vector<Message> notified;
   for (std::size_t i = 0; i < count; ++i) {
     Watcher& watcher = watchers_[beyond_[i]];
     watcher.beyond = false;
-    ask_with_next(watcher);  // its bounds may stay the same, if another entity decides on the price
-    // It is named by the first price that moved: which one was looked at first says nothing.
+    evaluate_at_next_price(watcher);  // its bounds may stay the same if another entity handles the price
+    // The notification names the first holding whose price moved, so that it does not depend on the order of evaluation.
     const Watched* by = nullptr;
     for (const Watched& held : watcher.watch.held) {
       const MarkCaptured* mark = mark_of(held);
@@ -400,16 +401,16 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
       marks[held.product] = mark;
       if (!by) by = &held;
     }
-    told.emplace_back(reached_by(watcher, by ? *by : watcher.watch.held.front()));
+    notified.emplace_back(reached_by(watcher, by ? *by : watcher.watch.held.front()));
   }
   beyond_.erase(beyond_.begin(), beyond_.begin() + static_cast<std::ptrdiff_t>(count));
   for (const auto& [product, mark] : marks) input.emplace_back(*mark);
   add_marks(input);
-  std::move(told.begin(), told.end(), std::back_inserter(input));
+  std::move(notified.begin(), notified.end(), std::back_inserter(input));
   return input;
 }
 
-void PriceWatches::tell(const EntityRef& entity, std::vector<Message>& out) const {
+void PriceWatches::add_current_prices(const EntityRef& entity, std::vector<Message>& out) const {
   const std::uint32_t number = watcher_numbers_.at(static_cast<std::size_t>(entity.kind)).value_or_default(entity.key);
   if (number == 0) return;
   const Watcher& watcher = watchers_[number - 1];
@@ -424,46 +425,47 @@ void PriceWatches::complete(const Message& input, std::vector<Message>& beside) 
       if (auto* mid = std::get_if<MidPriceCaptured>(&fact)) convert(*mid);
     }
   if (const auto* release = std::get_if<ReleaseCapital>(&input))
-    tell({EntityKind::subscription, release->subscription.symbol()}, beside);
+    add_current_prices({EntityKind::subscription, release->subscription.symbol()}, beside);
   const auto marks = [](const Message& message) { return std::holds_alternative<MarkCaptured>(message); };
   if (std::holds_alternative<DepositFunds>(input) || std::any_of(beside.begin(), beside.end(), marks)) add_marks(beside);
 }
 
 void PriceWatches::add_marks(std::vector<Message>& beside) {
-  for (const std::uint32_t judge : judges_) add_marks(watchers_[judge], beside);
+  for (const std::uint32_t recipient : mark_recipients_) add_marks(watchers_[recipient], beside);
 }
 
-void PriceWatches::add_marks(const Watcher& judge, std::vector<Message>& beside) {
+void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& beside) {
   ++round_;
-  boost::container::small_flat_map<ProductId, const MarkCaptured*, 4> said;
+  boost::container::small_flat_map<ProductId, const MarkCaptured*, 4> input_marks;
   for (const Message& message : beside)
-    if (const auto* mark = std::get_if<MarkCaptured>(&message)) said[mark->product] = mark;
+    if (const auto* mark = std::get_if<MarkCaptured>(&message)) input_marks[mark->product] = mark;
   const auto known = [&](const Watched& held) -> const MarkCaptured* {
-    const auto mark = said.find(held.product);
-    return mark == said.end() ? nullptr : mark->second;
+    const auto mark = input_marks.find(held.product);
+    return mark == input_marks.end() ? nullptr : mark->second;
   };
-  // What it is not told yet. A price that stands beside the input may be newer than any that was looked at here.
-  const auto untold = [&](const Watched& held) -> const MarkCaptured* {
+  // Returns the holding's newest mark if the input lacks it. A mark captured with the input may be newer than any seen here.
+  const auto undelivered = [&](const Watched& held) -> const MarkCaptured* {
     const MarkCaptured *newest = mark_of(held), *captured = known(held);
     return newest && (!captured || captured->at < newest->at) ? newest : nullptr;
   };
-  for (const Place& place : judge.places) renew(products_[place.product]);
-  if (std::ranges::none_of(judge.watch.held, untold)) return;
-  bool near = false;
+  for (const Place& place : recipient.places) renew(products_[place.product]);
+  if (std::ranges::none_of(recipient.watch.held, undelivered)) return;
+  bool within_tolerance = false;
   try {
-    Money believed, off;
-    for (const Watched& held : judge.watch.held) {
-      const Money worth = worth_with(held, known(held)).net;
-      believed += worth;
-      if (const MarkCaptured* mark = untold(held)) off += worth_with(held, mark).net - worth;
+    Money marked_value, mark_error;
+    for (const Watched& held : recipient.watch.held) {
+      const Money valuation = value_with(held, known(held)).net;
+      marked_value += valuation;
+      if (const MarkCaptured* mark = undelivered(held)) mark_error += value_with(held, mark).net - valuation;
     }
-    near = abs(off) <= *judge.watch.stale_most && (off == Money{} || within(judge.watch, {believed, {}}));
-  } catch (const DecimalError&) {  // then it is told of all that moved
+    within_tolerance =
+        abs(mark_error) <= *recipient.watch.stale_most && (mark_error == Money{} || within(recipient.watch, {marked_value, {}}));
+  } catch (const DecimalError&) {  // on overflow, deliver every mark that moved
   }
-  if (near) return;
+  if (within_tolerance) return;
   std::vector<MarkCaptured> more;
-  for (const Watched& held : judge.watch.held)
-    if (const MarkCaptured* mark = untold(held); mark && moved_between(held, known(held), mark)) more.push_back(*mark);
+  for (const Watched& held : recipient.watch.held)
+    if (const MarkCaptured* mark = undelivered(held); mark && moved_between(held, known(held), mark)) more.push_back(*mark);
   for (MarkCaptured& mark : more) beside.emplace_back(std::move(mark));
 }
 

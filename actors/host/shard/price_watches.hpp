@@ -1,16 +1,17 @@
-// Who waits for which price: what a host keeps beside the shard core, from what entities say of their states (price_watch.hpp).
+// The host's index of the price bounds that entities watch (price_watch.hpp). It finds the entities that a new price affects.
 //
-// From the bounds of a worth follow bounds of each price: whoever holds several products shares out what is left to its nearest
-// bound, in proportion. While all prices stay within theirs, no worth can be beyond its own, and a new price costs two
-// comparisons. Where one leaves them the worth is computed exactly: it is beyond, or what is left is shared out anew.
+// A watch bounds the market value of an entity's holdings. The headroom to the nearest bound is divided pro rata among the
+// products, which gives each price a "quiet" range. While all prices are quiet, no bound can be breached, and a new price costs
+// two comparisons. If a price leaves its range, the value is computed exactly. Then either the entity is notified, or the
+// headroom is divided again.
 //
-// Laws
-//  - Whoever's worth leaves its bounds at some price is told, with the prices as of then, before any later price is looked at.
-//  - Whoever judges by a worth has marks beside each input with a mark that put it within its tolerance of the true one, and on
-//  the
-//    right side of its bounds: marks of several moments never add up to a loss or a gain that was not there.
-//  - Nobody is told who is within its bounds, and nobody twice of the same prices unless it waits for something else by then.
-//  - No entity receives a price from before a booked split unconverted. Hosts pass prices as they were quoted.
+// Invariants
+// - If an entity's market value leaves its bounds, it is notified with the prices of that moment, before any later price is
+//   checked.
+// - An entity with a tolerance (PriceWatch::stale_most) gets extra marks with each input that has a mark. They keep its valuation
+//   within the tolerance and on the correct side of its bounds, so marks of different times never add up to a false gain or loss.
+// - An entity within its bounds is not notified. None is notified twice of the same prices, unless its watch has changed.
+// - Hosts pass prices as quoted. A price from before a booked stock split is converted before any entity receives it.
 #pragma once
 
 #include <array>
@@ -28,98 +29,101 @@ namespace tally {
 
 class PriceWatches {
  public:
-  static constexpr std::size_t told_max = 1'024;  // in one input
+  static constexpr std::size_t told_max = 1'024;  // the most entities that one input notifies
 
-  // Where prices are kept that were not shown here: asked for a product's newest when a worth is computed.
+  // Looks up a product's newest price for a valuation. It is for hosts that do not pass every price to see().
   using Newest = std::function<std::optional<MarkCaptured>(ProductId)>;
 
   PriceWatches() = default;
   explicit PriceWatches(Newest newest) : newest_(std::move(newest)) {}
 
-  // What an entity says now, in place of what it said before. `was_asked`: at the present prices, elsewhere; it is asked again
-  // with the next ones. `same_prices`: `newest` would return what it did during the previous call, so it is not called again.
-  void set(const EntityRef& entity, PriceWatch&& watch, bool was_asked, bool same_prices);
-  void set(const EntityRef& entity, PriceWatch watch, bool was_asked = false) { set(entity, std::move(watch), was_asked, false); }
+  // Replaces the entity's watch. `was_evaluated` means that the caller has already evaluated it at the current prices, so it is
+  // next evaluated when a price arrives. `same_prices` means that `newest` would return the same as in the previous call, and is
+  // skipped.
+  void set(const EntityRef& entity, PriceWatch&& watch, bool was_evaluated, bool same_prices);
+  void set(const EntityRef& entity, PriceWatch watch, bool was_evaluated = false) {
+    set(entity, std::move(watch), was_evaluated, false);
+  }
 
-  // The newest prices, all of one moment; an older one is left out.
+  // Takes the newest prices, which must all be from one moment. A price older than the stored one is ignored.
   void see(std::span<const MarkCaptured> marks);
-  // The clock was set back. Prices with a later time no longer keep newer ones out.
+  // Call this after the clock was set back, so that prices with future timestamps do not block new prices.
   void forget_after(Time now);
 
-  // Whether some entity waits for prices at all.
+  // Whether any entity watches a price.
   bool any() const { return holding_ > 0; }
-  // Whether see() has nothing to compute for this price.
+  // The range of prices for which see() has nothing to compute.
   struct Quiet {
     Price from = Price::from_units(INT64_MIN), to = Price::from_units(INT64_MAX);
     bool holds(Price price) const { return from <= price && price <= to; }
   };
   Quiet quiet(ProductId product);
-  std::uint64_t changes() const { return changes_; }  // another number where quiet() may answer otherwise
+  std::uint64_t changes() const { return changes_; }  // changes whenever the result of quiet() may have changed
 
   bool any_reached() const { return !beyond_.empty(); }
-  // The next input, for those who are beyond their bounds: the prices, then who is told. Empty: nobody is. A stopped entity
-  // receives its price when it resumes.
+  // Returns the input that notifies the entities whose bounds are breached: the marks, then one PriceReached per entity. It is
+  // empty if there are none. A stopped entity receives its price when it resumes.
   std::vector<Message> reached(const std::function<bool(const EntityRef&)>& stopped);
 
-  // Adds to the facts beside an input what those who judge it must know: the present price to a subscription that is asked for
-  // its cash; marks to whoever judges by a worth.
+  // Adds the prices that `input` needs to `beside`, the market data recorded with it. A subscription that must release capital
+  // gets the current price, and entities with a tolerance get fresh marks.
   void complete(const Message& input, std::vector<Message>& beside);
 
  private:
-  struct Place {                // of a holding among its product's
-    std::uint32_t product = 0;  // in products_
+  struct Place {                // the location of a Holding
+    std::uint32_t product = 0;  // index into products_
     std::uint32_t index = 0;
   };
   struct Watcher {
     EntityRef entity;
     PriceWatch watch;
-    boost::container::small_vector<Place, 1> places;  // as watch.held
-    ProductId by;                                     // whose price it was asked for last
-    bool beyond = false;                              // it is on the list of those to be told
-    std::optional<Money> told;                        // the worth of which it was told, while it waits for the same
+    boost::container::small_vector<Place, 1> places;  // parallel to watch.held
+    ProductId by;                                     // the product whose price triggered the last notification
+    bool beyond = false;                              // out of bounds, and queued for notification in beyond_
+    std::optional<Money> notified;                    // the market value last notified, while the watch is unchanged
   };
   struct Holding {
     std::uint32_t watcher = 0;
-    std::uint32_t which = 0;  // of its watch.held
+    std::uint32_t which = 0;  // index into the watcher's watch.held
     Quiet quiet;
   };
   struct Product {
     ProductId id;
     std::optional<MarkCaptured> mark;
     std::vector<Holding> holdings;
-    Quiet quiet;  // of all holdings; true where not `loose`
-    bool loose = false;
-    std::uint64_t renewed_in = 0;  // round_
+    Quiet quiet;  // intersection of the holdings' ranges. Out of date if `dirty` is set
+    bool dirty = false;
+    std::uint64_t renewed_in = 0;  // the round_ in which `mark` was last fetched
   };
 
   bool take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch);
   void leave(Watcher& watcher);
   void enter(std::uint32_t index);
-  void ask_with_next(const Watcher& watcher);
-  void ask(std::uint32_t index, ProductId by);
-  void tell(const EntityRef& entity, std::vector<Message>& out) const;
+  void evaluate_at_next_price(const Watcher& watcher);
+  void evaluate(std::uint32_t index, ProductId by);
+  void add_current_prices(const EntityRef& entity, std::vector<Message>& out) const;
   void add_marks(std::vector<Message>& beside);
-  void add_marks(const Watcher& judge, std::vector<Message>& beside);
+  void add_marks(const Watcher& recipient, std::vector<Message>& beside);
   void renew(Product& product);
   void fetch_newest(Product& product);
-  std::uint32_t index_of(ProductId product);  // adds it if it is new, which moves the others
+  std::uint32_t index_of(ProductId product);  // adds a new product, which invalidates references into products_
   void note_splits(const std::vector<RecentSplit>& splits);
   void convert(MarkCaptured& mark) const;
   void convert(MidPriceCaptured& mid) const;
-  const MarkCaptured* mark_of(const Watched& held) const;  // null: none was seen
+  const MarkCaptured* mark_of(const Watched& held) const;  // null if the product has no price yet
   PriceReached reached_by(const Watcher& watcher, const Watched& held) const;
 
   std::vector<Watcher> watchers_;
-  std::array<BySymbol<std::uint32_t>, 16> watcher_numbers_;  // by kind: the place in watchers_ plus one, or zero
+  std::array<BySymbol<std::uint32_t>, 16> watcher_numbers_;  // by entity kind: index into watchers_ plus one, or zero
   std::vector<Product> products_;
-  BySymbol<std::uint32_t> product_numbers_;  // the same for products_
+  BySymbol<std::uint32_t> product_numbers_;  // index into products_ plus one, or zero
   std::unordered_map<ProductId, RecentSplit> splits_;
   std::vector<std::uint32_t> beyond_;
-  std::vector<std::uint32_t> judges_;  // watchers with a tolerance
-  std::size_t holding_ = 0;            // watchers that hold something
+  std::vector<std::uint32_t> mark_recipients_;  // watchers that set PriceWatch::stale_most
+  std::size_t holding_ = 0;                     // number of watchers with holdings
   Newest newest_;
   std::uint64_t changes_ = 0;
-  std::uint64_t round_ = 1;  // within one, the results of newest_ do not change
+  std::uint64_t round_ = 1;  // the results of newest_ are constant within a round
 };
 
 }  // namespace tally

@@ -1,7 +1,8 @@
-// The fold order of a resumed entity.
+// The order in which a resumed entity applies (folds) its queued inputs and its own events.
 //
-// It takes all its queued inputs in one step, and folds the events of each before it takes the next. The step's entry marks those
-// places with QueuedInputTaken, so that a replay folds in the same order. An entry without marks is folded after all inputs.
+// The entity processes all queued inputs in one step, and applies the events caused by each input before it takes the next. The
+// step's journal entry marks these boundaries with QueuedInputTaken, so that a replay uses the same order. If an entry has no
+// markers, its events are applied after all inputs.
 #pragma once
 
 #include <algorithm>
@@ -17,14 +18,14 @@ inline void mark_queued_input(const EntityRef& entity, Offset input, std::uint16
     out.push_back({{}, 0, QueuedInputTaken{entity, input}});
 }
 
-// Whether the entry says how the previous one was folded. A replay must then see both together.
+// Whether the entry affects how the previous entry is applied. A replay must then read both together.
 inline bool qualifies_previous_step(const Entry& entry) {
   return std::ranges::any_of(entry.events, [](const Event& event) {
     return std::holds_alternative<EntityStopped>(event.body) || std::holds_alternative<QueuedInputTaken>(event.body);
   });
 }
 
-// Replays one step of a cell: `fold(offset)` for each of its `inputs`, and its own events in `result`.
+// Replays one step of an entity. Calls `fold(offset)` for each of `inputs`, interleaved with the entity's own events in `result`.
 template <class Fold>
 void replay_step(AnyCell& cell, std::span<const Offset> inputs, const Entry& result, Fold fold) {
   auto input = inputs.begin();
