@@ -75,7 +75,7 @@ Entitlements entitlements_of(const AccountFact& fact, std::span<const FactHolder
   return result;
 }
 
-// The broker's amount if the rules can explain it, and otherwise the amount that they expect.
+// Returns the broker's amount if the allocation rules can explain it, and otherwise the amount that the rules expect.
 Money explained_amount(const AccountFact& fact, const Entitlements& entitled, Money unit) {
   const Money exact = total_of(entitled.own);
   if (!fact.broker_amount || !has_weight(entitled.bearers)) return nearest_unit(exact, unit);

@@ -51,7 +51,8 @@ std::vector<DriftStep> steps_of(const DriftDates& dates, const DriftResolved& re
   const bool is_cash = resolved.kind == DriftKind::cash;
   const DriftStep whole{resolved.at, is_cash ? Quantity{} : resolved.quantity,
                         is_cash ? resolved.amount : -notional(resolved.price, resolved.quantity, multiplier_of(resolved))};
-  // One entry may assign more shares of a drift than are kept. They have consecutive numbers and the same steps.
+  // One journal entry may assign more parts of a drift than `assigned` can hold. The parts have consecutive numbers and the same
+  // steps, so the next retained part can replace an evicted one.
   const auto known = resolved.reverses != 0 ? dates.assigned.find(resolved.reverses) : dates.assigned.lower_bound(resolved.drift);
   if (known == dates.assigned.end()) return {whole};
   Int128 total = 0, seen = 0;

@@ -1,6 +1,7 @@
-// The times at which an assigned drift took effect.
+// The effective times of drifts (reconciliation breaks).
 //
-// A drift adds up the broker's reports, and its assignment does not say when they were made. This fold remembers that.
+// A drift accumulates over several broker reports, but the event that assigns it to an investor does not carry their times.
+// DriftDates collects these times from the drift events.
 #pragma once
 
 #include <map>
@@ -9,8 +10,8 @@
 
 namespace tally::accounting {
 
-inline constexpr std::size_t drift_steps_max = 64;       // of one drift. Further reports join the last step
-inline constexpr std::size_t assigned_drifts_max = 256;  // an older assignment is reversed as of the reversal's time
+inline constexpr std::size_t drift_steps_max = 64;       // per drift. Further reports are merged into the last step
+inline constexpr std::size_t assigned_drifts_max = 256;  // the reversal of an evicted assignment is dated at its own time
 
 // A change of a drift's quantity, or of a cash drift's amount.
 struct DriftStep {
@@ -23,7 +24,7 @@ BOOST_DESCRIBE_STRUCT(DriftStep, (), (at, quantity, amount))
 struct DriftDates {
   std::map<std::uint64_t, std::vector<DriftStep>> open{};
   std::map<std::uint64_t, std::vector<DriftStep>> assigned{};
-  std::vector<DriftStep> superseded{};  // of the last such drift, for its successor or its shares
+  std::vector<DriftStep> superseded{};  // the steps of the last superseded drift, which its successor or its parts inherit
 };
 BOOST_DESCRIBE_STRUCT(DriftDates, (), (open, assigned, superseded))
 

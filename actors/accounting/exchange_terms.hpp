@@ -1,7 +1,8 @@
-// The optional terms of a cash offer and a share exchange, which exist from rules 7 on.
+// The optional terms of a cash offer and a share exchange, available from rules version 7.
 //
-// With `quantity`, the fact takes only that much from the longs, and the product stays listed: a tender, a buyback, or a
-// subscription with rights. A share exchange pays `per_unit` for each old share. It is negative for a subscription price.
+// If `quantity` is set, the corporate action takes only that much from the long positions, and the product stays listed. Examples
+// are a tender offer, a buyback and a rights issue. A share exchange pays `per_unit` for each old share. A negative `per_unit` is
+// the price that the holder pays in a rights issue.
 #pragma once
 
 #include "messages/accounting.hpp"
@@ -12,7 +13,7 @@ inline bool is_partial_offer(const AccountFact& fact) {
   return fact.quantity && (fact.kind == FactKind::cash_offer || fact.kind == FactKind::share_exchange);
 }
 
-// The step in which a quantity is allotted. Rights are used in whole units.
+// The step in which a quantity is allotted. Rights are exercised in whole units.
 inline Quantity offer_step(const AccountFact& fact, Quantity lot) {
   return fact.kind == FactKind::share_exchange ? Quantity::whole(1) : lot;
 }

@@ -111,7 +111,7 @@ std::vector<Int128> affected_positions(const AccountFact& fact, std::span<const 
   return contracts;
 }
 
-// The cash part of a merger, or the price of a subscription. The net side bears the broker's rounding.
+// Adds the cash part of a merger, or the price paid in a rights issue. The net side bears the broker's rounding.
 void add_cash_per_share(const AccountFact& fact, const std::vector<Int128>& positions, Money unit, std::vector<Money>& amounts) {
   if (!fact.per_unit) return;
   std::vector<Money> cash;

@@ -1,4 +1,4 @@
-// Exact shares of an amount, and the rounding that a broker applies.
+// Exact pro rata division of an amount, and the rounding that a broker applies.
 #pragma once
 
 #include <span>
@@ -17,10 +17,10 @@ std::vector<Money> shares_of(Money amount, const Weights& weights);
 
 bool has_weight(const Weights& weights);
 
-// The sizes of the values with this sign, and zero for the others. Side 0 selects all values.
+// Returns the absolute value of each value with the sign `side`, and zero for the others. Side 0 selects all values.
 Weights side_of(const std::vector<Int128>& values, int side);
 
-// The side that the account holds, or everybody if the values add up to zero.
+// Like side_of(), for the sign of the values' sum. Selects all values if they add up to zero.
 Weights net_side_of(const std::vector<Int128>& values);
 
 std::vector<Int128> positions_of(std::span<const FactHolder> holders);
