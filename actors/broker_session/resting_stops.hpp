@@ -10,19 +10,21 @@
 
 namespace tally::resting_stops {
 
-// Checks the request for any order, and returns false if it has rejected it.
+// Checks an order request of any kind against these rules. If it fails, emits OrderRejected and returns false.
 bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& request, const Moment& moment,
            Out<BrokerSession::Events>& out);
 
-// Takes one open order of the state with this request number. Returns whether it is an orphan.
+// Cancels `listed` if it is an orphan, and returns whether it is. `listed` is an open order from the broker's response to the
+// state query with the number `request`.
 bool cancel_if_orphan(const BrokerSessionState& state, const ExecutionReported& listed, std::uint64_t request,
                       const Moment& moment, Out<BrokerSession::Events>& out);
 
-// Cancels an old stop that the state lists, so that the netting book places a new one. An exchange may not find an order that is
-// older than 90 days, even if it has just filled. This applies only to coins, whose markets never close.
+// Cancels a stop that the broker lists and that is over 60 days old, so that the netting book places a new one. An exchange may
+// not find an order that is older than 90 days, even if it has just filled. This applies only to coins, whose markets never
+// close.
 void renew_if_old(const ClientOrderId& id, const VenueStateReported& report, Draft& draft);
 
-// A broker's complete state omits an accepted stop.
+// Marks an accepted stop as in doubt and raises an alert. Called if the broker's complete state report omits the stop.
 void put_in_doubt(const ClientOrderId& id, const Order& stop, Draft& draft);
 
 }  // namespace tally::resting_stops
