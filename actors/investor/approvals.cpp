@@ -56,7 +56,7 @@ void Investor::decide(const State& state, const BookingReversed& reversed, const
                             !reversed.rebooked_to.empty()});
 }
 
-// A withdrawal that was paid already completes a waiting one of the same amount.
+// Booking a withdrawal that was already paid settles a pending withdrawal of the same amount.
 void Investor::decide(const State& state, const BooksAmended& amended, const Moment& moment, Out<Events>& out) {
   const LedgerReason reason = amended.kind == BookingKind::withdrawal ? LedgerReason::withdrawal : LedgerReason::deposit;
   if (const auto& due = state.withdrawal;

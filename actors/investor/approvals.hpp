@@ -1,4 +1,5 @@
-// The investor's side of second approvals (messages/transfers.hpp). approvals.cpp also holds the decision on CommandApproved.
+// The investor entity's checks for approval by a second operator (messages/transfers.hpp). approvals.cpp also handles
+// CommandApproved.
 #pragma once
 
 #include "actors/investor/investor.hpp"

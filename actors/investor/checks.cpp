@@ -82,7 +82,7 @@ Money allottable(const State& state) {
   return state.unallotted - pooled_cash(state) - state.payable - unfunded_deliveries(state);
 }
 
-// Free cash that covers a debt is not the investor's to trade with. It may go into the subscription that has the debt.
+// Free cash that covers a subscription's debt cannot be used for trading. It may be allotted only to that subscription.
 Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
   Money debts, repaid;
   for (const auto& [subscription, holding] : state.holdings) {
@@ -100,7 +100,7 @@ Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
               "Allot less, or deposit more"};
 }
 
-// Cash that a withdrawal collects is not allotted away meanwhile.
+// No cash is allotted while a withdrawal is collecting it.
 Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment) {
   if (amount > Money{} && (state.withdrawal || state.closing))
     return {Code::WITHDRAWAL_IN_PROGRESS,

@@ -23,12 +23,12 @@ void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& m
 // A holding's negative equity, as a positive amount. The investor's free cash must cover it.
 Money debt_of(const State& state, const Investor::Holding& holding);
 
-// A delivery is not sized, so its position may need more equity than its subscription has. This is the difference, which the
-// investor's free cash must cover. For exercised calls it is the unpaid strike.
+// The equity that a subscription lacks for delivered shares, which bypass position sizing. The investor's free cash must cover
+// this amount. For exercised calls it is the unpaid strike.
 Money unfunded_delivery(const State& state, const Investor::Holding& holding);
 Money unfunded_deliveries(const State& state);
 
-// Unallotted cash that is in no pool, is not owed and funds no delivery.
+// The free cash that can go to subscriptions. It excludes group pools, payables and unfunded deliveries.
 Money allottable(const State& state);
 
 Denial judge_debts(const State& state, SubscriptionId target, Money amount);
@@ -38,7 +38,7 @@ Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms&
 Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
                            Money available);
 
-// The ceiling of a subscription that the investor adds. Without an operator's consent, it borrows nothing.
+// The upper limits for the terms of a subscription that the investor adds. Leverage above 1 needs an operator's consent.
 SubscriptionTerms ceiling_of_new(const State& state);
 
 // The next version of a subscription, with these terms and its other settings unchanged.

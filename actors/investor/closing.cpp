@@ -1,8 +1,8 @@
-// Closing an investor. It continues across restarts and closed markets, because each step follows from the state.
+// Closing an investor's account. It continues across restarts and closed markets, because each step follows from the state.
 //
 //   CloseInvestor --> InvestorClosingStarted --every SubscriptionExited--> immediate withdrawal of everything --> InvestorClosed
 //
-// The investor's books remain, so later income is still theirs. The treasury then has the closing repeated.
+// The investor's books remain, so later income is still theirs. The treasury then restarts the process to pay it out.
 #include "actors/investor/closing.hpp"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace {
 
 Investor::Content closing_content() { return {Investor::Asked::closing, {}, {}, {}, {}, false, {}}; }
 
-// A payout or a write-off has left as much free cash as the subscriptions owe.
+// Repays the subscriptions' debts from the free cash that a payout or a write-off has left for this purpose.
 void repay_subscription_debts(const Investor::State& state, const IdempotencyKey& cause, const auto& debt_in,
                               const Moment& moment, Out<Investor::Events>& out) {
   Money free = investor_checks::allottable(state);
@@ -58,7 +58,7 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
   repay_subscription_debts(state, closing.key, overdraft, moment, out);
   out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
   const std::string name(moment.self.text());
-  if (pays_leavers(moment.rules) && is_supplementary_payout(closing.key)) return;  // its transfer raises the alert
+  if (pays_leavers(moment.rules) && is_supplementary_payout(closing.key)) return;  // the payout's transfer raises the alert
   const bool is_routine = pays_leavers(moment.rules) && -remaining < small_balance_limit(closing.minimum_unit);
   const bool settled = abs(remaining) < closing.minimum_unit;
   out(AlertTriggered{Code::INVESTOR_CLOSED, settled || is_routine ? Severity::info : Severity::warning, name,
@@ -109,8 +109,8 @@ void Investor::decide(const State& state, const LeaverPayoutDue& due, const Mome
   if (!state.withdrawal && !state.closing) restart_closing(state, due.key, due.minimum_unit, moment, out);
 }
 
-// The risk limits leave free cash out, so they count the debt until the credit is in its subscription. The credit has been
-// folded, because it is in the same entry.
+// Moves a write-off's credit into the indebted subscriptions. The risk limits ignore free cash, so they count the debt until
+// then. `state` already includes the credit, because it is in the same journal entry.
 void Investor::decide(const State& state, const ShortfallWrittenOff& written, const Moment& moment, Out<Events>& out) {
   const auto negative_equity = [&](const Holding& holding) { return -equity(holding.stake, mark_of(state, holding.product)); };
   if (written.amount < Money{}) return restore_subscription_debts(state, written, moment, out);
@@ -130,7 +130,7 @@ void Investor::evolve(State& state, const InvestorClosingStarted& started) {
   state.closing = Closing{started.key, started.minimum_unit, {started.subscriptions.begin(), started.subscriptions.end()}};
   for (auto& [subscription, holding] : state.holdings)
     if (holding.plan) holding.plan = PlanLink{.retired = true};
-  if (state.withdrawal) return state.withdrawal.reset();  // it has restarted
+  if (state.withdrawal) return state.withdrawal.reset();  // a restart, whose key is already recorded
   state.answered.remember({{}, started.key}, started.at, closing_content());
 }
 

@@ -1,6 +1,6 @@
-// Shares that an exercise, a spin-off, a share exchange or an opening balance delivers. They go to an inactive subscription that
-// follows no source. If a merger ends a group's position, that subscription belongs to the group, and sells the shares for its
-// pool.
+// The investor's handling of shares delivered by an exercise, a spin-off, a share exchange or an opening balance. They go to an
+// inactive subscription that follows no signal source. If a merger ends a group's position, the receiving subscription belongs to
+// the group, and sells the shares to refill the group's cash pool.
 #include <algorithm>
 
 #include "actors/investor/closing.hpp"

@@ -1,5 +1,5 @@
-// The deposit that adds an investor. It is denied if the investor already owns anything, so of two simultaneous requests for
-// one id, the second cannot credit the first person. The idempotency key marks such a deposit.
+// The guard on a new investor's first deposit, which is marked by its idempotency key. The deposit is denied if the investor
+// already owns anything. So if two people are added under one id at once, the second deposit cannot be credited to the first.
 #pragma once
 
 #include "actors/first_deposit_key.hpp"

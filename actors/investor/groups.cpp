@@ -45,8 +45,8 @@ std::uint64_t group_digest(const ChangeGroup& command) {
 
 Denial group_out_of_range(std::string reason) { return {Code::GROUP_OUT_OF_RANGE, std::move(reason)}; }
 
-Denial judge_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products, bool name_taken,
-                         const Moment& moment) {
+Denial validate_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products, bool name_taken,
+                            const Moment& moment) {
   std::set<ProductId> seen;
   for (const auto& [subscription, holding] : state.holdings)
     if (holding.is_member_of(group)) seen.insert(holding.product);
@@ -69,12 +69,12 @@ Denial judge_new_members(const Investor::State& state, GroupId group, const std:
   return {};
 }
 
-Denial judge_slots(std::int64_t slots, const Moment& moment) {
+Denial validate_slots(std::int64_t slots, const Moment& moment) {
   if (slots >= 1 && slots <= static_cast<std::int64_t>(group_size_max(moment))) return {};
   return group_out_of_range("slots must be between 1 and " + std::to_string(group_size_max(moment)));
 }
 
-Denial judge_pool_change(const Investor::State& state, Money change, Money pool, Money unit, const Moment& moment) {
+Denial validate_pool_change(const Investor::State& state, Money change, Money pool, Money unit, const Moment& moment) {
   if (change == Money{}) return {};
   if (Denial denial = judge_amount(abs(change), unit, moment)) return denial;
   if (change > Money{}) return judge_allotment(state, {}, change, moment);
@@ -83,12 +83,12 @@ Denial judge_pool_change(const Investor::State& state, Money change, Money pool,
                                             " in cash. The rest is in its positions, and returns when they are closed"};
 }
 
-Denial judge_new_group(const Investor::State& state, const AddGroup& command, const Moment& moment) {
+Denial validate_new_group(const Investor::State& state, const AddGroup& command, const Moment& moment) {
   if (command.group.empty() || command.source.empty() || command.products.empty())
     return {Code::NAME_MISSING, "a group requires a name, a signal source and at least one product"};
   if (state.groups.contains(command.group)) return {Code::GROUP_EXISTS, "a group with this name already exists"};
-  if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
-  if (Denial denial = judge_slots(command.slots, moment)) return denial;
+  if (Denial denial = validate_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
+  if (Denial denial = validate_slots(command.slots, moment)) return denial;
   if (Denial denial = judge_timing(command.timing)) return denial;
   if (Denial denial = judge_terms(command.terms, moment)) return denial;
   if (command.by_investor)
@@ -96,23 +96,23 @@ Denial judge_new_group(const Investor::State& state, const AddGroup& command, co
   if (Denial denial = judge_entry(command.entry, moment)) return denial;
   if (command.capital < Money{}) return {Code::AMOUNT_NOT_POSITIVE, "the capital must not be negative"};
   if (command.minimum_unit <= Money{}) return {Code::AMOUNT_NOT_WHOLE_UNITS, "the currency's minimum unit must be above zero"};
-  return judge_pool_change(state, command.capital, {}, command.minimum_unit, moment);
+  return validate_pool_change(state, command.capital, {}, command.minimum_unit, moment);
 }
 
-Denial judge_group_change(const Investor::State& state, const ChangeGroup& command, const Moment& moment) {
+Denial validate_group_change(const Investor::State& state, const ChangeGroup& command, const Moment& moment) {
   const auto group = state.groups.find(command.group);
   if (group == state.groups.end()) return {Code::UNKNOWN_GROUP, "this investor has no group of this name"};
   if (command.capital == Money{} && !command.slots && !command.active && command.products.empty() && !command.same_open)
     return group_out_of_range("specify the capital, the slots, the activity or products to add");
-  if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
-  if (Denial denial = judge_slots(command.slots.value_or(group->second.slots), moment)) return denial;
+  if (Denial denial = validate_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
+  if (Denial denial = validate_slots(command.slots.value_or(group->second.slots), moment)) return denial;
   for (const auto& [subscription, holding] : state.holdings)
     if (holding.is_member_of(command.group) && command.by_investor && command.active == true && !holding.ceiling.active)
       return {Code::OPERATOR_REQUIRED, "an operator deactivated this group, so only an operator can activate it"};
-  return judge_pool_change(state, command.capital, group->second.pool, command.minimum_unit, moment);
+  return validate_pool_change(state, command.capital, group->second.pool, command.minimum_unit, moment);
 }
 
-// `model` has the settings.
+// Creates one member subscription per product, with the settings of `model`.
 void add_members(const IdempotencyKey& key, Investor::Holding model, const std::vector<ProductId>& products, const Moment& moment,
                  Outlet& out) {
   model.version = 0;
@@ -142,7 +142,7 @@ void fit_pools(Investor::State& state) {
 void Investor::decide(const State& state, const AddGroup& command, const Moment& moment, Out<Events>& out) {
   const std::uint64_t digest = group_digest(command);
   if (repeats(state, command.key, group_content(digest), moment, out)) return;
-  if (const Denial denial = judge_new_group(state, command, moment)) return deny(command.key, denial, out);
+  if (const Denial denial = validate_new_group(state, command, moment)) return deny(command.key, denial, out);
   if (deny_unapproved_leverage(state, command.key, command.terms.leverage_max, {}, out)) return;
 
   out(GroupUpdated{command.key, command.group, command.investor, command.source, command.slots, command.timing, command.capital,
@@ -157,11 +157,11 @@ void Investor::decide(const State& state, const AddGroup& command, const Moment&
   add_members(command.key, model, command.products, moment, out);
 }
 
-// New members get the settings of the first one by name.
+// New members copy the settings of the existing member whose name sorts first.
 void Investor::decide(const State& state, const ChangeGroup& command, const Moment& moment, Out<Events>& out) {
   const std::uint64_t digest = group_digest(command);
   if (repeats(state, command.key, group_content(digest), moment, out)) return;
-  if (const Denial denial = judge_group_change(state, command, moment)) return deny(command.key, denial, out);
+  if (const Denial denial = validate_group_change(state, command, moment)) return deny(command.key, denial, out);
 
   const Group& group = state.groups.at(command.group);
   out(GroupUpdated{command.key, command.group, command.investor, group.source, command.slots.value_or(group.slots), group.timing,

@@ -1,4 +1,5 @@
-// An investor's side of a plan: where a deposit goes, and how much equity each subscription keeps in a rebalance.
+// The investor's part in an investment plan (a model portfolio): how a deposit is divided, and how much equity each subscription
+// keeps in a rebalance.
 //
 // Only capital moves here. Each subscription sizes its own trade (actors/subscription/resize.cpp).
 #include <algorithm>
@@ -12,7 +13,7 @@
 namespace tally {
 namespace {
 
-// Sales for a debt raise this much more, for their own costs.
+// Sales that repay a debt raise an extra 2 % to cover their own trading costs.
 constexpr Ratio sale_cost_allowance = Ratio::from_units(20'000'000);
 
 Money positive_part(Money amount) { return std::max(amount, Money{}); }
@@ -20,7 +21,7 @@ Money weighted_share(Money amount, Ratio weight) {
   return scaled(positive_part(amount), weight, Ratio::whole(1), Rounding::down);
 }
 
-// `wanted`, or else its beginning with a number.
+// Returns `wanted` if it is unused and short enough. Otherwise returns a prefix of it with a numeric suffix.
 std::string fitting_name(const std::string& wanted, std::size_t length_max, const auto& is_used) {
   std::string name = wanted;
   for (std::uint64_t number = fingerprint_of(wanted); name.size() > length_max || is_used(name); ++number)
@@ -28,7 +29,7 @@ std::string fitting_name(const std::string& wanted, std::size_t length_max, cons
   return name;
 }
 
-// One step for one investor.
+// Executes one step of a plan (a sale, a recall or an investment) for one investor.
 class Investing {
  public:
   using Member = PlanPortfolio::Member;
@@ -140,14 +141,14 @@ class Investing {
     for (const Part& part : portfolio_.parts) movable -= part.is_active ? Money{} : positive_part(part.equity);
     Ratio weights;
     for (const Part& part : portfolio_.parts) weights += part.is_active ? part.planned->weight : Ratio{};
-    // If they can, the plan's parts also raise the fees that the other subscriptions carry.
+    // If possible, the plan's parts also raise the cash for fees owed by inactive subscriptions and those outside the plan.
     Money carried;
     for (const auto& [subscription, holding] : state_.holdings)
       if (!holding.plan || !holding.terms.active) carried = std::min(carried + holding.stake.payable, owed);
     const bool plan_covers_debts = weights > Ratio{} && movable >= carried;
     if (plan_covers_debts)
       for (Money* amount : {&total, &movable}) *amount -= carried;
-    // An inactive part may hold more than its weight, and the others cannot be given that.
+    // An inactive part may hold more than its weight. Its excess cannot be moved, so the other targets are scaled down.
     const Money level = weighted_share(total, weights) > positive_part(movable)
                             ? scaled(positive_part(movable), Ratio::whole(1), weights, Rounding::down)
                             : total;
@@ -173,7 +174,8 @@ class Investing {
     if (owed > Money{} && !plan_covers_debts) trim(unweighted, positive_part(-movable));
   }
 
-  // These sell only for a debt: their own share of the fees, and `missing` in proportion to their equity.
+  // Subscriptions without a weight sell only to repay a debt. Each raises its own fees, plus a part of `missing` pro rata to
+  // equity.
   void trim(const std::vector<const Member*>& members, Money missing) {
     Money total;
     for (const Member* member : members) total += positive_part(member->equity);
@@ -183,7 +185,8 @@ class Investing {
     }
   }
 
-  // The idle cash comes first from the subscriptions that are above their weight, because the deposit went there.
+  // Takes idle cash back from subscriptions to cover overdrawn free cash, as after a reversed deposit. Overweight subscriptions
+  // give first, because the deposit went to them.
   void recall() {
     Money missing = -whole_units(std::min(state_.unallotted - row_.reserved, Money{}), due_.minimum_unit).whole;
     const Money total = planned_equity() - missing;
@@ -241,7 +244,7 @@ class Investing {
     }
     shares.push_back(cash);
     fill_by_weight({shares.data(), shares.size()}, whole(amount), due_.minimum_unit);
-    for (const bool gives : {true, false})  // so that the pools never exceed the unallotted cash
+    for (const bool gives : {true, false})  // reductions first, so that the pools never exceed the unallotted cash
       for (std::size_t i = 0; i < portfolio_.parts.size(); ++i) {
         Part& part = portfolio_.parts[i];
         const Money change = shares[i].added - recycled(part);
@@ -284,7 +287,7 @@ class Investing {
     return GroupId(fitting_name(part_name(part), Symbol::length_max - 1 - longest, is_used));
   }
 
-  // Each slot has the same weight. The share of the free slots stays in the pool, from which a late entrant gets it as usual.
+  // Each slot has the same weight. The capital for free slots stays in the pool until a member opens a position.
   void fund_slots(const Part& part, Money pool) {
     std::vector<WeightedPart> shares;
     WeightedPart free_slots{Ratio::whole(part.planned->slots), {}};
@@ -322,7 +325,7 @@ void Investor::decide(const State&, const PlanFollowed& followed, const Moment& 
     out(InvestorLedgerUpdated{followed.key, followed.investor, {}, LedgerReason::deposit, followed.deposit, moment.now});
 }
 
-// A step that waited for a stopped entity has old marks, which must cause no sale.
+// A sale step is skipped if it was delayed by a stopped entity, because its marks are stale.
 void Investor::decide(const State& state, const InvestmentDue& due, Row row, const Moment& moment, Out<Events>& out) {
   const bool withdraws = state.withdrawal && !(due.step == InvestmentStep::recall && state.withdrawal->clearing);
   if (withdraws || state.closing || (due.step == InvestmentStep::sale && moment.since < moment.now)) return;

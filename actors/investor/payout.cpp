@@ -13,7 +13,7 @@ namespace tally {
 namespace payout {
 namespace {
 
-// The whole units that leave the buffer, share by share in order of name.
+// Takes `amount` from the investor's rounding buffer, drawing on each subscription's share in order of name.
 BufferAdjusted from_buffer(const Investor::State& state, const IdempotencyKey& key, const Moment& moment, Money amount) {
   BufferAdjusted adjusted{key, InvestorId(moment.self), {}};
   for (const auto& [subscription, holding] : state.holdings) {
@@ -37,7 +37,8 @@ std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Inv
   return plan_withdrawal(state, missing + whole_units(std::max(overdraft, Money{}), due.minimum_unit).whole, due.minimum_unit);
 }
 
-// A subscription that is asked for cash first repays a currency debt that its own equity would no longer cover.
+// Builds release requests that make subscriptions repay foreign currency debts. Before a subscription releases cash, it repays
+// any such debt that its remaining equity would not cover.
 std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Investor::Withdrawal& due, const Moment& moment) {
   std::vector<WithdrawalRow> rows;
   if (due.requests >= Investor::withdrawal_requests_max) return rows;
@@ -52,7 +53,7 @@ std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Inv
   return rows;
 }
 
-// A closing joins the buffer and the free cash, because their fractions may add up to a whole unit.
+// Closing an investor merges the rounding buffer into the free cash, because their fractions may add up to a whole unit.
 bool empties_buffer(const Investor::State& state, const Moment& moment) {
   return pays_fractions_at_closing(moment.rules) && state.closing && state.buffer > Money{};
 }
@@ -64,7 +65,7 @@ Money payable_from(const Investor::State& state, const Investor::Withdrawal& due
   return whole_units(std::max(Money{}, cash), due.minimum_unit).whole;
 }
 
-// After a round of releases, each subscription knows a newer price than the investor.
+// Removes the prices from a repeated request. After a round of releases, each subscription has a newer price than the investor.
 WithdrawalRequested without_marks(WithdrawalRequested request) {
   request.rates.clear();
   for (WithdrawalRow& row : request.rows) row.mark = {};
@@ -87,7 +88,8 @@ PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& mom
   return {due.key, InvestorId(moment.self), due.asked, due.minimum_unit, due.immediate, false, raised};
 }
 
-// The command may have returned long ago. Transfers announces the withdrawals that it tracks.
+// Raises an alert when a delayed withdrawal is booked, because its command may have returned long ago. The Transfers entity does
+// this for the withdrawals that it tracks.
 void announce_untracked(const Investor::State& state, const Investor::Withdrawal& due, Money paid, const Moment& moment,
                         Out<Investor::Events>& out) {
   const bool is_tracked = state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(due.key);
@@ -99,7 +101,7 @@ void announce_untracked(const Investor::State& state, const Investor::Withdrawal
                      moment.now});
 }
 
-// The reason why a payout falls short although equity remains. Empty if the investor has no more.
+// Explains why a payout is less than requested although equity remains. Empty if no equity remains.
 std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& due, Money paid, Money held_back) {
   // The free cash, the buffer and each subscription may keep a fraction of the minimum unit.
   const Money fractions = Money::from_units(due.minimum_unit.units() * static_cast<Int128>(state.holdings.size() + 2));
@@ -118,7 +120,7 @@ std::string shortage_cause(const Investor::State& state, const Investor::Withdra
   return causes;
 }
 
-// A closing and a loss limit request no particular amount.
+// Raises an alert if less was paid than requested. Account closures and loss limits are exempt, as they request no fixed amount.
 void report_reduction(const Investor::State& state, const Investor::Withdrawal& due, Money paid, Money held_back,
                       const Moment& moment, Out<Investor::Events>& out) {
   const bool closes = state.closing && state.closing->key == due.key;
@@ -173,7 +175,7 @@ void Investor::decide(const State& state, const CapitalReleased&, const Moment& 
 void Investor::decide(const State& state, const PayoutCleared& cleared, const Moment& moment, Out<Events>& out) {
   if (!state.withdrawal || !state.withdrawal->clearing || state.withdrawal->key != cleared.key) return;
   const Withdrawal& due = *state.withdrawal;
-  if (moment.since < moment.now) return out(payout::clearance_for(due, moment));  // it was queued, and may be out of date
+  if (moment.since < moment.now) return out(payout::clearance_for(due, moment));  // a queued clearance may be stale
 
   const Money equity = virtual_capital(state) - cleared.held_back;
   const Money payable = payout::payable_from(state, due, equity, moment);
@@ -183,7 +185,8 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   std::vector<WithdrawalRow> rows;
   if (due.immediate)
     rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{}, moment);
-  // The other investors would otherwise bear the exchange rate risk of a leaver's debt. Held-back equity does not cover it.
+  // A departing investor must repay currency debts, or the others would bear the exchange rate risk. Held-back equity does not
+  // count as cover.
   const bool lacks_cover = virtual_capital(state) < receivables(state) || (cleared.held_back > Money{} && payable == Money{});
   const bool leaves_debt = pays_leavers(moment.rules) && state.closing && lacks_cover;
   if (due.immediate && rows.empty() && (leaves_debt || covered < std::min(due.asked, payable)))

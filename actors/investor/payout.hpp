@@ -1,6 +1,6 @@
 // The steps of a withdrawal that the investor's decisions share.
 //
-// From rules 6 on, every step that sells or pays follows the treasury's clearance in the same cascade:
+// From rules version 6, every sale or payment directly follows a clearance by the treasury, with no other input in between:
 //
 //   WithdrawFunds --> PayoutRequested --> PayoutCleared --> paid, WithdrawalSettled
 //                          ^     |              '--> WithdrawalRequested --> CapitalReleased --.
@@ -15,7 +15,7 @@
 
 namespace tally::payout {
 
-// `paid` is at most what is withdrawable.
+// Books the payment and settles the withdrawal. `paid` must not exceed the withdrawable amount.
 void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, Money paid, bool immediate, const Moment& moment,
          Out<Investor::Events>& out);
 

@@ -8,12 +8,13 @@
 namespace tally {
 namespace {
 
-// None is no cap.
+// Returns the lower of two caps. An unset cap is unlimited.
 std::optional<Money> lower_cap(const std::optional<Money>& one, const std::optional<Money>& other) {
   return one && other ? std::min(one, other) : std::max(one, other);
 }
 
-// A setting that was lowered becomes a limit. One that was raised stays a limit only below its ceiling.
+// Records manual changes as limits that the plan must respect. A lowered setting becomes a limit. A raised setting remains a
+// limit only if it is below its ceiling.
 void note_chosen_terms(SubscriptionTerms& limits, const SubscriptionTerms& before, const SubscriptionTerms& after,
                        const SubscriptionTerms& ceiling) {
   const SubscriptionTerms unlimited = Investor::PlanLink{}.limits;
@@ -46,7 +47,7 @@ class PartMatcher {
       part.equity += member.equity;
       part.is_active = part.is_active || (member.is_listed && member.is_active() && (member.holding || !best));
     }
-    // A group that was deactivated stays so when it gets new products, but not when all its products are replaced.
+    // A deactivated group stays inactive if products are added, but becomes active if all its products are replaced.
     if (std::ranges::none_of(part.members,
                              [](const PlanPortfolio::Member& member) { return member.holding && member.is_listed; }))
       part.is_active = true;
@@ -69,7 +70,7 @@ class PartMatcher {
     return {subscription, holding.product, &holding, equity(holding.stake, mark_of(state_, holding.product)), is_listed};
   }
 
-  // It prefers one that belongs to the plan already, then an active one, and then one with capital.
+  // Prefers a holding that already belongs to the plan, then an active holding, and then a holding with capital.
   std::optional<std::size_t> best_match(const PlanPart& planned) const {
     const ProductId product = planned.products.front();
     const auto rank = [&](std::size_t i) {
@@ -114,9 +115,10 @@ void link_matching_holdings(Investor::State& state, const InvestmentPlan& plan) 
     for (const PlanPortfolio::Member& member : part.members) {
       if (member.holding && member.holding->plan && !member.holding->stake.contract &&
           std::ranges::count(part.planned->products, member.product) > 0)
-        state.holdings.at(member.subscription).plan->rolled_from = {};  // the plan names its present product
+        state.holdings.at(member.subscription).plan->rolled_from = {};  // the plan now lists the holding's current product
       if (!member.is_listed || !member.holding || member.holding->plan) continue;
-      // An operator's risk and leverage give way to the plan's. Lower caps stay, and so does each choice below the ceiling.
+      // The plan's risk fraction and leverage override those set by an operator. Lower caps are kept, and so is any setting that
+      // was chosen below the ceiling.
       Investor::Holding& holding = state.holdings.at(member.subscription);
       SubscriptionTerms& limits = holding.plan.emplace().limits;
       note_chosen_terms(limits, holding.ceiling, holding.terms, holding.ceiling);
@@ -165,10 +167,10 @@ void note_in_link(Investor::Holding& holding, const SubscriptionUpdated& updated
     return;
   }
   if (!holding.plan) return;
-  if (holding.plan->retired && updated.terms.active) return holding.plan.reset();  // a person wants it beside the plan
+  if (holding.plan->retired && updated.terms.active) return holding.plan.reset();  // reactivated by hand, so it leaves the plan
   const bool is_switched_off = holding.ceiling.active && !updated.ceiling.value_or(updated.terms).active;  // by an operator
   if (is_switched_off && !holding.terms.active) holding.plan->limits.active = false;
-  // A plan follows only contracts, so it still names the first of several shares.
+  // A plan is updated only when a contract rolls. If a stock is replaced several times, the plan still lists the first stock.
   if (updated.previous_product && (holding.stake.contract || holding.plan->rolled_from.empty()))
     holding.plan->rolled_from = *updated.previous_product;
   note_chosen_terms(holding.plan->limits, holding.terms, updated.terms, updated.ceiling.value_or(updated.terms));

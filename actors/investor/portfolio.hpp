@@ -1,7 +1,7 @@
-// An investor's subscriptions and groups, matched with the parts of a plan.
+// An investor's subscriptions and groups, matched with the parts of an investment plan (a model portfolio).
 //
-// A part matches by its source and product, or by its source alone if it is a group. The subscriptions that have ever matched
-// keep a PlanLink, so that a rebalance can tell a dropped part from a subscription that the investor holds beside the plan.
+// A part matches by its source and product, or by its source alone if it is a group. A subscription that has ever matched keeps a
+// PlanLink, so that a rebalance can distinguish a dropped part from a subscription that is held outside the plan.
 #pragma once
 
 #include <boost/container/small_vector.hpp>
@@ -15,9 +15,9 @@ struct PlanPortfolio {
   struct Member {
     SubscriptionId subscription;  // empty while `holding` is null
     ProductId product;
-    const Investor::Holding* holding = nullptr;  // null: it is still to be created
+    const Investor::Holding* holding = nullptr;  // null if the subscription does not exist yet
     Money equity{};
-    bool is_listed = true;  // in the plan
+    bool is_listed = true;  // the plan lists this product
 
     bool is_retired() const { return holding && holding->plan && holding->plan->retired; }
     bool is_dropped() const { return !is_listed && holding->plan; }
@@ -29,15 +29,15 @@ struct PlanPortfolio {
 
   struct Part {
     const PlanPart* planned = nullptr;
-    std::optional<GroupId> group{};  // none: it is no group, or is still to be created
+    std::optional<GroupId> group{};  // unset if the part is not a group, or the group does not exist yet
     boost::container::small_vector<Member, 1> members{};
-    Money equity{};  // with the pool
+    Money equity{};  // includes `pool`
     Money pool{};
-    bool is_active = false;  // otherwise its weight stays cash
+    bool is_active = false;  // the weight of an inactive part is held as cash
   };
 
   boost::container::small_vector<Part, 4> parts;
-  std::vector<Member> others;  // dropped from the plan, or held beside it
+  std::vector<Member> others;  // dropped from the plan, or held outside it
   std::vector<GroupId> dropped_groups;
 };
 
@@ -47,7 +47,7 @@ PlanPortfolio portfolio_of(const Investor::State& state, const InvestmentPlan& p
 SubscriptionTerms planned_terms(const Investor::State& state, const PlanPart& part, const Investor::Holding* holding);
 SubscriptionTerms planned_ceiling(const Investor::State& state, const PlanPart& part);
 
-// A fold. Call it before the holding takes the update.
+// Applies the update to the holding's PlanLink. Call this before the update is applied to the holding itself.
 void note_in_link(Investor::Holding& holding, const SubscriptionUpdated& updated);
 
 }  // namespace tally

@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-// A market entry is not reduced to none, so no field that the change sets is lost.
+// Unlike merged_entry(), this does not turn a market entry into nullopt, so it keeps every field that the change sets.
 EntryTerms merged_entry_fields(EntryTerms entry, const ChangeSubscription& change) {
   const EntryTerms given = change.entry.value_or(EntryTerms{});
   if (changes_field(change, SubscriptionField::entry_type)) entry.type = given.type;

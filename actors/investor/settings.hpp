@@ -16,14 +16,14 @@ SubscriptionTerms merged_terms(SubscriptionTerms terms, const ChangeSubscription
 std::optional<EntryTerms> merged_entry(const std::optional<EntryTerms>& entry, const ChangeSubscription& change);
 std::optional<LossLimit> merged_loss_limit(const std::optional<LossLimit>& limit, const ChangeSubscription& change);
 
-// Identifies a change by the fields that it sets. It is 0 for a change that the resulting terms identify.
+// A hash of the fields that the change sets, for detecting retries. It is 0 if the resulting terms already identify the change.
 std::uint64_t change_digest(const ChangeSubscription& change);
 
 struct CeilingBreach {
   Code rule;
   std::string reason;
 };
-// Why an investor may not choose these terms; none if they may.
+// Returns the reason why an investor may not choose these terms, or nullopt if they are within the ceiling.
 std::optional<CeilingBreach> ceiling_breach(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling);
 
 }  // namespace tally

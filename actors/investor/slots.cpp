@@ -1,11 +1,12 @@
-// The allotment of a group's capital to the members that request a slot.
+// The allotment of a group's capital. A group is a set of subscriptions (members) that share a cash pool and a fixed number of
+// position slots. A member requests a slot before it opens a position.
 //
-// Requests are collected for the group's window. They then wait for the members that are exiting, unless the free slots and the
-// cash already suffice. Each entry gets the smaller of group equity / slots and free cash / entries. Capital is allotted only at
-// a deadline, because its input carries the current prices of all products.
+// Requests are collected during the group's time window. They then wait for exiting members, unless the free slots and the cash
+// already suffice. Each entry gets the smaller of group equity / slots and free cash / entries. Capital is allotted only at a
+// deadline, because that input carries the current prices of all products.
 //
-// A holiday extends the wait. An exit in a product whose prices have ended keeps its slot, but delays no entry. If all slots
-// are kept that way, the requests wait until a fact frees one.
+// A market holiday extends the wait. An exit in a product that is no longer priced keeps its slot, but delays no entry. If all
+// slots are blocked that way, the requests wait until a booked merger or delisting frees one.
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"

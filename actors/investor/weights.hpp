@@ -9,12 +9,12 @@ namespace tally {
 
 struct WeightedPart {
   Ratio weight;
-  Money equity;  // a negative one counts as zero
+  Money equity;  // negative equity counts as zero
   Money added{};
 };
 
-// Raises the parts with the least equity for their weight to one common level, and lowers none. `amount` and each addition are
-// whole units. The additions add up to `amount`, unless no part has a weight.
+// Distributes `amount` by water-filling: the most underweight parts are raised to a common ratio of equity to weight, and no part
+// is reduced. `amount` and each addition are multiples of `unit`. The additions sum to `amount`, unless no part has a weight.
 void fill_by_weight(std::span<WeightedPart> parts, Money amount, Money unit);
 
 }  // namespace tally
