@@ -1,7 +1,8 @@
-// The netting book's times after the clock was set back. The shard has moved the book's deadlines by the same rule.
+// Corrects the netting book's timestamps after the clock was set back. The shard has already moved its deadlines by the same
+// rule.
 //
-// Market hours and the effective time of a conversion follow the calendar, so they stay. So do the times in a stop's terms,
-// which must equal the subscriptions' copies.
+// Market hours and the effective time of a corporate action are calendar times, so they are unchanged. The times in a stop's
+// terms are also unchanged, because they must equal the subscriptions' copies.
 #include "actors/netting_book/netting_book.hpp"
 
 namespace tally {

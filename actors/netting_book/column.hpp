@@ -1,4 +1,4 @@
-// One value a row, not set at first. Small batches, which are nearly all, take no memory from the heap.
+// A scratch array with one uninitialized value per row of a batch. Nearly all batches are small, and need no heap allocation.
 #pragma once
 
 #include <boost/container/small_vector.hpp>

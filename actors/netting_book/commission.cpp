@@ -7,14 +7,14 @@
 namespace tally::netting {
 namespace {
 
-constexpr Money proportional_within = Money::from_units(1'000'000'000);  // 1e-9 covers the rounding of a fee that is a rate
+constexpr Money proportional_within = Money::from_units(1'000'000'000);  // 1e-9 allows for the rounding of a percentage fee
 
 Money part_of_fee(Money fee, Money part, Money whole) {
   const Money size = proportion_of(abs(fee), part.units(), whole.units());
   return fee < Money{} ? -size : size;
 }
 
-// The rounding of one fill, which is handed out in proportion to notional. The shares add up exactly.
+// The broker's cash rounding of one fill, allocated in proportion to notional. The shares add up exactly.
 class FillRounding {
  public:
   FillRounding(const Batch& batch, Price price, Quantity quantity)
@@ -40,7 +40,7 @@ void record_costs(Batch& batch, const FillSplit& split) {
   batch.costs.resize(batch.members.size());
   FillRounding rounding(batch, split.price, split.quantity);
   std::size_t place = 0;
-  for (const SplitRow& row : split.rows) {  // both ascend by intent
+  for (const SplitRow& row : split.rows) {  // rows and members are both sorted by intent
     while (batch.members.at(place).wish.intent != row.intent) ++place;
     const Money traded = abs(row.cash + row.residual + row.fee);
     batch.costs[place].notional += traded;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* voided_reason = "a split, a delivery or a settlement changed the positions in the product";
 
-// A fee in this product takes a little of it and leaves its orders valid.
+// Whether the event invalidates open intents. A fee paid in this product, for example, is small and leaves them valid.
 bool voids_intents(const PositionsConverted& converted, Row row) {
   return row.index != NettingBook::row_of_delivery && converted.kind != FactKind::broker_fee &&
          converted.kind != FactKind::opening_balance && converted.kind != FactKind::cash_in_lieu;
@@ -28,7 +28,8 @@ void void_batches(NettingBook::State& state) {
     for (StopOrder& order : *orders) order.batch.voided = true;
 }
 
-// A batch that risk is checking is returned with its approval, and one with an order when the order has ended.
+// Returns intents that are queued or waiting for a mid price to their subscriptions. A batch in the risk check is returned when
+// its approval arrives, and a batch with an order is returned when the order ends.
 void give_back_unordered(const NettingBook::State& state, const Moment& moment, Output& out) {
   Returns back(state, moment, out);
   for (const auto& [kind, lane] : {std::pair{BatchKind::shared, &state.shared}, {BatchKind::withdrawal, &state.withdrawals}}) {

@@ -32,10 +32,10 @@ Price rounded(Price price, Price step, bool up) {
 
 Price ticks(Price step, std::int64_t count) { return Price::from_units(step.units() * count); }
 
-// Fills in the prices; false where the market gives none that the order could have.
+// Sets the order's limit and stop prices relative to the mark. Returns false if no valid price results.
 bool price(const State& state, const EntryTerms& entry, NetOrderRequested& order) {
-  const bool venue_knows = state.bounds && state.bounds->tick > Price{};
-  const Price step = venue_knows ? state.bounds->tick : state.tick;
+  const bool has_venue_tick = state.bounds && state.bounds->tick > Price{};
+  const Price step = has_venue_tick ? state.bounds->tick : state.tick;
   if (state.mark == Price{} || step <= Price{}) return false;
   const bool buys = order.side == Side::buy;
   const auto worse = [&](Price from, std::int64_t count) { return from + ticks(step, buys ? count : -count); };
@@ -58,7 +58,8 @@ std::optional<EntryTerms> entry_at(const State& state, std::uint32_t place) {
 void order(const State& state, const Batch& batch, Side side, std::int64_t lots, const Moment& moment, Output& out) {
   NetOrderRequested order{batch.id, side, quantity_of(lots, batch.lot)};
   const auto entry = common_entry(state, batch, side);
-  // Its patience would end in this step, when the broker session has no order to change yet.
+  // Other intents are waiting, so the order would be changed to a market order in this step. The broker session has no order to
+  // change yet, so a market order is sent from the start.
   const bool is_hurried = hurries_blocking_entries(moment.rules) && entry && !entry->gives_up && !state.shared.waiting.empty();
   if (!entry || is_hurried || !price(state, *entry, order))
     return out(NetOrderRequested{batch.id, side, quantity_of(lots, batch.lot)});
@@ -74,7 +75,7 @@ bool patience_ends(const State& state, const Batch& ordered) {
 }
 
 void end_patience(const Batch& ordered, Output& out) {
-  if (ordered.patient->gives_up || (ordered.side == Side::buy && is_cash_bound(ordered)))  // the latter needs a new quote
+  if (ordered.patient->gives_up || (ordered.side == Side::buy && is_cash_bound(ordered)))  // a cash-bound buy needs a new quote
     out(CancelRequested{ordered.id});
   else
     out(OrderChangeRequested{ordered.id, OrderType::market, {}});

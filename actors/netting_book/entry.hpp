@@ -1,4 +1,5 @@
-// How the order of a batch enters the market, and when its patience ends. Inside the book only.
+// The order type and price of a batch's order, and the timeout ("patience") of limit and stop entries. Internal to the netting
+// book.
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
@@ -6,24 +7,25 @@
 
 namespace tally::netting {
 
-// What Member::entry stands for; none: at the market.
+// Looks up the entry terms for a value of Member::entry. Returns nullopt for a market entry.
 std::optional<EntryTerms> entry_at(const NettingBook::State& state, std::uint32_t place);
 
-// Orders so much of a batch: as its members wish where all who trade by the order open and wish the same, else at the market.
+// Requests an order for `lots` of the batch. If all members on that side only open positions and have the same entry terms, the
+// order uses those terms. Otherwise it is a market order.
 void order(const NettingBook::State& state, const Batch& batch, Side side, std::int64_t lots, const Moment& moment, Output& out);
 
-// Whether an order that works has waited long enough: its time is over, or others wait for the book.
+// Whether an open limit or stop entry must stop waiting, because it has timed out or other intents are queued behind it.
 bool patience_ends(const NettingBook::State& state, const Batch& ordered);
-// Then it goes to the market, or what is left of it is given up.
+// Changes such an order to a market order, or cancels its remainder.
 void end_patience(const Batch& ordered, Output& out);
 
-// Why what is left of an order that the book gave up comes back.
+// The reason given to subscriptions for the unfilled part of an entry order that the book cancelled.
 struct GivenUp {
   RuleId rule;
   std::string reason;
 };
 std::optional<GivenUp> given_up(const Batch& ended, std::uint16_t rules);
-inline std::optional<GivenUp> given_up(const Batch& ended) {  // released signature
+inline std::optional<GivenUp> given_up(const Batch& ended) {  // overload kept for API compatibility
   return given_up(ended, newest_rules);
 }
 

@@ -30,45 +30,48 @@ std::string why_unusable(const State& state, const Moment& moment) {
   return "the book is " + std::to_string((moment.now - state.mid->at) / ns_per_ms) + " ms old";
 }
 
-// How many of `lots` on `side` stay back: what is missing at the provider and could not be borne by what is held beside them.
-// Sent all the same, they would open a position on the other side.
+// Returns how many of `lots` must be held back because the broker's position is smaller than the recorded one. Only the shortfall
+// that the remaining positions cannot absorb counts. Sending those lots would open a position on the other side.
 std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
   const auto towards = [&](Quantity quantity) { return side == Side::sell ? quantity : -quantity; };
   Quantity missing = -towards(state.drift);
   if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
   if (holds_back_exits(rules))
     for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing -= abs(exit.quantity);
-  Quantity beside = towards(state.position) - quantity_of(lots, batch.lot);
+  Quantity remaining = towards(state.position) - quantity_of(lots, batch.lot);
   for (const Batch& other : state.open)
-    if (other.phase == BatchPhase::ordered && other.side == side) beside -= quantity_of(other.ordered - other.filled, other.lot);
-  const Quantity unborne = missing - std::max(beside, Quantity{});
-  if (unborne <= Quantity{}) return 0;
-  const std::int64_t whole = whole_lots(unborne, batch.lot);
-  return std::min(lots, quantity_of(whole, batch.lot) == unborne ? whole : whole + 1);
+    if (other.phase == BatchPhase::ordered && other.side == side)
+      remaining -= quantity_of(other.ordered - other.filled, other.lot);
+  const Quantity uncovered = missing - std::max(remaining, Quantity{});
+  if (uncovered <= Quantity{}) return 0;
+  const std::int64_t whole = whole_lots(uncovered, batch.lot);
+  return std::min(lots, quantity_of(whole, batch.lot) == uncovered ? whole : whole + 1);
 }
 
-// What may be ordered of `rest` lots now.
+// Returns how many of `rest` lots can be ordered now.
 Orderable orderable_now(const State& state, const Batch& batch, Side side, std::int64_t rest, std::uint16_t rules) {
-  const std::int64_t there = rest - held_back(state, batch, side, rest, rules);
-  if (there == 0) return {0, why_held_back(state, rules).first, why_held_back(state, rules).second};
-  Orderable allowed = orderable(state, batch, there, rules);
+  const std::int64_t available = rest - held_back(state, batch, side, rest, rules);
+  if (available == 0) return {0, why_held_back(state, rules).first, why_held_back(state, rules).second};
+  Orderable allowed = orderable(state, batch, available, rules);
   const auto is_partly_held = [&](const Member& member) {
     const auto exit = state.returned_exits.find(member.wish.intent.subscription);
     return exit != state.returned_exits.end() && exit->second.held;
   };
-  // Otherwise the subscription would take its whole position for dust.
+  // Do not report dust if part of an exit is held back. The subscription would treat its whole position as dust.
   if (given_back::is_dust(allowed.why) && std::ranges::any_of(batch.members, is_partly_held)) allowed.why = drift_open;
   return allowed;
 }
 
-// The trade was reported after the batch formed. Its exits are retried, and are then held back one by one.
+// Returns the batch to its subscriptions if an unassigned broker trade, reported after the batch formed, matches one of its
+// exits. The exits are retried, and are then held back individually.
 bool give_back_if_held(const State& state, const Batch& batch, const Moment& moment, Returns& back) {
   if (!contains_held_exit(state, batch, moment)) return false;
   back(batch.id, drift_open, "the broker reported an unassigned trade", rows_at_end(batch, false), OrderCause::unassigned_trade);
   return true;
 }
 
-// Whether nobody on `side`, of whom each has `got` lots, wants the rest any more. An exit cannot be cancelled.
+// Whether no member on `side` needs the rest of the order. `got(i)` is the number of lots that member i has received. A cancel
+// request normally leaves the exit part of an intent in place.
 bool all_want_it_cancelled(const Batch& batch, Side side, const auto& got) {
   for (std::size_t i = 0; i < batch.members.size(); ++i) {
     const Member& member = batch.members[i];
@@ -78,9 +81,9 @@ bool all_want_it_cancelled(const Batch& batch, Side side, const auto& got) {
   return true;
 }
 
-// The same of an order that goes out beside the cross.
+// Overload for an order that is sent together with the internal cross `crossed`.
 bool all_want_it_cancelled(const Batch& batch, Side side, const std::vector<SplitRow>& crossed) {
-  auto row = crossed.begin();  // ascending by intent, as the members
+  auto row = crossed.begin();  // sorted by intent, like the members
   return all_want_it_cancelled(batch, side, [&](std::size_t i) {
     while (row != crossed.end() && row->intent < batch.members[i].wish.intent) ++row;
     const bool has_row = row != crossed.end() && row->intent == batch.members[i].wish.intent;

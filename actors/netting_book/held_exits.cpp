@@ -23,7 +23,7 @@ struct ExitPart {
   const Batch* batch = nullptr;    // null if it is in no batch
 };
 
-// An intent's exit is filled before its entry, and returned after it.
+// The exit part of an intent's unfilled quantity `rest`. An intent's exit is filled before its entry, and returned after it.
 Quantity exit_within(const Member& member, Quantity rest) {
   return abs(rest) > abs(member.wish.open) ? rest - member.wish.open : Quantity{};
 }
@@ -152,7 +152,7 @@ void record_exit_age(NettingBook::State& state, Member& created) {
   if (earlier && sign(earlier.mapped().quantity) == sign(created.wish.close)) created.age = earlier.mapped().age;
 }
 
-// Without `tried_at`, the quantity was held back.
+// `tried_at` is unset if the quantity was held back instead of being ordered.
 void record_returned_exit(NettingBook::State& state, const Member& member, Quantity unfilled, std::optional<Time> tried_at) {
   const Quantity quantity = exit_within(member, unfilled);
   if (abs(quantity) < state.lot) return;

@@ -1,7 +1,8 @@
-// Exits that are held back because an unassigned trade may be that exit, made by hand at the broker.
+// Exits that are held back because someone may already have closed the position manually at the broker.
 //
-// The whole lots of a product's position drift are matched once with the exits in its direction, oldest exit first. An exit keeps
-// its age across retries. A matched quantity is neither crossed nor ordered, and an open order that contains it is cancelled.
+// Such a trade appears as a position drift (reconciliation break). Each whole lot of the drift is matched with at most one exit
+// in its direction, oldest exit first. An exit keeps its age across retries. A matched quantity is neither crossed nor ordered,
+// and an open order that contains it is cancelled.
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
@@ -31,11 +32,11 @@ std::string assignment_command(const NettingBook::State& state, Time now);
 
 bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment);
 
-// Returns the held quantity of waiting exits to their subscriptions, and raises the alert. If it returned any, the result is the
-// state after that.
+// Gives the held quantity of waiting exits back to their subscriptions, and raises the alert. Returns the updated state, or
+// nullopt if nothing was given back.
 std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& state, const Moment& moment, Output& out);
 
-// These are part of `evolve`. Call the second before the members change.
+// State updates for `evolve`. Call record_returned_exit() before the batch's members change.
 void record_exit_age(NettingBook::State& state, Member& created);
 void record_returned_exit(NettingBook::State& state, const Member& member, Quantity unfilled, std::optional<Time> tried_at);
 void record_hold_time(NettingBook::State& state, const DeadlineSet& set);

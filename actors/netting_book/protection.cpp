@@ -27,7 +27,7 @@ void for_each_open_intent(const NettingBook::State& state, bool with_waiting, co
     for (const Member& member : lane->waiting) visit(member.wish.intent.subscription, member.wanted());
 }
 
-// The part of `lots` that the venue takes as one stop order.
+// The part of `lots` that the venue accepts in one stop order.
 std::int64_t lots_that_may_rest(const NettingBook::State& state, std::int64_t lots, Price level) {
   if (!state.bounds) return lots;
   const InstrumentReported& venue = *state.bounds;
@@ -39,7 +39,7 @@ std::int64_t lots_that_may_rest(const NettingBook::State& state, std::int64_t lo
   return is_below_venue_minimum(state, quantity_of(lots, state.lot), level) ? 0 : lots;
 }
 
-// Shares at most `room` among the owners, in proportion to the lots that they are not selling already.
+// Allocates at most `room` among the stop's holders, in proportion to the lots that they are not already exiting.
 void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, Quantity>& intents, Quantity room,
                 WantedStop& wanted) {
   const Direction direction = wanted.stop->terms.direction;
@@ -63,7 +63,7 @@ void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, 
   wanted.size = quantity_of(lots, state.lot);
 }
 
-// Investors see it, so it has neither the broker's text nor the account's totals.
+// Explains why the node watches a stop level itself. Investors see the text, so it omits broker messages and account totals.
 const char* why_watched(const NettingBook::State& state, const SourceStop& stop) {
   const StopBook& book = *state.protection;
   const StopOrder* order = open_stop_order(book, stop.source);
@@ -81,7 +81,7 @@ const char* why_watched(const NettingBook::State& state, const SourceStop& stop)
   return "the broker takes no stop order for this quantity, so the node watches the level";
 }
 
-// Whether the stop has been at the broker, and is now missing for a quantity that has no open exit either.
+// Whether a stop was placed at the broker but is now missing, for a quantity that has no open exit either.
 bool is_lost(const NettingBook::State& state, const SourceStop& stop) {
   const StopBook& book = *state.protection;
   if (!stop.was_placed || stop.triggered) return false;
@@ -152,7 +152,7 @@ Quantity net_position(const NettingBook::State& state, Direction direction) {
   return std::max(in_direction(state.position, direction) - unassigned_against(state, direction), Quantity{});
 }
 
-// An unassigned trade may have closed a protected position, even if unprotected ones could bear it.
+// Unassigned trades are deducted in full. They may have closed a protected position, even if unprotected ones could absorb them.
 Quantity stop_capacity(const NettingBook::State& state, Direction direction) {
   Quantity sum = -unassigned_against(state, direction);
   for (const SourceStop& stop : state.protection->stops)
@@ -226,7 +226,8 @@ std::vector<ProtectedPosition> protected_positions(const NettingBook::State& sta
 const char* why_exit_needs_node(const NettingBook::State& state) {
   if (!state.protection) return nullptr;
   const StopBook& book = *state.protection;
-  // After hours, a long's stop has had no chance yet. A short's may be a stop-limit that the price has passed.
+  // If the level was crossed after hours, a long position's stop has not had a chance to trigger. A short position's stop may be
+  // a stop-limit order whose limit the price has passed.
   const auto has_failed = [&](const SourceStop& stop) {
     return stop.crossed_at && stop.was_placed && (netting::was_crossed_in_session(state, stop) || stop.terms.direction.value < 0);
   };

@@ -1,9 +1,10 @@
-// The protection of a product's positions: their levels, and the quantities that rest at the broker or should.
+// Queries on a product's protective stops: their levels, and the quantities that rest or should rest at the broker. For a
+// quantity without a resting order, the node watches the level itself.
 //
 // Invariants
-//   owned    an owner's part of a stop and its open exit together never exceed its position
-//   net      resting stops and open orders of their side together never exceed the net position, less unassigned trades
-//   nearest  if that leaves too little for all stops, the nearest level is served first. The node watches the rest
+// - A subscription's part of a stop plus its open exit never exceeds its position.
+// - Resting stops plus open orders on the same side never exceed the net position, less unassigned trades.
+// - If that leaves too little for all stops, the stop with the nearest level is placed first.
 #pragma once
 
 #include "actors/netting_book/netting_book.hpp"
@@ -17,18 +18,18 @@ struct ProtectedPosition {
   Quantity position{};  // signed
   std::optional<Price> level{};
   OperatorId by{};
-  Quantity resting{};  // these two are unsigned, and zero without a level
+  Quantity resting{};  // `resting` and `watched` are unsigned, and zero without a level
   Quantity watched{};
   bool triggered = false;
-  std::optional<Time> unrested_since{};  // since when less of the source's stop rests than should
+  std::optional<Time> unrested_since{};  // when the source's resting stop quantity fell below its target
   std::string note{};                    // why it has no level, or why a quantity is watched
 };
 
 // Ascending by subscription. A position without a row has no stop.
 std::vector<ProtectedPosition> protected_positions(const NettingBook::State& state);
 
-// For a closed market: why an exit is made at the open only if a node runs then, although a stop or the broker's queue should
-// make it. Null if there is no such exit.
+// Explains why an exit at the next market open needs a running node, although a resting stop or a queued order should have
+// handled it. Call it while the market is closed. Returns null if there is no such exit.
 const char* why_exit_needs_node(const NettingBook::State& state);
 
 // The functions below require `state.protection`.
@@ -36,12 +37,12 @@ namespace netting {
 
 inline bool has_exit(const Member& member) { return member.wish.close != Quantity{}; }
 
-// Zero for dust.
+// The direction of the holder's position, or zero if it is flat or dust.
 Direction direction_held(const NettingBook::State& state, const StopHolder& holder);
-// In whole ticks.
+// The stop level, rounded to whole ticks.
 std::optional<Price> level_of(const NettingBook::State& state, const StopTerms& terms);
 
-// These return null if there is none.
+// These lookups return null if nothing matches.
 const SourceStop* find_stop(const StopBook& book, SignalSourceId source, Direction direction);
 const StopOrder* open_stop_order(const StopBook& book, SignalSourceId source);
 const StopOrder* find_stop_order(const StopBook& book, const BatchId& batch);
@@ -53,7 +54,7 @@ Quantity resting_for(const StopBook& book, Direction direction);
 Quantity held_under(const NettingBook::State& state, const SourceStop& stop);
 // The account's position in that direction, less unassigned trades against it.
 Quantity net_position(const NettingBook::State& state, Direction direction);
-// The most that may rest, before open intents are deducted.
+// The largest quantity that may rest in stop orders, before open intents are deducted.
 Quantity stop_capacity(const NettingBook::State& state, Direction direction);
 
 // The unfilled quantities of intents.
@@ -76,7 +77,7 @@ struct WantedStop {
   Quantity size{};
   std::vector<BatchRow> rows{};
 };
-// One for each stop that has a level, nearest first. Its size may be zero.
+// Returns the target order for each stop that has a level, nearest level first. A size may be zero.
 std::vector<WantedStop> wanted_stops(const NettingBook::State& state);
 bool is_unrested(const StopBook& book, const WantedStop& wanted);
 

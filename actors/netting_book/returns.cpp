@@ -10,7 +10,7 @@
 namespace tally::netting {
 namespace {
 
-// Whether a withdrawal still wants what of its reduction comes back: what the venue keeps or never takes it cannot have.
+// Whether a withdrawal must still sell the returned quantity. Fees in kind, dust and fractions of a lot can never be sold.
 bool still_to_reduce(const Batch& batch, const RuleId& why, const std::vector<ReturnedRow>& rows) {
   return batch.is_withdrawal() && why != given_back::kept_as_fee && !given_back::is_dust(why) &&
          whole_lots(rows.front().unfilled, batch.lot) != 0;
@@ -60,13 +60,13 @@ void finish_short(const NettingBook::State& state, const BatchId& id, const Rule
 void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, OrderCause cause,
                   Output& out) {
   const Batch* batch = open_batch(state, id);
-  if (!batch || batch->phase != BatchPhase::ordered) return;  // nothing of it waits for word
+  if (!batch || batch->phase != BatchPhase::ordered) return;  // the batch is not waiting for an order report
   Returns(state, out)(id, why, std::move(reason), rows_at_end(*batch, false), cause);
 }
 
 std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitRow>& traded) {
   std::vector<ReturnedRow> rows;
-  auto row = traded.begin();  // ascending by intent, as the members
+  auto row = traded.begin();  // sorted by intent, like the members
   for (std::size_t i = 0; i < batch.members.size(); ++i) {
     const Member& member = batch.members[i];
     while (row != traded.end() && row->intent < member.wish.intent) ++row;
@@ -78,16 +78,16 @@ std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitR
   return rows;
 }
 
-void give_back(const Batch& batch, const RuleId& why, std::string reason, const std::function<bool(const Member&)>& opening,
-               Returns& back) {
-  std::vector<ReturnedRow> over;
-  std::vector<ReturnedRow> again;
+void give_back(const Batch& batch, const RuleId& why, std::string reason,
+               const std::function<bool(const Member&)>& is_refused_entry, Returns& back) {
+  std::vector<ReturnedRow> refused;
+  std::vector<ReturnedRow> to_resubmit;
   for (const ReturnedRow& row : rows_at_end(batch, false))
-    (opening(batch.members[place_of(batch, row.intent)]) ? over : again).push_back(row);
-  back(batch.id, why, std::move(reason), std::move(over));
+    (is_refused_entry(batch.members[place_of(batch, row.intent)]) ? refused : to_resubmit).push_back(row);
+  back(batch.id, why, std::move(reason), std::move(refused));
   back(batch.id, given_back::ask_again,
        worded(back.rules(), legacy::order_replaced, "the order was withdrawn so that other intents can proceed"),
-       std::move(again));
+       std::move(to_resubmit));
 }
 
 void give_back_stopped(const Batch& batch, Returns& back) {

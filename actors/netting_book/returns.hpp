@@ -1,4 +1,4 @@
-// What a netting book gives back of a batch, and to whom. Inside the book only.
+// The return of a batch's unfilled intents to their subscriptions (IntentsReturned). Internal to the netting book.
 #pragma once
 
 #include <functional>
@@ -10,12 +10,12 @@ namespace tally::netting {
 
 using Output = Out<NettingBook::Events>;
 
-// Writes what a decision gives back. One a decision, so that numbers go on from what the state has.
+// Emits numbered IntentsReturned events. Use one instance per decision, because the numbering continues from the state.
 class Returns {
  public:
   Returns(const NettingBook::State& state, Output& out)
       : state_(state), shared_(state.shared.returns), withdrawals_(state.withdrawals.returns), out_(out) {}
-  // For decisions that pass it to the functions below, which word their reasons by the moment's rules.
+  // Use this constructor for the functions below. Their reason texts depend on the rules version in `moment`.
   Returns(const NettingBook::State& state, const Moment& moment, Output& out) : Returns(state, out) { rules_ = moment.rules; }
 
   std::uint16_t rules() const { return rules_; }
@@ -32,9 +32,9 @@ class Returns {
   std::uint16_t rules_ = newest_rules;
 };
 
-// Who hears of a batch's end: those with something untraded, those that asked to cancel, withdrawals.
+// The intents to notify when a batch ends: those with an unfilled quantity, those with a cancel request, and withdrawals.
 std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole);
-// The same where the batch ends with what was traded just now, and is not folded yet.
+// Like rows_at_end(), for a batch that ends with the allocations `traded`, which are not applied to the state yet.
 std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitRow>& traded);
 
 void finish_whole(const Batch& batch, Returns& back);
@@ -42,11 +42,12 @@ void finish_short(const NettingBook::State& state, const BatchId& id, const Rule
 void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, OrderCause cause,
                   Output& out);
 
-// Gives back all that a batch has not traded: to those whom `opening` names for that reason, to the others to be asked for again.
-void give_back(const Batch& batch, const RuleId& why, std::string reason, const std::function<bool(const Member&)>& opening,
-               Returns& back);
+// Returns the batch's whole unfilled quantity. Members that match the predicate get the code `why`. The others get ASK_AGAIN, so
+// that they resubmit.
+void give_back(const Batch& batch, const RuleId& why, std::string reason,
+               const std::function<bool(const Member&)>& is_refused_entry, Returns& back);
 
-// The same of what was stopped.
+// These detect and return a batch that contains a halted entry.
 bool holds_stopped_opening(const Batch& batch);
 void give_back_stopped(const Batch& batch, Returns& back);
 

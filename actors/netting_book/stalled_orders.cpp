@@ -8,8 +8,9 @@
 namespace tally::netting {
 namespace {
 
-// An acknowledged order that waits for the open has not stalled. If the clock was set back, `formed_at` may be in the future,
-// but the broker session has timed the stall correctly.
+// The time from which exits may bypass a stalled order. Time spent waiting for the market to open does not count for an
+// acknowledged order. If the clock was set back, `formed_at` may be in the future, but the broker session has timed the stall
+// correctly.
 Time bypassed_from(const NettingBook::State& state, const Batch& stalled, Time now) {
   if (stalled.in_doubt) return now;
   const Time sent_at = stalled.formed_at > now ? now + -order_stall_ns : stalled.formed_at;
@@ -47,7 +48,7 @@ bool is_cash_bound(const Batch& batch) {
                              [](const Member& member) { return member.cash_bound && member.wish.open != Quantity{}; });
 }
 
-// An order in doubt is safest under its own id, so it stays until a rejected exit suggests that the broker has it.
+// An order in doubt is safest if it keeps its id. It is replaced only once a rejected exit suggests that the broker has it.
 bool must_replace_stalled(const NettingBook::State& state, const Batch& ordered, Time now) {
   if (!ordered.stalled) return false;
   if (ordered.blocked_exit && only_enters(ordered)) return true;

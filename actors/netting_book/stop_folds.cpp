@@ -20,7 +20,7 @@ StopOrder* order_to_change(NettingBook::State& state, const BatchId& id) {
   return state.protection ? const_cast<StopOrder*>(find_stop_order(*state.protection, id)) : nullptr;
 }
 
-// Without `now`, it only ends the periods that are over.
+// Updates `unrested_since`, the time since which a stop has not fully rested at the broker. Without `now`, it is only cleared.
 void record_unrested(NettingBook::State& state, std::optional<Time> now) {
   for (const WantedStop& wanted : wanted_stops(state)) {
     std::optional<Time>& since = const_cast<SourceStop*>(wanted.stop)->unrested_since;
@@ -31,7 +31,7 @@ void record_unrested(NettingBook::State& state, std::optional<Time> now) {
   }
 }
 
-// The broker may adjust the order, and fill it in new shares before our cancel arrives.
+// Converts a stop order for a stock split. The broker may adjust the order, and fill it in new shares before our cancel arrives.
 void split_stop_order(const StopBook& book, const PositionsConverted& split, StopOrder& order) {
   Batch& batch = order.batch;
   for (Member& member : batch.members) {
@@ -56,7 +56,7 @@ void end_stop_order(NettingBook::State& state, const BatchId& id, OrderCause cau
   StopOrder* order = order_to_change(state, id);
   if (!order || order->batch.phase == BatchPhase::ended) return;
   StopBook& book = *state.protection;
-  // An acknowledgement proves nothing, because a rejection may follow it.
+  // Failures are reset when an order ends without a rejection. An acknowledgement is not enough, as a rejection may follow it.
   if (SourceStop* stop = stop_to_change(book, order->source, order->direction()); stop && cause == OrderCause::unstated) {
     stop->failures = 0;
     stop->refused = false;
@@ -109,7 +109,7 @@ void record_stop_returns(NettingBook::State& state, const IntentsReturned& retur
   if (is_dust) refresh_stops(state);
 }
 
-// A price from before a conversion triggers nothing.
+// Records which stops the mark has crossed. A price from before a stock split or other conversion is ignored.
 void record_stop_crossings(NettingBook::State& state) {
   if (state.mark == Price{} || (state.converted_at != Time{} && state.mark_at <= state.converted_at)) return;
   StopBook& book = *state.protection;
@@ -153,7 +153,7 @@ void record_stop_check(NettingBook::State& state, const DeadlineReached& reached
   record_unrested(state, reached.at);
 }
 
-// Otherwise each retry would cancel the stop again, all night.
+// Records that the broker refuses exits until the market opens. Otherwise each retry would cancel the stop again, all night.
 void record_refused_exit(NettingBook::State& state, const Batch& rejected, OrderCause cause) {
   if (cause == OrderCause::order_too_large || is_brief_obstacle(order_obstacle::code_of(cause))) return;
   if (is_closed(state.closure, rejected.formed_at) && std::ranges::any_of(rejected.members, has_exit))
@@ -175,7 +175,8 @@ void convert_stops(NettingBook::State& state, const PositionsConverted& converte
 
 }  // namespace netting
 
-// Its position is taken only once, because the book may since have allocated a fill that the subscription had not seen.
+// A subscription's position is copied only from its first report. The book may since have allocated a fill that the subscription
+// had not seen when it reported.
 void NettingBook::evolve(State& state, const PositionProtected& reported) {
   StopBook& book = state.protection ? *state.protection : state.protection.emplace();
   book.product = reported.product;
@@ -193,7 +194,7 @@ void NettingBook::evolve(State& state, const PositionProtected& reported) {
     book.offered.erase(reported.source);
     return;
   }
-  // At a roll, the subscription that entered first has the shared level.
+  // After a contract roll, all subscriptions share the stop level of the one that entered first.
   StopTerms& offered = book.offered[reported.source];
   if (offered.decided_at != reported.terms->decided_at || offered.opened_at >= reported.terms->opened_at ||
       offered.direction != reported.terms->direction)
@@ -227,7 +228,7 @@ void NettingBook::evolve(State& state, const OrderInDoubt& doubt) {
 void NettingBook::evolve(State& state, const StopOrderPlanned& planned) {
   StopBook& book = *state.protection;
   book.planned = planned.batch.number;
-  if (book.ended.size() > ended_max) {  // a series of refusals must not displace an order that has rested
+  if (book.ended.size() > ended_max) {  // evict rejected orders first, so that they cannot displace an order that has rested
     const auto refused = std::ranges::find(book.ended, false, &StopOrder::accepted);
     book.ended.erase(refused == book.ended.end() ? book.ended.begin() : refused);
   }

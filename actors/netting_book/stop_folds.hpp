@@ -6,18 +6,18 @@
 
 namespace tally::netting {
 
-// The deadline at which the stops are checked. With ":SOURCE" it ends that source's back-off.
+// The name of the deadline at which stops are checked. With the suffix ":SOURCE", the deadline ends that source's back-off.
 inline constexpr std::string_view stop_deadline = "stops";
 inline const RuleId stop_refused{Code::STOP_REFUSED};
-// The part of an intent that a stop covers, while the stop's cancel is in doubt.
+// The code for returning the part of an intent that a stop still covers, because the stop's cancel is unconfirmed.
 inline const RuleId stop_cancel_pending{Code::STOP_CANCEL_PENDING};
 
-// Null if the order is forgotten. It needs no `state.protection`.
+// Returns the batch of a stop order, or null if the order is no longer retained. Works without `state.protection`.
 Batch* stop_batch(NettingBook::State& state, const BatchId& id);
-// `cause` is that of a rejection.
+// Pass `cause` only if the order was rejected.
 void end_stop_order(NettingBook::State& state, const BatchId& id, OrderCause cause = {});
 
-// Call refresh_stops() after the last change of an event.
+// Changes a holder's position. Call refresh_stops() after an event's last change.
 void move_holder(NettingBook::State& state, SubscriptionId subscription, Quantity change);
 void refresh_stops(NettingBook::State& state);
 

@@ -12,7 +12,7 @@
 namespace tally::netting {
 namespace {
 
-constexpr std::ptrdiff_t restorations_max = 2;  // of a stop in one closure. The next one stays
+constexpr std::ptrdiff_t restorations_max = 2;  // how often a restored stop may be cancelled again while the market is closed
 
 Direction direction_reduced(const Member& member) { return {static_cast<std::int8_t>(-sign(member.wanted()))}; }
 
@@ -79,7 +79,8 @@ bool StopGate::opposes(const Member& member, const StopOrder& order) const {
   return state_.bounds && state_.bounds->stop_blocks_opposite && order.direction() != direction_reduced(member);
 }
 
-// The size of an order from before a conversion is unknown, so it may cover everything.
+// The part of the intent that the stop order does not cover. After a conversion such as a stock split, the size of an older order
+// is unknown, so it is assumed to cover everything.
 Quantity StopGate::uncovered(const Member& member, const StopOrder& order) const {
   const Quantity all = abs(tradable_part(member, state_.lot));
   const SubscriptionId owner = member.wish.intent.subscription;
@@ -89,7 +90,8 @@ Quantity StopGate::uncovered(const Member& member, const StopOrder& order) const
   return std::clamp(abs(book_.holders.at(owner).position) - covered_by(order, owner), Quantity{}, all);
 }
 
-// An opposite exit cannot sell anything twice, so it is tried once the cancel has stalled.
+// The part of the intent that conflicts with no stop. An exit on the opposite side of a stop cannot sell anything twice, so it is
+// allowed once the stop's cancel has stalled.
 Quantity StopGate::free_part(const Member& member, const OpenIntents& before) const {
   Quantity part = abs(tradable_part(member, state_.lot));
   for (const StopOrder& order : book_.orders) {
@@ -102,7 +104,8 @@ Quantity StopGate::free_part(const Member& member, const OpenIntents& before) co
   return std::clamp(net_position(state_, direction) - before.against(direction) - resting, Quantity{}, part);
 }
 
-// A returned part includes the whole entry. It includes any rest below a lot too.
+// Gives `part(member)` of each intent back to its subscription. That part always includes the whole entry, and is extended by any
+// remainder below one lot.
 void StopGate::return_part(BatchKind lane, std::vector<Member>& members, const RuleId& why, const char* reason, OrderCause cause,
                            const std::function<Quantity(const Member&)>& part) {
   std::vector<ReturnedRow> rows;
@@ -148,7 +151,8 @@ void StopGate::cancel_conflicts(const std::vector<Member>& members) {
     cancel_beyond(direction, net_position(state_, direction) - all.against(direction));
 }
 
-// A queued order stays open all night, and some brokers take no stop against it. So the stop is placed again first.
+// Delays intents that oppose a missing stop until the stop is placed again. An order queued in a closed market stays open all
+// night, and some brokers reject a stop that opposes it.
 void StopGate::hold_back_opposing(std::vector<Member>& members) const {
   if (!takes_orders_while_closed(state_, moment_) || !state_.bounds->stop_blocks_opposite) return;
   for (const WantedStop& wanted : wanted_stops(state_)) {
@@ -158,8 +162,9 @@ void StopGate::hold_back_opposing(std::vector<Member>& members) const {
   }
 }
 
-// If the same stop was restored and cancelled again in this closure, its exit has ended unfilled each time, whatever the cause.
-bool StopGate::has_yielded_in_vain(const StopOrder& order) const {
+// Whether this stop was restored and cancelled too often since the market closed. Each time, the exit that it made way for must
+// have ended unfilled.
+bool StopGate::was_restored_too_often(const StopOrder& order) const {
   return std::ranges::count_if(book_.ended, [&](const StopOrder& ended) {
            return ended.source == order.source && ended.leaves() == order.leaves() && ended.batch.cancel_requested &&
                   is_closed(state_.closure, ended.batch.formed_at);
@@ -172,7 +177,7 @@ std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const 
     const StopOrder* order = open_stop_order(book_, wanted.stop->source);
     if (!order || wanted.size >= order->leaves()) continue;
     const bool is_blocked = state_.bounds->stop_blocks_opposite && intents.along(order->direction()) != Quantity{};
-    if ((is_blocked && wanted.size != Quantity{}) || has_yielded_in_vain(*order)) return {};
+    if ((is_blocked && wanted.size != Quantity{}) || was_restored_too_often(*order)) return {};
   }
   std::erase_if(members, [&](const Member& member) {
     return !has_exit(member) || std::ranges::any_of(book_.orders, [&](const StopOrder& order) { return opposes(member, order); });
@@ -198,7 +203,7 @@ void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
     Quantity part = tradable_part(member, state_.lot);
     if (const Quantity allowed = free_part(member, passed); allowed < abs(part)) {
       if ((is_open || queues) && ends_soon && lane == BatchKind::shared)
-        return members.clear();  // they are still netted together
+        return members.clear();  // all wait for the cancel, so that they are still netted together
       part = quantity_of(sign(part) * whole_lots(std::min(allowed, abs(member.wish.close)), state_.lot), state_.lot);
       if (!is_open || ends_soon || part == Quantity{} || is_below_venue_minimum(state_, abs(part), state_.mark)) continue;
       covered[member.wish.intent] = member.wanted() - part;

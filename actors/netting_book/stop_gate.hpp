@@ -16,18 +16,18 @@ namespace tally::netting {
 bool can_trade_now(const NettingBook::State& state, Time now);
 // Whether the market is closed, and the broker takes orders for the open.
 bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment);
-// The same, and it has refused no exit in this closure. It requires `state.protection`.
+// Like takes_orders_while_closed(), but false if the broker has rejected an exit since the close. Requires `state.protection`.
 bool queues_exits(const NettingBook::State& state, const Moment& moment);
 // Whether a regular session's price has crossed the stop. A daily bar is stamped with the midnight after its close.
 bool was_crossed_in_session(const NettingBook::State& state, const SourceStop& stop);
 
-// One per decision. It requires `state.protection`.
+// Use one instance per decision. Requires `state.protection`.
 class StopGate {
  public:
   StopGate(const NettingBook::State& state, const Moment& moment, Returns& back, Output& out)
       : state_(state), book_(*state.protection), moment_(moment), back_(back), out_(out), admitted_(open_intents(state, false)) {}
 
-  // Leaves the members that may trade now. The others keep waiting, or are returned.
+  // Reduces `members` to the intents that may trade now. The others keep waiting, or are returned to their subscriptions.
   void admit(BatchKind lane, std::vector<Member>& members);
 
   void cancel(const StopOrder& order);
@@ -41,7 +41,7 @@ class StopGate {
   void return_refused(BatchKind lane, std::vector<Member>& members);
   void cancel_conflicts(const std::vector<Member>& members);
   void hold_back_opposing(std::vector<Member>& members) const;
-  bool has_yielded_in_vain(const StopOrder& order) const;
+  bool was_restored_too_often(const StopOrder& order) const;
   std::vector<Member> exits_to_queue(std::vector<Member> members) const;
   bool exceeds_position(const Member& member) const;
   bool is_beyond_level(const Member& member) const;

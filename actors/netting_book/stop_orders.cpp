@@ -26,7 +26,7 @@ void back_off_until(Time at, const StopOrder& order, const Moment& moment, Outpu
   out(DeadlineSet{{NettingBook::kind, moment.self}, std::string(stop_deadline) + ':' + std::string(order.source.text()), at});
 }
 
-// Null if the book has ended the order itself, or no longer needs it.
+// Returns the stop that has lost its order `batch`. Null if the book cancelled the order itself, or no longer needs the stop.
 const SourceStop* stop_left_bare(const NettingBook::State& state, const BatchId& batch) {
   const StopOrder* order = state.protection ? find_stop_order(*state.protection, batch) : nullptr;
   return order && !order->batch.cancel_requested ? find_stop(*state.protection, order->source, order->direction()) : nullptr;
@@ -48,7 +48,7 @@ void emit_trigger(const NettingBook::State& state, StopTriggered trigger, std::u
   out(std::move(trigger));
 }
 
-// A large difference without a trade may be a split that is not booked yet.
+// A large position drift without a reported trade may be a stock split that is not booked yet.
 bool may_hide_split(const NettingBook::State& state) {
   return !state.drift_cash && abs(state.drift).units() > abs(state.position).units() / split_like_drift_divisor;
 }
@@ -60,8 +60,9 @@ bool is_crossed_only_by_split(const NettingBook::State& state, const SourceStop&
   return sign(room) == stop.terms.direction.value;
 }
 
-// When the node triggers a crossed stop itself. If all of it rests, the broker first gets the time of a market order.
-// In a closed market, the close may be hours old, so that time is left for the report of a fill.
+// The time at which the node itself triggers a crossed stop. If the whole stop rests at the broker, the broker first gets
+// `order_stall_ns` to fill it. In a closed market the crossing price may be hours old, so this delay starts when the crossing was
+// noticed, which leaves time for a fill report.
 std::optional<Time> watched_trigger_time(const NettingBook::State& state, const SourceStop& stop, const Moment& moment) {
   const Time now = moment.now;
   if (!stop.crossed_at || stop.triggered || !level_of(state, stop.terms)) return std::nullopt;
@@ -194,7 +195,7 @@ void maintain_stops(const NettingBook::State& state, bool outdated, StopGate& ga
     out(DeadlineSet{{NettingBook::kind, moment.self}, std::string(stop_deadline), *next});
 }
 
-// The broker's clock may be wrong, but the fill is neither in the future nor older than the position's signal.
+// The broker's clock may be wrong, so the fill time is clamped between the position's signal and now.
 void trigger_by_fill(const NettingBook::State& state, const StopOrder& order, const OrderFilled& fill, const Moment& moment,
                      Output& out) {
   const Time at = std::min(std::max(fill.at, order.decided_at), moment.now);
@@ -206,7 +207,8 @@ void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, 
   const SourceStop* stop = stop_left_bare(state, rejected.batch);
   if (!stop) return;
   if (rejected.cause == OrderCause::stops_unsupported) {
-    // It is normal at a broker without stops. But if one has rested before, the operator relies on it.
+    // This is normal at a broker without stop orders. Warn only if a stop has rested before, because the operator then relies on
+    // it.
     const bool has_rested = std::ranges::any_of(state.protection->ended, &StopOrder::accepted);
     if (warns_of_lost_stop(moment.rules) && has_rested && !stop->refused)
       out(AlertTriggered{stop_refused, Severity::warning, stop_subject(*state.protection, stop->source),
@@ -243,7 +245,7 @@ void NettingBook::decide(const State& state, const StopCrossingConfirmed& confir
   for (const SourceStop& stop : state.protection->stops) {
     const auto due = netting::watched_trigger_time(state, stop, moment);
     if (!due || *due > moment.now) continue;
-    // A price from before the entry proves nothing. If the entry's time is in the future, the clock was wrong then.
+    // Ignore a price from before the entry, unless the entry's timestamp is in the future and therefore wrong.
     if (state.mark_at < stop.terms.priced_at && stop.terms.priced_at <= moment.now) continue;
     const Time at = std::min(std::max(state.mark_at, stop.terms.decided_at), moment.now);
     const Price level = *netting::level_of(state, stop.terms);
@@ -252,7 +254,7 @@ void NettingBook::decide(const State& state, const StopCrossingConfirmed& confir
   }
 }
 
-// The bounds are those of the price of one unit. A crossed stop is followed by deadlines instead.
+// Watches a quantity of one, so that the value bounds are price levels. A stop that is already crossed is checked by deadlines.
 void NettingBook::watches(const State& state, PriceWatch& out) {
   if (!state.protection) return;
   const Money step = Money::from_units(1);

@@ -10,8 +10,8 @@ namespace tally::netting {
 // Cancels each order that covers more than is held, or that has the wrong level. It does so in a closed market too.
 void cancel_unsafe_stops(const NettingBook::State& state, StopGate& gate);
 
-// Places and resizes orders, has crossed levels checked, and sets the next deadline. With `outdated`, this decision has already
-// crossed or returned intents, so all of that waits for a deadline that is due at once.
+// Places and resizes stop orders, requests confirmation of crossed levels, and sets the next deadline. `outdated` means that this
+// decision has already crossed or returned intents, so `state` is stale. The work is then deferred to an immediate deadline.
 void maintain_stops(const NettingBook::State& state, bool outdated, StopGate& gate, const Moment& moment, Output& out);
 
 void trigger_by_fill(const NettingBook::State& state, const StopOrder& order, const OrderFilled& fill, const Moment& moment,

@@ -13,7 +13,7 @@ struct StopHolder {
   SignalSourceId source{};
   Quantity position{};
   bool is_dust = false;
-  bool stop_filled = false;  // so its waiting exit may exceed the position
+  bool stop_filled = false;  // a stop has reduced the position, so a waiting exit may now exceed it
 };
 BOOST_DESCRIBE_STRUCT(StopHolder, (), (investor, source, position, is_dust, stop_filled))
 
@@ -21,20 +21,20 @@ BOOST_DESCRIBE_STRUCT(StopHolder, (), (investor, source, position, is_dust, stop
 struct SourceStop {
   SignalSourceId source{};
   StopTerms terms{};
-  std::optional<Time> crossed_at{};  // since when the price is beyond the level
+  std::optional<Time> crossed_at{};  // timestamp of the price that crossed the level. Unset while it is not crossed
   bool triggered = false;
   bool was_placed = false;
-  std::optional<Time> unrested_since{};  // since when less rests than should
+  std::optional<Time> unrested_since{};  // when the quantity resting at the broker fell below its target
   std::optional<Time> retry_at{};
-  std::uint32_t failures = 0;        // since an order last ended without a rejection
-  bool refused = false;              // the same, and an alert was raised
-  std::optional<Time> noticed_at{};  // of the first check since `crossed_at`, which is the time of a price
+  std::uint32_t failures = 0;        // retries since an order last ended without a rejection
+  bool refused = false;              // a rejection has raised an alert since `failures` was reset
+  std::optional<Time> noticed_at{};  // time of the first check after the crossing
 };
 BOOST_DESCRIBE_STRUCT(SourceStop, (),
                       (source, terms, crossed_at, triggered, was_placed, unrested_since, retry_at, failures, refused, noticed_at))
 
 struct StopOrder {
-  Batch batch{};  // its members are the owners
+  Batch batch{};  // its members are the subscriptions that the order protects
   SignalSourceId source{};
   Price level{};
   OperatorId by{};
@@ -51,19 +51,19 @@ BOOST_DESCRIBE_STRUCT(StopOrder, (), (batch, source, level, by, decided_at, acce
 struct StopBook {
   ProductId product{};
   std::map<SubscriptionId, StopHolder> holders{};
-  std::map<SignalSourceId, StopTerms> offered{};  // for each source's next position
+  std::map<SignalSourceId, StopTerms> offered{};  // the stop terms for each source's next position
   std::vector<SourceStop> stops{};
-  std::vector<StopOrder> orders{};  // that may still fill; at most one per source
+  std::vector<StopOrder> orders{};  // open orders, at most one per source
   std::vector<StopOrder> ended{};   // kept for late fills, oldest first
   std::uint64_t planned = 0;
   std::uint64_t triggers = 0;
-  bool unsupported = false;        // the venue takes no stops
+  bool unsupported = false;        // the venue does not accept stop orders
   bool settling = false;           // subscriptions may respond with an intent, so no stop is placed before the next deadline
-  Price quote{};                   // the broker's, for the waiting entries; zero: none
-  std::optional<Time> check_at{};  // of the next deadline
-  std::optional<Time> asked_at{};  // of the last StopLevelCrossed
-  std::uint32_t asks = 0;          // in a row
-  Time refused_until{};            // the end of the last closure in which the broker refused an exit
+  Price quote{};                   // the broker's quote for checking waiting entries, or zero
+  std::optional<Time> check_at{};  // time of the next check
+  std::optional<Time> asked_at{};  // time of the last StopLevelCrossed, which requests confirmation of the price
+  std::uint32_t asks = 0;          // number of consecutive StopLevelCrossed events
+  Time refused_until{};            // the market open that follows the last exit rejected outside trading hours
 };
 BOOST_DESCRIBE_STRUCT(StopBook, (),
                       (product, holders, offered, stops, orders, ended, planned, triggers, unsupported, settling, quote, check_at,

@@ -14,10 +14,11 @@ const RuleId not_trading{Code::NOT_TRADING};
 const RuleId lot_not_of_venue{Code::LOT_NOT_OF_VENUE};
 
 constexpr std::int64_t order_cap_ns = 3'600 * ns_per_s;
-constexpr std::int64_t halved_parts_max = 16;  // of an entry
+constexpr std::int64_t halved_parts_max = 16;  // the most orders into which halving may divide an entry
 
-// One stray rejection of a small order must not cut a large one into thousands. An order that would need many parts is
-// therefore tried whole, unless one of about its size was rejected or capped. Probing in between would trip the rejection limit.
+// Whether to apply the size cap learned from a rejection. One stray rejection of a small order must not cut a large order into
+// thousands. So an order that would need many parts is tried whole, unless an order of similar size was rejected or capped.
+// Probing intermediate sizes would trip the rejection rate limit.
 bool order_cap_applies(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
   if (state.order_cap == Quantity{}) return false;
   const Time learned_at = state.order_cap_until + -order_cap_ns;
@@ -29,7 +30,7 @@ bool order_cap_applies(const NettingBook::State& state, const Batch& batch, std:
   return (lots - 1) / halved_parts_max < cap || std::ranges::any_of(state.ended, is_precedent);
 }
 
-// The venue values an order at its own price, so a tenth of the maximum is left for a move since the mark.
+// The venue values an order at its own price, so 10 % of the maximum notional is reserved for a price move since the mark.
 std::int64_t lots_per_order_max(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
   Int128 most = lots;
   if (order_cap_applies(state, batch, lots)) most = std::min<Int128>(most, whole_lots(state.order_cap, batch.lot));
@@ -52,11 +53,11 @@ Orderable within_bounds(const NettingBook::State& state, const Batch& batch, std
   if (wanted < venue.quantity_min)
     return {0, given_back::quantity_below_minimum,
             worded(rules, legacy::quantity_below_minimum, "the quantity is below the venue's minimum of {}", venue.quantity_min)};
-  const Money worth = abs(notional(state.mark, wanted, batch.multiplier));
-  if (worth != Money{} && worth < venue.notional_min)
+  const Money order_notional = abs(notional(state.mark, wanted, batch.multiplier));
+  if (order_notional != Money{} && order_notional < venue.notional_min)
     return {0, given_back::notional_below_minimum,
             worded(rules, legacy::notional_below_minimum, "the order's notional of {1} is below the venue's minimum of {0}",
-                   venue.notional_min, worth)};
+                   venue.notional_min, order_notional)};
   if (venue.quantity_max > Quantity{} && wanted > venue.quantity_max)
     return {whole_lots(venue.quantity_max, batch.lot), given_back::ask_again,
             worded(rules, legacy::quantity_above_maximum, "the quantity exceeds the venue's maximum of {} per order",
@@ -77,7 +78,7 @@ Orderable orderable(const NettingBook::State& state, const Batch& batch, std::in
       return {first, given_back::ask_again, "half of the entry waits until the product trades again"};
   }
   if (allowed.lots <= most) return allowed;
-  const std::int64_t orders = (lots - 1) / most + 1;  // of equal size, so that the last one is no dust
+  const std::int64_t orders = (lots - 1) / most + 1;  // equal parts, so that the last order is not below the minimum
   return {(lots - 1) / orders + 1, given_back::ask_again, "the order exceeds the venue's maximum value"};
 }
 

@@ -1,4 +1,5 @@
-// What the venue would refuse, refused here and by name. Inside the book only.
+// Checks an order against the venue's trading status and size limits before it is sent, so that a refusal has a specific code.
+// Internal to the netting book.
 #pragma once
 
 #include "actors/netting_book/netting_book.hpp"
@@ -6,19 +7,19 @@
 
 namespace tally::netting {
 
-// How many lots may be ordered at once; fewer than asked for a reason.
+// The number of lots that may go into one order. If it is less than requested, `why` and `reason` give the cause.
 struct Orderable {
   std::int64_t lots = 0;
   RuleId why{};
   std::string reason{};
 };
 Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules);
-inline Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {  // released signature
+// Kept for API compatibility.
+inline Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
   return orderable(state, batch, lots, newest_rules);
 }
 
-// Caps the next orders at half of the batch's, which the broker rejected as too large. If halving cannot help, the cap is
-// removed.
+// Caps later orders at half the size of an order that the broker rejected as too large. Removes the cap if halving cannot help.
 void halve_order_cap(NettingBook::State& state, const Batch& rejected);
 
 }  // namespace tally::netting
