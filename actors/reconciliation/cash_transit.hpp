@@ -1,7 +1,8 @@
-// The transfers in transit of rules 6 to 8, and the comparison that allows for them. Later rules use pending_transfers.hpp.
+// Deposits and withdrawals in transit, and the cash reconciliation that allows for them, under rules versions 6 to 8. Later
+// versions use pending_transfers.hpp.
 //
-// A transfer stops being in transit when a comparison shows that it has happened, or when its time is up. Cash that was already
-// missing is never explained by a later deposit.
+// A transfer is in transit until a reconciliation shows it at the broker, or until it times out. Cash that was already missing is
+// never explained by a later deposit.
 #pragma once
 
 #include <map>
@@ -14,10 +15,10 @@ struct CashTransit {
   std::map<InvestorId, DepositInTransit> depositors;
   Money deposits;  // at most the sum of `depositors`
   Money withdrawals;
-  Time withdrawn_at;  // of the newest withdrawal
-  Money surplus;      // as of the last comparison, less the deposits that were recorded since
-  Money missing;      // as of the last comparison
-  // The newest deposits and, with negative amounts, withdrawals behind those totals. Empty before rules 8.
+  Time withdrawn_at;  // time of the newest withdrawal
+  Money surplus;      // excess cash at the last reconciliation, less the deposits recorded since
+  Money missing;      // missing cash at the last reconciliation
+  // The newest transfers included in these totals. Withdrawals are negative. Empty before rules version 8.
   std::vector<DepositInTransit> recent{};
 };
 BOOST_DESCRIBE_STRUCT(CashTransit, (), (depositors, deposits, withdrawals, withdrawn_at, surplus, missing, recent))

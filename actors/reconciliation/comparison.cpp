@@ -1,4 +1,4 @@
-// The comparison of the account's positions and cash with a complete report of the venue.
+// The reconciliation of the account's positions and cash with a complete broker report. Differences become drifts (breaks).
 #include <algorithm>
 
 #include "actors/reconciliation/legacy_wording.hpp"
@@ -14,34 +14,36 @@ namespace tally {
 namespace reconciling {
 namespace {
 
-// A difference that is not the one already known.
-bool differs_anew(const ReconciliationState& state, ProductId product, const ComparedPosition& position) {
+// Whether the position differs from the broker's by something other than the open drift.
+bool has_new_difference(const ReconciliationState& state, ProductId product, const ComparedPosition& position) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
   return position.reported - position.ours != (open ? open->second.difference : Quantity{});
 }
 
-bool disturbed(const ReconciliationState& state) {
-  return std::ranges::any_of(state.positions,
-                             [&](const auto& line) { return line.second.moved && differs_anew(state, line.first, line.second); });
+bool moved_during_request(const ReconciliationState& state) {
+  return std::ranges::any_of(
+      state.positions, [&](const auto& line) { return line.second.moved && has_new_difference(state, line.first, line.second); });
 }
 
-// A request never outlives a start, so its cause is always in the wording of the current rules.
-const char* once_more(const ReconciliationState& state) {
+// The cause of a follow-up request. Comparing this text is safe, because a request never survives a restart and so always has the
+// wording of the current rules version.
+const char* follow_up_cause(const ReconciliationState& state) {
   return worded(state.rules, legacy::repeated_request, "reports arrived during the last reconciliation");
 }
 
-// Something was told in part since the venue was asked: its picture may be older. Once: who tells the same again before each
-// answer would be asked for ever.
-bool may_lack_a_part(const ReconciliationState& state) {
+// Whether an incomplete trade report arrived after the request, so that the broker's response may predate the trade. Only one
+// follow-up is made. A broker that repeats the report before each response would otherwise be queried forever.
+bool may_predate_partial_report(const ReconciliationState& state) {
   const auto unnamed = state.positions.find(ProductId{});
   return rechecks_partial_reports(state.rules) && unnamed != state.positions.end() && unnamed->second.moved &&
-         state.request->cause != once_more(state);
+         state.request->cause != follow_up_cause(state);
 }
 
-// Where the last comparison left the balance aside, and this one cannot use it: once more, too.
-bool owes_balance(const ReconciliationState& state) {
+// Whether the balance needs one follow-up request, because the last reconciliation deferred it and new trades make it unusable
+// now.
+bool needs_balance_recheck(const ReconciliationState& state) {
   return defers_balance_check(state.rules) && state.balance && !state.clean && has_moved(state) &&
-         state.request->cause != once_more(state);
+         state.request->cause != follow_up_cause(state);
 }
 
 void alert_drift(const ReconciliationState& state, ProductId product, const ComparedPosition& position, Time now, Output& out) {
@@ -52,7 +54,7 @@ void alert_drift(const ReconciliationState& state, ProductId product, const Comp
       now});
 }
 
-// Moved under every attempt: nobody can say yet whether it is a drift.
+// The position changed during every attempt, so it is not yet known whether the difference is a drift.
 void alert_unsettled(const ReconciliationState& state, ProductId product, Time now, Output& out) {
   out(AlertTriggered{Code::RECONCILIATION_UNSETTLED, Severity::warning, std::string(product.text()),
                      worded(state.rules, legacy::reconciliation_unsettled,
@@ -75,14 +77,14 @@ std::optional<Money> expected_balance(const ReconciliationState& state, const st
 }
 
 // A difference below the minimum unit is the broker's rounding.
-void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& new_drifts, Time now, Output& out) {
   for (const auto& [currency, balance] : state.foreign) {
     const std::optional<Money> known = balance.reported ? expected_balance(state, currency, balance.ours) : std::nullopt;
     if (!known) continue;
     const Money found = *balance.reported - *known;
     if (abs(found) < std::max(balance.minimum_unit, state.balance_rounding)) continue;
     take_cash(state, {}, found, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
-              {{}, {}, {}, found}, numbered_up, now, out);
+              {{}, {}, {}, found}, new_drifts, now, out);
     if (found < Money{})
       out(AlertTriggered{Code::FOREIGN_CASH_MISSING, Severity::critical, currency,
                          "The broker's cash balance is " + recorded_money_text(-found) + " " + currency +
@@ -93,20 +95,20 @@ void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& n
 
 // Compares the broker's balance with the books, to find unreported deposits, charges and income. If a trade arrived after the
 // request, the comparison waits for the next reconciliation.
-std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed<CashRange>& range, std::uint64_t& numbered_up,
+std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed<CashRange>& range, std::uint64_t& new_drifts,
                                          Time now, Output& out) {
   if (has_moved(state)) return std::nullopt;
-  compare_foreign_balances(state, numbered_up, now, out);
+  compare_foreign_balances(state, new_drifts, now, out);
   const std::optional<CashDifference> difference = cash_difference(state);
   if (!difference) return std::nullopt;
-  if (!lists_pending_transfers(state.rules)) return legacy_cash_check(state, *difference, numbered_up, now, out);
+  if (!lists_pending_transfers(state.rules)) return legacy_cash_check(state, *difference, new_drifts, now, out);
 
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   const Money before = open ? unexplained_in(open->second) : Money{};
   BalanceResult result = compare_with_range(state.pending, difference->excess(), cash_tolerance(state));
   Money found = result.difference() - before;
   if (abs(found) < cash_tolerance(state) && result.difference() != Money{}) found = {};
-  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
+  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, new_drifts, now, out);
   // The balance does not show a movement that the broker has reported, so the two cancel out.
   if (open && open->second.amount + found == Money{} && result.difference() != Money{})
     result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state));
@@ -114,24 +116,24 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed
   return std::move(result.check);
 }
 
-// The cash of an unassigned trade is in the balance too, and goes to its owner with the position, at the assignment price. Until
-// then, the rest of the balance cannot be explained. The part that the broker has reported is certain, so its drift remains
-// open.
-void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+// Defers the cash reconciliation while a position drift is open. The balance includes the cash of the unassigned trade, which
+// goes to its owner with the position, at the assignment price. Until then, the balance cannot be explained. Cash movements that
+// the broker has reported are certain, so their drift remains open.
+void defer_cash_check(const ReconciliationState& state, std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* drift = cash_drift_of(state, {}, {});
   if (!state.balance || !drift) return;
   if (const Money unexplained = unexplained_in(drift->second);
       detects_missing_cash(state.rules) && unexplained != drift->second.amount)
     return take_cash(state, {}, -unexplained, {}, "cash movements that the broker reported", {{}, {}, {}, -unexplained},
-                     numbered_up, now, out);
+                     new_drifts, now, out);
   out(ended(*drift, DriftResolution::superseded,
             worded(state.rules, legacy::balance_deferred,
                    "A position drift is open. The cash balance is reconciled after that drift is resolved."),
             now));
 }
 
-// The balance less the books while positions differ, after the trades whose price the broker has reported. The treasury has the
-// marks to allow for the other trades.
+// The broker's balance minus the recorded cash while position drifts are open, adjusted for unassigned trades with a reported
+// price. The treasury allows for the other trades, because it has the marks.
 std::optional<Money> excess_beside_drifts(const ReconciliationState& state) {
   std::optional<Money> expected = expected_balance(state, {}, state.cash + state.remainder.total(), &ComparedPosition::reported);
   if (!state.balance || !expected || has_moved(state)) return std::nullopt;
@@ -139,7 +141,7 @@ std::optional<Money> excess_beside_drifts(const ReconciliationState& state) {
   for (const auto& [product, position] : state.positions) {
     const Quantity difference = position.reported - position.ours;
     if (difference == Quantity{} || !position.currency.empty()) continue;
-    if (differs_anew(state, product, position))
+    if (has_new_difference(state, product, position))
       *expected += position.unassigned == difference ? position.unassigned_cash : Money{};
     else if (const auto& origin = drift_of(state, DriftKind::position, product)->second.origin)
       *expected += origin->cash.value_or(Money{});
@@ -147,8 +149,8 @@ std::optional<Money> excess_beside_drifts(const ReconciliationState& state) {
   return *state.balance - *expected;
 }
 
-// How much the balance lacks while positions differ. Accrued fees and rounding are not carried meanwhile, so they are allowed
-// for.
+// The cash that is missing at the broker while position drifts are open. Accrued fees and rounding are not tracked during that
+// time, so they widen the tolerance.
 Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees, Time now, Boxed<CashRange>& range) {
   const std::optional<Money> excess = excess_beside_drifts(state);
   if (!excess) return {};
@@ -163,32 +165,32 @@ Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees
   return below(low_end(range->pending));
 }
 
-// Whether the positions agree.
+// Reconciles positions and cash, and emits the drifts and the result. Returns whether the positions agree.
 bool compare(const ReconciliationState& state, const VenueStateFolded& report, const Moment& moment, Output& out) {
   std::uint64_t differences = 0;
-  std::uint64_t numbered_up = 0;
+  std::uint64_t new_drifts = 0;
   for (const auto& [product, position] : state.positions) {
     const Quantity difference = position.reported - position.ours;
     if (difference != Quantity{}) ++differences;
-    if (position.moved && difference != Quantity{} && differs_anew(state, product, position)) {
+    if (position.moved && difference != Quantity{} && has_new_difference(state, product, position)) {
       alert_unsettled(state, product, moment.now, out);
       continue;
     }
-    if (difference == Quantity{}) take_unknown_result(state, product, {}, {}, numbered_up, moment.now, out);
-    const bool anew =
+    if (difference == Quantity{}) take_unknown_result(state, product, {}, {}, new_drifts, moment.now, out);
+    const bool is_new_drift =
         restate(state,
                 {DriftKind::position, product, difference, position.ours, position.reported, DriftResolution::explained_by_fills,
                  worded(state.rules, legacy::positions_agree, "The broker's position matches the recorded position again.")},
-                numbered_up, moment.now, out);
-    if (anew) alert_drift(state, product, position, moment.now, out);
+                new_drifts, moment.now, out);
+    if (is_new_drift) alert_drift(state, product, position, moment.now, out);
   }
   const bool positions_agree = differences == 0;
   std::optional<CashCheck> cash;
   Boxed<CashRange> range;
   if (positions_agree || !defers_balance_check(state.rules))
-    cash = compare_balance(state, range, numbered_up, moment.now, out);
+    cash = compare_balance(state, range, new_drifts, moment.now, out);
   else
-    set_balance_aside(state, numbered_up, moment.now, out);
+    defer_cash_check(state, new_drifts, moment.now, out);
   if ((cash ? cash->missing : last_missing_cash(state)) > Money{}) ++differences;
   std::vector<Remainder> due;
   if (books_remainders(state.rules)) due = due_remainders(state, cash && differences == 0);
@@ -221,7 +223,8 @@ std::optional<CashDifference> cash_difference(const ReconciliationState& state) 
   const Money unbooked = *state.balance - *known;
   const Money before = open ? unexplained_in(open->second) : Money{};
   if (lists_pending_transfers(state.rules)) {
-    // A known difference must not pass for a transfer, unless the balance is closer without it.
+    // A known difference must not be mistaken for a transfer, so it is deducted first, unless the balance matches better without
+    // that.
     const auto beside = [&](Money earlier) {
       return match_transfers(state.pending.list(), unbooked + before - earlier, cash_tolerance(state)).residual;
     };
@@ -238,12 +241,13 @@ std::optional<CashDifference> cash_difference(const ReconciliationState& state) 
 
 void Reconciliation::decide(const State& state, const VenueStateFolded& report, const Moment& moment, Out<Events>& out) {
   using namespace reconciling;
-  if (!state.request || !state.request->asked || report.request != state.request->number) return;  // late: another is asked
+  if (!state.request || !state.request->asked || report.request != state.request->number) return;  // not for the current request
   if (!report.complete) return ask_later(state, moment, out);
   if (report.unverified && !state.sends_booked && sends_booked_positions(state.rules)) return ask_with_booked(state, moment, out);
-  if (disturbed(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
+  if (moved_during_request(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
   const bool clean = compare(state, report, moment, out);
-  if (may_lack_a_part(state) || (clean && owes_balance(state))) ask(state, once_more(state), moment, out);
+  if (may_predate_partial_report(state) || (clean && needs_balance_recheck(state)))
+    ask(state, follow_up_cause(state), moment, out);
 }
 
 }  // namespace tally

@@ -1,4 +1,5 @@
-// The reversal of a drift's assignment: each taker is assigned the opposite, and the drift is open again under a new number.
+// The reversal of the assignment of a drift (reconciliation break). Each assignee is assigned the opposite of their share, and
+// the drift reopens under a new number.
 #include "actors/reconciliation/requests.hpp"
 #include "messages/codes.hpp"
 
@@ -33,10 +34,10 @@ void take_back_shares(const ReconciliationState& state, const BookingReversed& r
 }
 
 void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift, Time now, Output& out) {
-  std::uint64_t numbered_up = drift.shares.size();
+  std::uint64_t new_drifts = drift.shares.size();
   DriftFact fact{drift.origin.first_at, drift.origin.cash, drift.origin.trade, drift.origin.unexplained};
   if (drift.kind == DriftKind::cash)
-    return take_cash(state, drift.product, drift.amount, drift.currency, drift.cause, fact, numbered_up, now, out);
+    return take_cash(state, drift.product, drift.amount, drift.currency, drift.cause, fact, new_drifts, now, out);
   const ComparedPosition& position = state.positions.at(drift.product);
   Quantity quantity;
   for (const AssignedShare& share : drift.shares) quantity += share.quantity;
@@ -45,13 +46,13 @@ void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift
   restate(state,
           {DriftKind::position, drift.product, difference, ours, ours + difference, DriftResolution::superseded,
            "The assignment that caused it was reversed.", drift.cause, fact},
-          numbered_up, now, out);
+          new_drifts, now, out);
   if (!fact.cash || state.balance) return;
-  // An assignment at another price than the broker's has left the difference as a cash drift.
+  // If the assignment price differed from the broker's price, the difference became a cash drift. Reverse that too.
   const Money left = *fact.cash + notional(drift.price, quantity, position.multiplier);
   if (abs(left) >= state.minimum_unit)
     take_cash(state, drift.product, -left, position.currency, "an assignment at another price was reversed", {fact.at},
-              numbered_up, now, out);
+              new_drifts, now, out);
 }
 
 }  // namespace
@@ -65,7 +66,7 @@ void Reconciliation::decide(const State& state, const BookingReversed& reversed,
       out(AlertTriggered{Code::POSITION_DRIFT, Severity::critical, std::string(reversed.drift->product.text()),
                          "The assignment of a position was reversed. Assign it again (see `tally drift list`).", moment.now});
   }
-  // The mistake may have caused a difference in the balance, which only a comparison ends.
+  // The wrong booking may have caused a cash difference, which only a new reconciliation can clear.
   if (reversed.drift || (!reversed.investor.empty() && reconciling::cash_drift_of(state, {}, {})))
     reconciling::ask_at_once(state, "booking reversed", moment, out);
 }

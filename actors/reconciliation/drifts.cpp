@@ -36,7 +36,7 @@ std::optional<DriftOrigin> origin_after(const ReconciliationState& state, const 
 }
 
 void take_quantity(const ReconciliationState& state, ProductId product, Quantity quantity, const std::string& cause,
-                   const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
+                   const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
   if (quantity == Quantity{} || product.empty()) return;
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
   const auto position = state.positions.find(product);
@@ -45,7 +45,7 @@ void take_quantity(const ReconciliationState& state, ProductId product, Quantity
   restate(state,
           {DriftKind::position, product, difference, ours, ours + difference, DriftResolution::explained_by_fills,
            explained_by_report(state), cause, fact},
-          numbered_up, now, out);
+          new_drifts, now, out);
 }
 
 }  // namespace
@@ -95,15 +95,15 @@ DriftFact trade_fact(const ReconciliationState& state, ProductId product, Quanti
   return {at, price == Price{} || boundary::beyond_measure(paid) ? std::nullopt : std::optional(-paid())};
 }
 
-bool restate(const ReconciliationState& state, const Restatement& to, std::uint64_t& numbered_up, Time now, Output& out) {
+bool restate(const ReconciliationState& state, const Restatement& to, std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, to.kind, to.product);
   if ((open ? open->second.difference : Quantity{}) == to.difference) return false;
   const bool none = to.difference == Quantity{};
   if (open)
     out(none ? ended(*open, to.gone, to.gone_reason, now) : ended(*open, DriftResolution::superseded, replaced(state), now));
   if (none) return false;
-  DriftDetected drift{state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference,
-                      playbook_of(state, to.kind),       now};
+  DriftDetected drift{state.drift_count + ++new_drifts, to.kind, to.product, to.expected, to.reported, to.difference,
+                      playbook_of(state, to.kind),      now};
   if (records_drift_causes(state.rules)) drift.cause = to.cause;
   if (to.kind == DriftKind::position) drift.origin = origin_after(state, open, to.fact, now);
   // The broker's position may have shown a trade before its list of fills did.
@@ -115,9 +115,9 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
 }
 
 void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
-               const std::string& cause, const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
+               const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
   const bool is_known = cause != unknown_result_cause;
-  if ((amount == Money{} && is_known) || !records_drift_causes(state.rules)) return;  // older rules have no word for it
+  if ((amount == Money{} && is_known) || !records_drift_causes(state.rules)) return;  // older rules have no cash drifts
   const NumberedDrift* open = cash_drift_of(state, product, currency);
   const Money sum = amount + (open ? open->second.amount : Money{});
   const bool awaits_operator =
@@ -128,7 +128,7 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
              : ended(*open, DriftResolution::superseded, replaced(state), now));
   if (ends) return;
   DriftDetected drift{
-      state.drift_count + ++numbered_up, DriftKind::cash, product, {}, {}, {}, playbook_of(state, DriftKind::cash), now};
+      state.drift_count + ++new_drifts, DriftKind::cash, product, {}, {}, {}, playbook_of(state, DriftKind::cash), now};
   drift.amount = sum;
   drift.currency = currency;
   drift.cause = cause;
@@ -138,12 +138,12 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
 }
 
 bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing, Money fee,
-                         std::uint64_t& numbered_up, Time now, Output& out) {
+                         std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
   if (!tracks_unknown_results(state.rules) || state.balance || !open || !open->second.origin) return false;
   const DriftOrigin& origin = *open->second.origin;
   if (origin.trade.empty() && closing.trade.empty()) return false;
-  take_cash(state, product, fee, {}, unknown_result_cause, {origin.first_at}, numbered_up, now, out);
+  take_cash(state, product, fee, {}, unknown_result_cause, {origin.first_at}, new_drifts, now, out);
   return true;
 }
 
@@ -152,17 +152,17 @@ void take_report(const ReconciliationState& state, const UnbookedReport& report,
   const bool closes = open && open->second.difference == -report.quantity;
   const bool priced = closes && open->second.origin && open->second.origin->cash && report.trade.cash;
   const Money result = priced ? *open->second.origin->cash + *report.trade.cash : Money{};
-  std::uint64_t numbered_up = 0;
+  std::uint64_t new_drifts = 0;
   const Money fee = report.currency.empty() ? report.amount : Money{};
-  const bool took_fee = closes && !priced && take_unknown_result(state, report.product, report.trade, fee, numbered_up, now, out);
-  take_quantity(state, report.product, report.quantity, report.cause, report.trade, numbered_up, now, out);
+  const bool took_fee = closes && !priced && take_unknown_result(state, report.product, report.trade, fee, new_drifts, now, out);
+  take_quantity(state, report.product, report.quantity, report.cause, report.trade, new_drifts, now, out);
   if (took_fee && report.currency.empty()) return;
   const std::string traded_in = currency_of(state, report.product);
   if (report.currency != traded_in || result == Money{})
-    take_cash(state, report.product, report.amount, report.currency, report.cause, report.movement, numbered_up, now, out);
+    take_cash(state, report.product, report.amount, report.currency, report.cause, report.movement, new_drifts, now, out);
   if (result != Money{})
     take_cash(state, report.product, result + (report.currency == traded_in ? report.amount : Money{}), traded_in, report.cause,
-              {open->second.origin->first_at}, numbered_up, now, out);
+              {open->second.origin->first_at}, new_drifts, now, out);
 }
 
 }  // namespace tally::reconciling

@@ -1,4 +1,5 @@
-// What the provider did and no book has: by what it is told from its repetition, and whether a drift can be made of it.
+// The alert code and the deduplication key for a venue fact: a change that the broker made without an order from us, such as a
+// liquidation.
 #pragma once
 
 #include "actors/drift_facts.hpp"
@@ -6,9 +7,9 @@
 
 namespace tally {
 
-inline const RuleId venue_fact(Code::VENUE_FACT);  // the alert that records it
+inline const RuleId venue_fact(Code::VENUE_FACT);  // the code of the alert that records a venue fact
 
-// The provider's id of it; of one that has none, its moment.
+// The key is the broker's execution id, or the timestamp if there is no id.
 inline IdempotencyKey fact_key(const VenueFactReported& fact) {
   return IdempotencyKey(fact.execution.empty() ? "at:" + std::to_string(fact.at.ns) : std::string(fact.execution.text()));
 }

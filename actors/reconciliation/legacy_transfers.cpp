@@ -10,8 +10,8 @@
 namespace tally::reconciling {
 namespace {
 
-constexpr std::size_t matched_transfers_max = 12;  // TransfersInTransit::explained tries no combinations of more
-constexpr std::size_t recent_flows_max = 8;        // older ones offset each other only as totals
+constexpr std::size_t matched_transfers_max = 12;  // the most transfers whose combinations TransfersInTransit::explained tries
+constexpr std::size_t recent_flows_max = 8;        // older deposits and withdrawals offset each other only as totals
 
 Money pending_sum(const std::map<std::uint64_t, Money>& amounts) {
   Money sum;
@@ -35,7 +35,7 @@ bool is_whole_transfers(const ReconciliationState& state, Money amount) {
   return abs(amount - whole.explained(amount)) < cash_tolerance(state);
 }
 
-// `nearest` assumes the transfers that leave the smallest difference.
+// The worst-case interpretation of a cash difference. `nearest` is the one whose assumed transfers leave the smallest difference.
 CashDifference least_favourable(const ReconciliationState& state, const CashDifference& nearest) {
   if (is_whole_transfers(state, nearest.excess())) return nearest;
   const Money unbooked = nearest.found + nearest.transfers;
@@ -67,7 +67,8 @@ CashCheck without_deposits(const ReconciliationState& state, Time now) {
   return check_cash(state.transit, -state.transit.deposits - state.transit.missing, cash_tolerance(state), state.transit_ms, now);
 }
 
-// By investor, the recent deposits that may be absent although the balance matches. Each bit of a set is one recent flow.
+// Returns, by investor, the recent deposits that may not have arrived although the balance matches. It tries every subset of the
+// recent deposits and withdrawals, as a bit mask.
 std::map<InvestorId, Money> offset_recent_deposits(const ReconciliationState& state, Money excess, Money unsent) {
   const std::vector<DepositInTransit>& recent = state.transit.recent;
   unsigned offset = 0;
@@ -132,7 +133,7 @@ Money transfers_behind(const ReconciliationState& state, Money surplus, Time now
   return possibly_at_broker(state, now);
 }
 
-// A reversal and a dated withdrawal are no payments that have yet to happen.
+// Reversals and backdated withdrawals are skipped, because no payment is outstanding for them.
 void note_recent_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved) {
   if (!matches_transfers_to_cash(state.rules) || !state.balance || moved.reverses || moved.rebooked ||
       (moved.value_at && moved.amount < Money{}))
@@ -192,7 +193,7 @@ void note_open_transfer(ReconciliationState& state, const Transfer& transfer) {
 }
 
 std::optional<CashCheck> legacy_cash_check(const ReconciliationState& state, const CashDifference& difference,
-                                           std::uint64_t& numbered_up, Time now, Output& out) {
+                                           std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   auto [found, before, transfers] = proves_cash(state.rules) ? least_favourable(state, difference) : difference;
   const Money ignored = proves_cash(state.rules) ? cash_tolerance(state) : state.balance_rounding;
@@ -200,7 +201,7 @@ std::optional<CashCheck> legacy_cash_check(const ReconciliationState& state, con
     found = -before;
   else if (abs(found) < ignored)
     found = {};
-  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
+  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, new_drifts, now, out);
   if (!detects_missing_cash(state.rules)) return std::nullopt;
 
   const bool agrees = open && open->second.amount + found == Money{};
@@ -216,8 +217,8 @@ std::optional<CashCheck> legacy_cash_check(const ReconciliationState& state, con
   return check;
 }
 
-// A balance that matches the books, apart from whole transfers, proves them. Otherwise any transfer that may be at the broker
-// can hide a deficit of its size. The balance must be comparable.
+// Returns the largest deficit that transfers could hide. It is zero if the balance matches the books apart from whole transfers.
+// Otherwise each transfer that may be at the broker can hide its own amount. cash_difference() must have a value.
 Money unproven_cash(const ReconciliationState& state) {
   const Money excess = cash_difference(state)->excess();
   if (is_whole_transfers(state, excess)) return {};
@@ -241,7 +242,7 @@ void note_legacy_flow(ReconciliationState& state, const InvestorLedgerUpdated& m
     state.transit.surplus -= std::min(state.transit.surplus, moved.amount);
   else
     note_transfer(state.transit, moved, state.transit_ms);
-  // A correction is no payment that has yet to leave, so it must not cast doubt on an equal deposit.
+  // A correction is not an outstanding payment, so it must not cast doubt on a deposit of the same amount.
   if (const Money added = untracked_withdrawals(state, moved.at) - unsent;
       matches_transfers_to_cash(state.rules) && added > Money{}) {
     if (moved.reverses) state.transit.surplus += added;
@@ -253,7 +254,8 @@ void note_legacy_flow(ReconciliationState& state, const InvestorLedgerUpdated& m
   note_recent_flow(state, moved);
 }
 
-// A transfer stays in the list for rules 9 while it may be in transit, or may be a part of the missing cash or the surplus.
+// Also maintains the pending list that rules version 9 takes over. A transfer stays in it while it may be in transit, or may be
+// part of the missing cash or the surplus.
 void note_legacy_check(ReconciliationState& state, const CashCheck& check) {
   note_check(state.transit, check);
   if (matches_transfers_to_cash(state.rules)) note_departed_withdrawals(state);

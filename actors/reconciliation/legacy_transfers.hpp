@@ -1,28 +1,29 @@
-// The cash check of rules 8 and earlier, which infers transfers from the balance. It is kept to replay their journals.
+// The cash reconciliation of rules versions 8 and earlier, which infers transfers from the balance. It is kept to replay old
+// journals.
 //
-// Only a balance that matches whole transfers shows which of them have happened. Any other balance is read in the least
-// favourable way, so that a wrong booking cannot pass for a payment. In ReconciliationState::open_transfers, a withdrawal that a
-// comparison has seen leave is negative.
+// Only a balance that matches whole transfers shows which of them have happened. Any other balance gets the worst-case
+// interpretation, so that a wrong booking is not mistaken for a payment. In ReconciliationState::open_transfers, a withdrawal is
+// negative once a reconciliation has seen it leave the broker.
 #pragma once
 
 #include "actors/reconciliation/remainders.hpp"
 
 namespace tally::reconciling {
 
-// With positive amounts.
+// Returns the open transfers with all amounts positive.
 TransfersInTransit open_transfers_of(const ReconciliationState& state);
 
 std::optional<CashCheck> legacy_cash_check(const ReconciliationState& state, const CashDifference& difference,
-                                           std::uint64_t& numbered_up, Time now, Output& out);
+                                           std::uint64_t& new_drifts, Time now, Output& out);
 Money unproven_cash(const ReconciliationState& state);
 Money legacy_deficit_beside_drifts(const ReconciliationState& state, Money excess, Money noise, Time now);
 
-// Why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can explain it.
+// Explains why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can account for the drift.
 std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift);
 
 void note_legacy_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved);
 void note_open_transfer(ReconciliationState& state, const Transfer& transfer);
-// The state already has the drifts of the comparison.
+// Call this after the reconciliation's drifts have been applied to the state.
 void note_legacy_check(ReconciliationState& state, const CashCheck& check);
 
 }  // namespace tally::reconciling

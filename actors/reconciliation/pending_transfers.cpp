@@ -18,12 +18,13 @@ void remember_posted(std::vector<PendingTransfer>& transfers, const PendingTrans
   transfers.push_back(posted);
 }
 
-// The bank may have returned it, or an equal payment may have passed for it.
+// Whether the difference exactly undoes a posted transfer. The bank may have returned the transfer, or another payment of the
+// same amount may have been mistaken for it.
 bool is_suspect(const PendingTransfer& posted, Money difference) {
   return difference == (posted.kind == PendingKind::payout ? posted.amount : -posted.amount);
 }
 
-// A difference that was known before the transfers moved may have been booked, have ended or have stayed.
+// The values that an earlier cash difference may have now. It may have been booked, have disappeared or be unchanged.
 std::vector<Money> possible_differences(const PendingTransfers& transfers, Money above_range) {
   // A surplus in a new account is capital that nobody has recorded yet.
   if (!transfers.has_balance) return {std::max(above_range, Money{})};
@@ -32,13 +33,14 @@ std::vector<Money> possible_differences(const PendingTransfers& transfers, Money
   return differences;
 }
 
-// Thousands of combinations are then as plausible as this one, so one of them may fit an unrelated difference to the cent.
+// Whether a match is unreliable. With this many transfers, thousands of combinations are equally plausible, so one of them may
+// fit an unrelated difference to the cent.
 bool may_match_by_chance(const std::vector<PendingTransfer>& transfers) {
   const auto moved = std::ranges::count(transfers, true, &PendingTransfer::moved);
   return transfers.size() > 12 && std::min(moved, std::ssize(transfers) - moved) > 3;
 }
 
-// Returns the difference that the transfers leave.
+// Matches the pending transfers with the balance, and returns the difference that they do not explain.
 Money explain_balance(const PendingTransfers& transfers, Money excess, Money tolerance, TransferMatch& result) {
   const std::vector<PendingTransfer> list = transfers.list();
   const Money low = low_end(list), high = high_end(list);
@@ -100,13 +102,13 @@ std::string assignment_obstacle(const PendingTransfers& transfers, Money differe
              ". If so, send the payment. Otherwise book the money with `tally investor deposit` or `tally fact`.";
   for (const auto& [id, payout] : transfers.open) {
     if (payout.kind != PendingKind::payout || difference >= Money{}) continue;
-    // An inexact drift assumes that the payout has left, and its assignment would post it.
+    // A drift without an exact match assumes that the payout has left the broker. Assigning it would mark the payout as posted.
     if (payout.investor == assignee ? may_differ_by_fee(-difference, payout.amount)
                                     : abs(difference - transfers.known) >= one_cent)
       return "This amount depends on a pending payout. When the broker shows that, run `tally transfer confirm " +
              std::to_string(payout.number) + "`. Book a charge with `tally fact`.";
   }
-  // The drift is from rules 8, which gave up on a slow transfer.
+  // A transfer without a number dates from rules version 8, which turned slow transfers into drifts.
   for (const auto& [id, transfer] : transfers.open)
     if (transfer.number == 0 && difference != Money{}) return "This may be a pending transfer. Run `tally reconcile` first.";
   return "";
@@ -118,7 +120,7 @@ std::vector<PendingTransfer> PendingTransfers::list() const {
   return transfers;
 }
 
-// A withdrawal that moves to another investor keeps its transfer. A deposit gets a new one.
+// A withdrawal that is rebooked to another investor keeps its transfer. A rebooked deposit gets a new transfer.
 void PendingTransfers::note_flow(const InvestorLedgerUpdated& moved) {
   const PendingKind kind = moved.reason == LedgerReason::deposit ? PendingKind::deposit : PendingKind::payout;
   if (moved.rebooked && kind == PendingKind::payout) return;
@@ -127,8 +129,8 @@ void PendingTransfers::note_flow(const InvestorLedgerUpdated& moved) {
   if (!moved.rebooked && unbooked == Money{} && abs(known - moved.amount) < known) known = {};
   const Money before = unbooked;
   if (!moved.rebooked && !is_new_payout) note_booked_cash(moved.amount);
-  if (moved.reverses && before < Money{}) unbooked = before;  // a pending transfer was no part of the difference
-  if (moved.reverses) {                                       // note_step() ends one that has a number
+  if (moved.reverses && before < Money{}) unbooked = before;  // a pending transfer was not part of the difference
+  if (moved.reverses) {                                       // numbered transfers are removed by note_step()
     const PendingTransfer reversed{moved.investor, {}, kind, abs(moved.amount), moved.value_at.value_or(*moved.reverses)};
     const auto found = std::ranges::find(open, reversed, [](const auto& line) {
       PendingTransfer transfer = line.second;
@@ -189,7 +191,7 @@ void PendingTransfers::note_comparison(const CashCheck& check, const CashRange& 
   missing = check.missing;
   if (range.match != BalanceMatch::none) known = unbooked = check.surplus - check.missing;
   if (!is_capital) unbooked = std::min(unbooked, Money{});
-  residual = range.match == BalanceMatch::none ? range.residual : known;  // rounding must still add up to a remainder
+  residual = range.match == BalanceMatch::none ? range.residual : known;  // so that rounding differences accumulate
 }
 
 }  // namespace tally

@@ -1,10 +1,11 @@
-// The deposits and payouts that may or may not have moved at the broker, and the comparison of the balance with them.
+// The deposits and payouts that may not have reached or left the broker yet, and the cash reconciliation that allows for them.
+// They give a range of expected balances (messages/cash_range.hpp). A transfer is "posted" once it is known to have happened.
 //
 // Invariants
-//   evidence   a transfer leaves the list only if an operator ends it, or if the balance explains it in exactly one way
-//   range      only cash below the range goes missing, and only cash above it becomes a surplus (messages/cash_range.hpp)
-//   lasting    a later transfer does not explain cash that was missing before it
-//   credit     the balance never posts an announced deposit, because it does not show who has paid
+// - A transfer leaves the list only if an operator ends it, or if exactly one combination of transfers explains the balance.
+// - Only a balance below the range counts as missing cash, and only a balance above it counts as a surplus.
+// - A later transfer does not explain cash that was already missing.
+// - The balance alone never posts a deposit that an investor has only announced, because it does not show who paid.
 #pragma once
 
 #include <map>
@@ -14,16 +15,16 @@
 namespace tally {
 
 struct PendingTransfers {
-  // A transfer enters with its booking, so the list is complete even while the transfers entity is stopped.
+  // A transfer is added when it is booked, so the list is complete even while the transfers entity is stopped.
   std::map<std::pair<InvestorId, IdempotencyKey>, PendingTransfer> open{};
-  std::vector<PendingTransfer> confirmed{};  // as in CashRange; the newest last
-  std::vector<PendingTransfer> recent{};     // posted in either way; the newest last
-  std::map<InvestorId, Money> unpaid{};      // withdrawals that wait, and are not in the books yet
+  std::vector<PendingTransfer> confirmed{};  // see CashRange::confirmed. Newest last
+  std::vector<PendingTransfer> recent{};     // posted by an operator or by the balance. Newest last
+  std::map<InvestorId, Money> unpaid{};      // approved withdrawals that are not booked yet
   bool has_balance = false;                  // a balance has been compared
   Money known{};                             // the difference when the balance was last explained
-  Money unbooked{};                          // `known`, less the bookings since that may account for it
-  Money missing{};                           // as of the last comparison, less such bookings
-  Money residual{};                          // as of the last comparison
+  Money unbooked{};                          // `known`, less the later bookings that may account for it
+  Money missing{};                           // missing cash at the last reconciliation, less such bookings
+  Money residual{};                          // the unmatched amount at the last reconciliation
 
   std::vector<PendingTransfer> list() const;
 
@@ -41,10 +42,10 @@ struct BalanceResult {
   Money difference() const { return check.surplus - check.missing; }
 };
 
-// `excess` is the balance less the books.
+// `excess` is the broker's balance minus the recorded cash.
 BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance);
 
-// Why a difference must not be assigned, because it may be a withdrawal. Empty if it can be assigned.
+// Returns the reason why a cash difference must not be assigned, if it may be a withdrawal. Otherwise returns an empty string.
 std::string assignment_obstacle(const PendingTransfers& transfers, Money difference, InvestorId assignee);
 
 }  // namespace tally

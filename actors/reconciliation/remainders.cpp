@@ -9,10 +9,12 @@
 namespace tally::reconciling {
 namespace {
 
-constexpr Int128 holding_per_reward = 200;               // a month's reward at 6 % a year
-constexpr Int128 holding_per_whole_reward = 10'000;      // a round amount is more likely a deposit
-constexpr Int128 holding_per_daily_reward = 3'650;       // 10 % a year
-constexpr Int128 holding_per_purchase = 100;             // the present holders pay for a reward that others have earned
+// An unreported surplus counts as a reward (such as staking income) up to the holding divided by a holding_per_ constant.
+constexpr Int128 holding_per_reward = 200;           // a month's reward at 6 % a year
+constexpr Int128 holding_per_whole_reward = 10'000;  // a round amount is more likely a deposit
+constexpr Int128 holding_per_daily_reward = 3'650;   // 10 % a year
+// Limits the coins that current holders must buy from the former holders who earned them.
+constexpr Int128 holding_per_purchase = 100;
 constexpr Int128 coin_rounding_units = 10;               // exchanges keep at least eight decimals
 constexpr std::int64_t fee_posting_ns = 4 * ns_per_day;  // from the end of an accrual to its charge, across a long weekend
 
@@ -22,7 +24,7 @@ bool is_spot_coin(const ComparedPosition& position) {
 
 bool trades_only_coins(const ReconciliationState& state) { return books_remainders(state.rules) && state.remainder.only_coins; }
 
-// By the newest fill; zero without one.
+// The market value of `quantity` at the newest fill price, or zero if there was no fill.
 Money coin_value(const ComparedPosition& position, Quantity quantity) {
   const auto value = [&] { return abs(notional(position.remainder.price, quantity, position.multiplier)); };
   return boundary::beyond_measure(value) ? boundary::amount_max : value();
@@ -41,7 +43,7 @@ Money rounding_bound(const ReconciliationState& state) {
   return Money::from_units(per_fill * state.remainder.inexact_fills) + state.balance_rounding;
 }
 
-// Interest needs time to accrue, and people transfer round amounts.
+// The largest surplus that can count as interest. It grows with time, and is lower for round amounts, which suggest a transfer.
 Int128 cash_reward_max(const ReconciliationState& state, Money surplus, Money account_size) {
   if (surplus.units() % Money::whole(1).units() == 0) return account_size.units() / holding_per_whole_reward;
   const Int128 rounding = rounding_bound(state).units();
@@ -50,25 +52,27 @@ Int128 cash_reward_max(const ReconciliationState& state, Money surplus, Money ac
   return account_size.units() / holding_per_daily_reward * (in_cents ? 1 : std::max<std::int64_t>(days, 0) + 1);
 }
 
-// A stockbroker reports its interest and dividends. A surplus in a new account is capital that nobody has recorded.
+// Only a crypto account has unreported cash rewards, because a stockbroker reports its interest and dividends. A surplus in a new
+// account is unrecorded capital.
 bool is_cash_reward(const ReconciliationState& state, Money surplus) {
   if (!trades_only_coins(state) || state.clean_to == Time{} || surplus <= Money{}) return false;
   Money size = state.cash;
   for (const auto& [product, position] : state.positions) {
-    if (position.margined) return false;  // it may be funding, which has other owners
+    if (position.margined) return false;  // the surplus may be funding, which is allocated differently
     if (position.ours > Quantity{} && position.currency.empty()) size += coin_value(position, position.ours);
   }
   if (surplus.units() > cash_reward_max(state, surplus, size)) return false;
   return (state.remainder.reward + surplus).units() <= size.units() / holding_per_reward;
 }
 
-// On a spot market a position is a balance, and a fee in the asset can give it more decimals than the broker shows.
+// The precision of a reported quantity. On a spot market a position is a balance, and a fee paid in the asset can give it more
+// decimals than the broker shows.
 Int128 shown_unit(const ReconciliationState& state, Quantity shown) {
   const Int128 unit = state.balance_rounding.units() / Multiplier::ratio_one;
   return unit > 0 && shown.units() % unit == 0 ? unit : 1;
 }
 
-// A surplus for which cash has left is a purchase that the broker does not list yet.
+// Updates a coin's remainder. If cash fell too, a surplus is not a reward but a purchase that the broker has not listed yet.
 void carry_coins(const ReconciliationState& state, ProductId product, ComparedPosition& position, bool cash_fell) {
   CoinRemainder& carried = position.remainder;
   const NumberedDrift* drift = drift_of(state, DriftKind::position, product);
@@ -85,13 +89,13 @@ void carry_coins(const ReconciliationState& state, ProductId product, ComparedPo
     carried.quantity = std::min(carried.quantity, std::max(position.reported, Quantity{}));
 }
 
-// The part of a difference that is new. An open drift has either ended or stayed.
+// The new part of a cash difference. An open drift is assumed to have disappeared or to be unchanged, whichever leaves less.
 Money new_difference(const CashDifference& difference) {
   const Money total = difference.found + difference.before;
   return abs(total) < abs(difference.found) ? total : difference.found;
 }
 
-// Brokers do not say whether the balance lacks their accrued fees, so the balance has to show it.
+// Brokers do not report whether accrued fees are already deducted from the balance, so this infers it from the balance.
 void carry_accrued_fees(ReconciliationState& state, Money accrued) {
   CashRemainder& carried = state.remainder;
   if (carried.fees <= accrued) carried.fees_seen = state.asked_at;
@@ -171,7 +175,7 @@ Quantity due_coins(const ReconciliationState& state, const ComparedPosition& pos
 Remainder coin_remainder(const ReconciliationState& state, ProductId product, const ComparedPosition& position, bool agrees) {
   const Quantity due = due_coins(state, position);
   Remainder result{product, {}, {}, {}, std::min(position.remainder.unheld, std::max(due, Quantity{}))};
-  const bool has_holders = (due - result.unheld).units() <= position.ours.units() / 10;  // and not only the dust of exits
+  const bool has_holders = (due - result.unheld).units() <= position.ours.units() / 10;  // dust left by exits does not count
   if (due > Quantity{} && !has_holders) result.unheld = due;
   const bool has_buyers = result.unheld == Quantity{} || result.unheld.units() <= position.ours.units() / holding_per_purchase;
   const auto is_open = [&](const auto& order) {
@@ -226,7 +230,7 @@ std::vector<Remainder> due_remainders(const ReconciliationState& state, bool agr
   if (!agrees) return due;
   const CashRemainder& carried = state.remainder;
   if (carried.rounding != Money{}) due.push_back({{}, {}, carried.rounding, carried.fills_from.value_or(Time{})});
-  // Until then it may be a deposit that nobody has recorded yet.
+  // A cash reward is booked only after the transit time, because until then it may be an unrecorded deposit.
   if (carried.older_reward > Money{} && (state.asked_at - carried.older_since) / ns_per_ms >= state.transit_ms)
     due.push_back({{}, {}, carried.older_reward, {}});
   return due;

@@ -1,6 +1,8 @@
-// Ordinary small differences from the broker's balances: rounding, accrued fees and unreported rewards. They open no drift.
+// Remainders: ordinary small differences from the broker's balances, caused by rounding, accrued fees and unreported rewards.
+// They do not open a drift (reconciliation break).
 //
-// Each is carried exactly until the treasury books it. The next comparison expects it, so a remainder never hides a later loss.
+// Each remainder is carried forward exactly until the treasury books it. The next reconciliation expects it, so it never hides a
+// later loss.
 #pragma once
 
 #include "actors/reconciliation/drifts.hpp"
@@ -13,8 +15,8 @@ inline const RuleId fee_outside_books(Code::FEE_OUTSIDE_BOOKS);
 
 // The difference in the account's own cash balance (comparison.cpp).
 struct CashDifference {
-  Money found;      // by this report
-  Money before;     // by the last one
+  Money found;      // new in this report
+  Money before;     // already known from the previous report
   Money transfers;  // explained by open transfers
 
   Money excess() const { return found + before + transfers; }
@@ -29,17 +31,18 @@ inline Money last_missing_cash(const ReconciliationState& state) {
   return lists_pending_transfers(state.rules) ? state.missing : state.transit.missing;
 }
 
-// `cash` is the change that the fill has made.
+// Records a fill, which may cause rounding at the broker. `cash` is the fill's change to the cash balance.
 void count_fill(ReconciliationState& state, ComparedPosition& position, const OrderFilled& fill, Money cash);
 
-// The state already has the report's balances. Afterwards, the reported positions exclude their remainders.
+// Updates the remainders, and deducts them from the reported positions. The report's balances must already be in the state.
 void carry_remainders(ReconciliationState& state, const VenueStateFolded& report);
 
-// Unless everything else agrees, nothing is booked, and the result only reports the coins that have arrived without holders.
+// Returns the remainders to book now. If the rest of the reconciliation does not agree, nothing is booked, and the result only
+// reports coins that arrived while no subscription held the product.
 std::vector<Remainder> due_remainders(const ReconciliationState& state, bool agrees);
 void drop_remainder(ReconciliationState& state, const Remainder& booked);
 
-// Whether the next comparison can carry the fact.
+// Whether the reported movement is small enough for the next reconciliation to carry it as a remainder.
 bool is_small_reward(const ReconciliationState& state, const VenueFactReported& fact);
 
 // Whether `asset` is a coin in which the books keep no balance.

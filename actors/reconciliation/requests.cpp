@@ -9,7 +9,7 @@
 namespace tally::reconciling {
 namespace {
 
-// Executions that were folded are not requested again, except for an overlap in which the venue's clock or books may lag.
+// Executions that were already processed are not requested again, except for an overlap that allows for lag at the venue.
 Time executions_from(const ReconciliationState& state) {
   const bool known = state.overlap_ms > 0 && state.clean && state.folded_to != Time{};
   return known ? state.folded_to + -state.overlap_ms * ns_per_ms : Time{};

@@ -1,4 +1,4 @@
-// An operator's resolution of a drift: its validation, and the events that assign it.
+// An operator's resolution of a drift (reconciliation break): its validation, and the events that assign it.
 #include <algorithm>
 
 #include "actors/capital.hpp"
@@ -21,36 +21,36 @@ Money value_of(const OpenDrift& drift, const std::optional<Price>& price) {
   return drift.amount < Money{} ? -value : value;
 }
 
-const char* worth_too_much(const ReconciliationState& state) {
+const char* drift_value_error(const ReconciliationState& state) {
   return worded(state.rules, legacy::drift_value_too_large,
                 "At that price the value exceeds the largest supported amount. Check the price.");
 }
 
 // A drift in a currency that the account holds stays in that currency, which only a subscription can hold.
-std::string misfit_of_foreign_cash(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+std::string foreign_cash_assignment_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (command.price) return "This drift is in " + drift.currency + ", which the account holds. Omit the price.";
   std::string remedy = "Assign a drift in " + drift.currency + " to a subscription that trades in " + drift.currency + ".";
   if (!command.subscription) return remedy;
-  const auto taker = state.subscriptions.find(*command.subscription);
-  if (taker == state.subscriptions.end()) return "There is no subscription of that name.";
-  return currency_of(state, taker->second.current_product) == drift.currency ? "" : remedy;
+  const auto assignee = state.subscriptions.find(*command.subscription);
+  if (assignee == state.subscriptions.end()) return "There is no subscription of that name.";
+  return currency_of(state, assignee->second.current_product) == drift.currency ? "" : remedy;
 }
 
-std::string misfit_of_cash(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+std::string cash_assignment_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (command.subscription && command.investor)
     return worded(state.rules, legacy::cash_drift_two_assignees,
                   "Assign a cash drift to either a subscription or an investor, not both.");
   if (!command.subscription && !command.investor)
     return worded(state.rules, legacy::cash_drift_no_assignee,
                   "Specify the subscription or investor to assign the cash drift to.");
-  if (state.foreign.contains(drift.currency)) return misfit_of_foreign_cash(state, drift, command);
+  if (state.foreign.contains(drift.currency)) return foreign_cash_assignment_error(state, drift, command);
   if (drift.currency.empty() && command.price)
     return worded(state.rules, legacy::drift_price_not_needed, "This drift is in the account's currency. Omit the price.");
   if (!drift.currency.empty() && (!command.price || *command.price <= Price{}))
     return worded(state.rules, legacy::drift_price_missing,
                   "This drift is in {}. Specify the price of one {} in the account's currency.", drift.currency, drift.currency);
   if (bounds_drift_prices(state.rules) && boundary::beyond_measure([&] { return value_of(drift, command.price); }))
-    return worth_too_much(state);
+    return drift_value_error(state);
   if (command.subscription && !state.subscriptions.contains(*command.subscription))
     return "There is no subscription of that name.";
   if (!command.investor) return "";
@@ -64,9 +64,9 @@ std::string misfit_of_cash(const ReconciliationState& state, const OpenDrift& dr
                       value.text());
 }
 
-// Why a drift cannot be resolved as asked; empty where it can.
-std::string misfit(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
-  if (drift.kind == DriftKind::cash) return misfit_of_cash(state, drift, command);
+// Returns the reason why the command cannot resolve the drift, or an empty string if it is valid.
+std::string resolution_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+  if (drift.kind == DriftKind::cash) return cash_assignment_error(state, drift, command);
   if (command.investor)
     return worded(state.rules, legacy::position_to_investor,
                   "Only a cash drift can be assigned to an investor. Assign a position to a subscription.");
@@ -78,25 +78,25 @@ std::string misfit(const ReconciliationState& state, const OpenDrift& drift, con
   if (!command.subscription || !command.price || (!bounds_drift_prices(state.rules) && *command.price == Price{}))
     return worded(state.rules, legacy::position_drift_incomplete,
                   "Specify both a subscription and a price to assign a position drift.");
-  const auto taker = state.subscriptions.find(*command.subscription);
-  if (taker == state.subscriptions.end()) return "There is no subscription of that name.";
-  const ProductId traded = follows_product_changes(state.rules) ? taker->second.current_product : taker->second.product;
+  const auto assignee = state.subscriptions.find(*command.subscription);
+  if (assignee == state.subscriptions.end()) return "There is no subscription of that name.";
+  const ProductId traded = follows_product_changes(state.rules) ? assignee->second.current_product : assignee->second.product;
   const std::string& base_currency = state.positions.at(drift.product).base_currency;
   const bool holds_base = !base_currency.empty() && currency_of(state, traded) == base_currency;
   if (traded != drift.product && !holds_base) return "That subscription trades another product.";
   const ComparedPosition& position = state.positions.at(drift.product);
-  const Quantity all = abs(position.ours) + abs(drift.difference);  // the price is that of what is held, too
+  const Quantity all = abs(position.ours) + abs(drift.difference);  // the price also values the existing position
   if (bounds_drift_prices(state.rules) &&
       boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); }))
-    return worth_too_much(state);
+    return drift_value_error(state);
   return "";
 }
 
-std::string misfit_of_several(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+std::string shared_resolution_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (std::string why = misfit_of_shares(drift, command, state.rules); !why.empty()) return why;
   for (const DriftShare& share : command.shares)
-    if (const std::string why =
-            misfit(state, allows_signed_drift_shares(state.rules) ? part_of(drift, share) : drift, part_of(command, share));
+    if (const std::string why = resolution_error(state, allows_signed_drift_shares(state.rules) ? part_of(drift, share) : drift,
+                                                 part_of(command, share));
         !why.empty())
       return std::string(share.subscription.text()) + ": " + why;
   return "";
@@ -105,10 +105,10 @@ std::string misfit_of_several(const ReconciliationState& state, const OpenDrift&
 std::string transfer_doubt(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (!lists_pending_transfers(state.rules)) return withdrawal_doubt(state, drift);
   if (drift.kind != DriftKind::cash || !drift.product.empty() || !drift.currency.empty() || !state.balance) return "";
-  const auto taker = state.subscriptions.find(command.subscription.value_or(SubscriptionId{}));
+  const auto assignee = state.subscriptions.find(command.subscription.value_or(SubscriptionId{}));
   return assignment_obstacle(
       state.pending, unexplained_in(drift),
-      taker == state.subscriptions.end() ? command.investor.value_or(InvestorId{}) : taker->second.investor);
+      assignee == state.subscriptions.end() ? command.investor.value_or(InvestorId{}) : assignee->second.investor);
 }
 
 DriftResolved acknowledged(const NumberedDrift& drift, const ResolveDrift& command, Time now) {
@@ -121,7 +121,7 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   DriftResolved resolved = ended(drift, DriftResolution::assigned, command.reason, now);
   resolved.key = command.key;
   resolved.subscription = command.subscription;
-  if (records_drift_investor(state.rules))  // an older program would take an investor's name for the taker's
+  if (records_drift_investor(state.rules))  // older versions would mistake the investor for the assignee
     resolved.investor = command.subscription ? state.subscriptions.at(*command.subscription).investor : command.investor;
   if (resolved.kind == DriftKind::cash) {
     resolved.price = command.price.value_or(Price{});
@@ -137,7 +137,7 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   return resolved;
 }
 
-// In one entry, so that nobody ever sees a share that is open.
+// Divides the drift and assigns every share in one journal entry, so that no share is ever seen as an open drift.
 void assign_shares(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command, Time now,
                    Output& out) {
   const auto& [number, drift] = whole;
@@ -160,23 +160,23 @@ void assign_shares(const ReconciliationState& state, const NumberedDrift& whole,
   }
 }
 
-// If a position is assigned at another price than the broker reported, the difference still needs an owner. A broker's balance
-// would show it, so this is needed only without one.
+// If a position is assigned at a price other than the broker's, the difference becomes a cash drift. This is needed only if the
+// broker reports no balance, which would otherwise reveal the difference.
 void take_price_difference(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command, Time now,
                            Output& out) {
   if (drift.kind != DriftKind::position || !drift.origin || !drift.origin->cash || state.balance) return;
   const ComparedPosition& position = state.positions.at(drift.product);
   const Money difference = *drift.origin->cash + notional(*command.price, drift.difference, position.multiplier);
   if (abs(difference) < state.minimum_unit) return;
-  std::uint64_t numbered_up = command.shares.size();
+  std::uint64_t new_drifts = command.shares.size();
   take_cash(state, drift.product, difference, position.currency,
-            "a position was assigned at another price than the broker reported", {drift.origin->first_at}, numbered_up, now, out);
+            "a position was assigned at another price than the broker reported", {drift.origin->first_at}, new_drifts, now, out);
 }
 
 void resolve(const ReconciliationState& state, const ResolveDrift& command, bool approved, const Moment& moment, Output& out) {
-  const std::uint64_t* said = state.answered.find({{}, command.key});
-  if (said && *said == command.drift) return;  // a retry changes nothing
-  if (said)
+  const std::uint64_t* earlier_drift = state.answered.find({{}, command.key});
+  if (earlier_drift && *earlier_drift == command.drift) return;  // a retry changes nothing
+  if (earlier_drift)
     return deny(command.key, Code::KEY_REUSED,
                 worded(state.rules, legacy::drift_key_reused, "This idempotency key was already used to resolve another drift."),
                 out);
@@ -191,7 +191,8 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
                 out);
   if (std::string why = transfer_doubt(state, drift->second, command); !why.empty())
     return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
-  if (std::string why = (is_shared(command) ? misfit_of_several : misfit)(state, drift->second, command); !why.empty())
+  if (std::string why = (is_shared(command) ? shared_resolution_error : resolution_error)(state, drift->second, command);
+      !why.empty())
     return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
 
   if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));

@@ -14,7 +14,7 @@ Money as_amount(Quantity quantity) { return notional(Price::whole(1), quantity);
 
 // A dividend is received by longs and paid by shorts, so shares may have either sign.
 template <class Size>
-std::string misfit_of_signed_sizes(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size) {
+std::string signed_share_sizes_error(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size) {
   Size sum;
   for (const DriftShare& share : shares) {
     const Size part = (share.*size).value_or(Size{});
@@ -26,11 +26,11 @@ std::string misfit_of_signed_sizes(Size whole, const std::vector<DriftShare>& sh
   return sum == whole ? "" : "The shares add up to " + sum.text() + ", but the drift is " + whole.text() + ".";
 }
 
-// Under rules 5 and earlier, each has the sign of the whole and fits into what is left of it.
+// Up to rules version 5, each share must have the sign of the drift, and must not exceed its unassigned rest.
 template <class Size>
-std::string misfit_of_sizes(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size,
-                            std::uint16_t rules) {
-  if (allows_signed_drift_shares(rules)) return misfit_of_signed_sizes(whole, shares, size);
+std::string share_sizes_error(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size,
+                              std::uint16_t rules) {
+  if (allows_signed_drift_shares(rules)) return signed_share_sizes_error(whole, shares, size);
   Size left = whole;
   for (const DriftShare& share : shares) {
     const Size part = (share.*size).value_or(Size{});
@@ -52,15 +52,15 @@ std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command
   if (command.shares.empty())
     return worded(rules, legacy::no_pro_rata_basis,
                   "No subscription held a position by which to allocate this drift pro rata. Specify the shares.");
-  const bool of_cash = drift.kind == DriftKind::cash;
-  std::set<SubscriptionId> takers;
+  const bool is_cash = drift.kind == DriftKind::cash;
+  std::set<SubscriptionId> assignees;
   for (const DriftShare& share : command.shares) {
-    if (!takers.insert(share.subscription).second) return std::string(share.subscription.text()) + " is named twice.";
-    if (of_cash && share.quantity) return "A share of a cash drift is an amount, not a quantity.";
-    if (!of_cash && share.amount) return "A share of a position drift is a quantity, not an amount.";
+    if (!assignees.insert(share.subscription).second) return std::string(share.subscription.text()) + " is named twice.";
+    if (is_cash && share.quantity) return "A share of a cash drift is an amount, not a quantity.";
+    if (!is_cash && share.amount) return "A share of a position drift is a quantity, not an amount.";
   }
-  return of_cash ? misfit_of_sizes(drift.amount, command.shares, &DriftShare::amount, rules)
-                 : misfit_of_sizes(drift.difference, command.shares, &DriftShare::quantity, rules);
+  return is_cash ? share_sizes_error(drift.amount, command.shares, &DriftShare::amount, rules)
+                 : share_sizes_error(drift.difference, command.shares, &DriftShare::quantity, rules);
 }
 
 OpenDrift part_of(OpenDrift drift, const DriftShare& share) {
@@ -69,7 +69,7 @@ OpenDrift part_of(OpenDrift drift, const DriftShare& share) {
   return drift;
 }
 
-// Without its key, which ends the whole drift.
+// The idempotency key is omitted, because it belongs to the event that resolves the whole drift.
 ResolveDrift part_of(const ResolveDrift& command, const DriftShare& share) {
   return {{}, command.by, command.drift, command.reason, share.subscription, command.price};
 }

@@ -1,6 +1,7 @@
-// A drift that several carry, such as a liquidation or a dividend: each share becomes a drift of its own, with one taker.
+// The division of a drift (reconciliation break) among several subscriptions, as for a liquidation or a dividend. Each share
+// becomes a drift of its own, with one assignee.
 //
-// Law: the shares are the whole drift, to the last unit, and nobody has two. From rules 6 on they may have both signs.
+// Invariant: the shares add up to the drift exactly, and no subscription has two. From rules version 6, their signs may differ.
 #pragma once
 
 #include "actors/reconciliation/reconciliation.hpp"
@@ -10,13 +11,13 @@ namespace tally {
 
 inline bool is_shared(const ResolveDrift& command) { return command.pro_rata || !command.shares.empty(); }
 
-// Why the command's shares are not those of that drift; empty where they are. Who takes them is not asked.
+// Returns the reason why the command's shares do not match the drift, or an empty string. It does not validate the assignees.
 std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command, std::uint16_t rules);
-inline std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command) {  // released signature
+inline std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command) {  // kept for API compatibility
   return misfit_of_shares(drift, command, newest_rules);
 }
 
-// One share, as if it were all: the drift, and the command that gives it away.
+// These build the drift and the resolving command for a single share.
 OpenDrift part_of(OpenDrift drift, const DriftShare& share);
 ResolveDrift part_of(const ResolveDrift& command, const DriftShare& share);
 
