@@ -8,7 +8,7 @@
 namespace tally {
 namespace {
 
-// A fee that is charged during a restart must not stop trading either.
+// Up to 0.1 % of equity may be newly missing, so that a fee charged during a restart does not stop trading.
 Money new_missing_cash_max(const RiskState& state) { return Money::from_units(std::max(equity(state), Money{}).units() / 1'000); }
 
 bool finds_only_known_breaks(const RiskState& state, const ReconciliationCompleted& completed) {

@@ -20,7 +20,7 @@ void revalue_foreign_cash(RiskState& state) {
   for (const auto& [name, currency] : state.currencies) state.foreign_value += in_account_currency(currency.cash, currency.rate);
 }
 
-// A subscription that is not registered yet has no source. Its position waits in `assigned`, like a drift.
+// An unregistered subscription has no signal source yet. Its position is kept in `assigned` until then, like an assigned drift.
 void move_position(const RiskState& state, ProductRisk& product, SubscriptionId subscription, Quantity change) {
   product.position += change;
   const auto subscriber = state.subscribers.find(subscription);
@@ -44,10 +44,11 @@ void remember_split(RiskState& state, const PositionsConverted& split) {
   state.splits.push_back({split.product, split.effective_at, split.new_shares, split.old_shares});
   convert_overnight_position(state, state.splits.back());
   convert_price_jump(state, split);
-  if (split.reversal) state.splits.back() = {split.product, split.effective_at};  // the host converts no more prices
+  if (split.reversal) state.splits.back() = {split.product, split.effective_at};  // a 1:1 ratio stops the host's price conversion
 }
 
-// If a split is booked after prices of the new shares were seen, the equity was wrong meanwhile. Correcting it is no loss.
+// If a split is booked after post-split prices were seen, the equity was wrong meanwhile. The correction must not count as a
+// loss.
 void forget_false_equity(RiskState& state, const PositionsConverted& split, Money before) {
   const Money after = equity_without_unconfirmed_gains(state);
   if (after < before && after >= Money{} && state.peak > Money{}) state.peak = scaled(state.peak, after, before);
@@ -112,7 +113,8 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
     }
     if (converted.kind == FactKind::opening_balance) product.mark = converted.mark;
     if (is_split && !is_late) product.mark = price_after_split(product.mark, converted.new_shares, converted.old_shares);
-    // On a clock of bars, an order that is still open has seen no trading since its price. Its renewal is no staler than it.
+    // If bars drive the clock, an open order means that nothing has traded since the mark. That time counts as a market closure,
+    // so that the renewed order is not denied for a stale price.
     if (is_split && !is_late && renews_orders_after_split(state.rules) && !state.previous_day && !product.reservations.empty())
       product.closure = {product.mark_at, std::max(product.closure.opens_at, converted.effective_at)};
     if (converted.kind == FactKind::spin_off && !is_late && converted.mark != Price{}) product.mark = converted.mark;
@@ -128,7 +130,8 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
     before.day = std::min(before.day, utc_day_number(converted.effective_at));
   }
   if (is_fact) (converted.reversal ? restore_checkpoint : keep_checkpoint)(state, before);
-  if (is_fact && pauses_for_loss && !daily_loss_exceeded(state)) state.pause.reset();  // the new price came before the new shares
+  // The loss was only apparent, because the new price arrived before the new shares.
+  if (is_fact && pauses_for_loss && !daily_loss_exceeded(state)) state.pause.reset();
   ++state.conversions;
 }
 

@@ -1,11 +1,12 @@
-// Changes of the account's cash, exchange rates and positions, as the risk authority records them. They keep the totals true.
+// Updates to the risk authority's record of the account's cash, exchange rates and positions. They also maintain the cached
+// totals.
 #pragma once
 
 #include "actors/risk_authority/state.hpp"
 
 namespace tally::risk_balances {
 
-// An empty `currency` is the account's.
+// An empty `currency` means the account's currency.
 void add_cash(RiskState& state, const std::string& currency, Money amount);
 
 // An older rate than the known one is ignored.

@@ -11,7 +11,7 @@
 namespace tally {
 namespace {
 
-// The booking's checkpoint and all later ones. Empty if it is not kept.
+// Returns the booking's checkpoint and all later ones, or an empty span if that checkpoint is not retained.
 std::span<EquityCheckpoint> checkpoints_since(RiskState& state, const EquityCheckpoint& booking) {
   const auto found = std::find_if(state.checkpoints.rbegin(), state.checkpoints.rend(), [&](const EquityCheckpoint& one) {
     return one.cause == booking.cause && one.number == booking.number &&
@@ -25,13 +25,14 @@ Money peak_after_checkpoint(const EquityCheckpoint& one) {
   return one.cause == EquityCause::flow ? peak_after_flow(one.peak, one.equity, one.amount) : one.peak;
 }
 
-// A false position was worth more at a high than it is now, so it is removed in proportion.
+// Corrects an equity high for a reversed booking. A wrongly booked position had a higher value then than now, so it is removed
+// proportionally.
 Money high_without_mistake(Money high, const EquityCheckpoint& reversal, Money change) {
   const bool scales = reversal.cause == EquityCause::position_fact && change < Money{};
   return scales && high > reversal.equity ? peak_after_flow(high, reversal.equity, change) : high + change;
 }
 
-// Corrects the checkpoints, of which the first is the mistake's, and returns the peak after the last.
+// Recomputes the checkpoints without the reversed booking, whose checkpoint is the first. Returns the resulting peak.
 Money replay_checkpoints(std::span<EquityCheckpoint> since, const EquityCheckpoint& reversal, Money change) {
   Money peak = since.front().peak;
   for (std::size_t i = 0; i < since.size(); ++i) {
@@ -76,7 +77,7 @@ void restore_checkpoint(RiskState& state, const EquityCheckpoint& before) {
   if (!keeps_equity_checkpoints(state.rules)) return;
   const Money change = equity_without_unconfirmed_gains(state) - before.equity;
   const auto since = checkpoints_since(state, before);
-  // A flow has shifted the day's opening equity already.
+  // A deposit or withdrawal has already adjusted the day's opening equity.
   if (before.cause != EquityCause::flow && (since.empty() || since.front().day < state.day)) state.day_start += change;
   if (!since.empty())
     state.peak = replay_checkpoints(since, before, change);

@@ -18,23 +18,24 @@ const RuleId daily_loss_rule(Code::DAILY_LOSS_EXCEEDED);
 const RuleId gross_rule(Code::GROSS_NOTIONAL_EXCEEDED);
 const RuleId leverage_rule(Code::LEVERAGE_EXCEEDED);
 
-// Of the highest equity: by so much it may be passed before a mark is recorded.
+// Equity may exceed its peak by 1/1,000 before a mark is recorded.
 constexpr std::int64_t peak_parts = 1'000;
 
-bool said_today(const RiskState& state, const RuleId& rule) {
-  const auto said = state.violated.find(rule);
-  return said != state.violated.end() && said->second == state.day;
+bool alerted_today(const RiskState& state, const RuleId& rule) {
+  const auto alerted = state.violated.find(rule);
+  return alerted != state.violated.end() && alerted->second == state.day;
 }
 
 Money drawdown_allowed(const RiskState& state) { return share_of(std::max(state.peak, Money{}), *state.limits.drawdown_max); }
 
-// Negative where there is no equity: then any position is too much.
-Money carried_by(const RiskState& state) {
+// The result is negative if equity is negative, so that any position exceeds it.
+Money exposure_allowed_by_leverage(const RiskState& state) {
   const Money equity = carrying_equity(state);
   return equity < Money{} ? equity : share_of(equity, *state.limits.leverage_max);
 }
 
-// Each currency's cash is watched with the first product that is held in it. Returns the cash that no price moves.
+// Adds the positions to the watch. Foreign cash is attached to the first position in its currency. Returns the remaining cash,
+// whose value depends on no watched price.
 Money watch_positions(const RiskState& state, PriceWatch& out) {
   Money cash = state.cash + state.foreign_value;
   boost::container::flat_set<std::string_view> watched;
@@ -81,20 +82,21 @@ std::vector<Violation> violations_of(const RiskState& state) {
       all.push_back(daily_loss_violation(state, state.day, daily_loss(state), *daily_loss_limit(state)));
   }
   if (!watches_position_limits(state.rules) || state.totals.open == 0) return all;
-  // The exposure counts pending orders, too, so it is no less than what is held: the products are walked only where it may be
-  // true.
+  // The cached exposure includes open orders, so it is an upper bound for the positions. The products are summed only if this
+  // bound exceeds a limit.
   const RiskLimits& limits = state.limits;
   const std::optional<Money> gross_max = gross_limit(state);
-  const bool gross = gross_max && state.totals.exposed > *gross_max && !said_today(state, gross_rule);
-  const bool leverage = limits.leverage_max && state.totals.exposed > carried_by(state) && !said_today(state, leverage_rule);
+  const bool gross = gross_max && state.totals.exposed > *gross_max && !alerted_today(state, gross_rule);
+  const bool leverage =
+      limits.leverage_max && state.totals.exposed > exposure_allowed_by_leverage(state) && !alerted_today(state, leverage_rule);
   if (!gross && !leverage) return all;
   const Money held = gross_notional(state);
   if (gross && held > *gross_max)
     all.push_back({gross_rule.text(), false, held, *gross_max,
                    worded(state.rules, legacy::gross_notional_alert,
                           "Price moves raised the account's gross exposure to {}, above the limit of {}.", held, *gross_max)});
-  if (leverage && held > Money{} && held > carried_by(state))
-    all.push_back({leverage_rule.text(), false, held, carried_by(state),
+  if (leverage && held > Money{} && held > exposure_allowed_by_leverage(state))
+    all.push_back({leverage_rule.text(), false, held, exposure_allowed_by_leverage(state),
                    worded(state.rules, legacy::leverage_alert,
                           "After price moves, the gross exposure is {1} on an equity of {0} in subscriptions, above the leverage "
                           "limit of {2}x.",
@@ -117,15 +119,15 @@ void RiskAuthority::watches(const State& state, PriceWatch& out) {
   out.worth_most = state.peak - cash + *out.stale_most;
   if (!state.jumps.empty()) out.worth_most = std::max(*out.worth_most, equity(state) - cash + *out.stale_most);
   if (awaits_second_price(state)) out.worth_least = out.worth_most = equity(state) - cash;
-  if (!said_today(state, gross_rule)) {
+  if (!alerted_today(state, gross_rule)) {
     out.gross_most = limits.gross_notional_max;
     if (const auto& fraction = state.equity_limits.gross_notional_fraction_max) out.gross_fraction_most = {*fraction, cash};
   }
-  if (limits.leverage_max && !said_today(state, leverage_rule)) out.leverage_most = limits.leverage_max;
+  if (limits.leverage_max && !alerted_today(state, leverage_rule)) out.leverage_most = limits.leverage_max;
   out.cash = cash - state.idle;
 }
 
-// A position changes with the cash that it cost or brought, a mark with the sum of what is marked.
+// The values on which the watch depends. A change of position shows in the cash, and a new mark in the total market value.
 std::array<Int128, 12> RiskAuthority::watch_basis(const State& state) {
   Int128 violated = 0;
   for (const auto& [rule, day] : state.violated) violated = violated * 1'000'003 + day;

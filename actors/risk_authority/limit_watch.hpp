@@ -1,4 +1,5 @@
-// What the account may go beyond by itself, because prices moved: what is beyond now, and up to which prices nothing can be.
+// Detection of risk limits that price moves breach without a trade. limit_watch.cpp also computes the price bounds within which
+// no limit can be breached.
 #pragma once
 
 #include <string>
@@ -11,14 +12,14 @@ namespace tally {
 
 struct Violation {
   std::string_view rule;
-  bool halts = false;  // openings, until they are re-armed
+  bool halts = false;  // the breach halts entries until trading is resumed
   Money measured;
   Money allowed;
-  std::string reason;           // English, for a person
-  std::optional<Time> until{};  // of a halt that ends by itself
+  std::string reason;           // human-readable
+  std::optional<Time> until{};  // the end time, if the halt ends automatically
 };
 
-// Those of which nothing was said yet: losses whose halt does not stand, sizes that were not said today.
+// Returns the breaches that are not reported yet: loss limits without an active halt, and exposure limits without an alert today.
 std::vector<Violation> violations_of(const RiskState& state);
 
 }  // namespace tally

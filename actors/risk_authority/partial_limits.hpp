@@ -9,7 +9,7 @@ namespace tally {
 
 inline constexpr std::string_view picker_key_field = "picker_key";
 
-// The first name in `change.only` that is no field; nothing if all are known.
+// Returns the first name in `change.only` that is not a limit field, if any.
 std::optional<std::string> unknown_limit_field(const ChangeLimits& change);
 
 // The limits after `change`.

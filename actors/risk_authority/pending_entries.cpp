@@ -23,13 +23,15 @@ RetriedProduct& note_retries(RiskState& state, ProductId product, Time until) {
   return retried;
 }
 
-// An immediate withdrawal cancels entries once, when the treasury accepts it. It may then be held for long.
+// An immediate withdrawal cancels entries only once, when the treasury accepts it, because the payout may then be held for a long
+// time.
 void cancel_for_withdrawal(const RiskState& state, InvestorId investor, Out<RiskAuthority::Events>& out) {
   if (const auto found = state.withdrawing.find(investor); found != state.withdrawing.end())
     cancel_pending_entries(state, found->second, Code::WITHDRAWAL, {ScopeKind::investor, investor.symbol()}, out);
 }
 
-// A sale that the broker queues, or that waits behind a resting stop, is not refused. Its subscription learns of the wait here.
+// Notifies a withdrawing investor's subscriptions whose markets are closed. They would not otherwise learn of the delay, because
+// a sale that is queued at the broker or behind a resting stop causes no rejection.
 void note_closed_markets(const RiskState& state, const PayoutCleared& cleared, Time now, Out<RiskAuthority::Events>& out) {
   const auto is_market_closed = [&](ProductId product) {
     const auto found = state.products.find(product);
@@ -91,7 +93,7 @@ void RiskAuthority::evolve(State& state, const EntriesCancelled& cancelled) {
 void RiskAuthority::evolve(State& state, const SignalReceived& signal) {
   if (!signal.window) return;
   note_retries(state, signal.product, signal.window->until);
-  if (!state.previous_day) state.previous_day.emplace();  // only the live clock has windows
+  if (!state.previous_day) state.previous_day.emplace();  // signals have an entry window only on the live clock
 }
 
 void RiskAuthority::evolve(State& state, const ResizeDue& due) {
@@ -105,7 +107,8 @@ void RiskAuthority::evolve(State& state, const EntryDeferred& deferred) {
   if (obstacle && obstacle->awaits == EntryObstacle::Awaits::reconciliation) retried.awaits_reconciliation = true;
   if (deferred.obstacle != Code::DAILY_LOSS_PAUSE) return;
   retried.awaits_pause_end = true;
-  // A clock of bars knows no market hours. If no bar comes until the retry, the market was closed, and the price is not stale.
+  // If bars drive the clock, market hours are unknown. If no bar arrives before the retry, the market counts as closed, so the
+  // price is not stale.
   if (ProductRisk& product = state.products[deferred.product]; !state.prices.live && product.closure.opens_at < deferred.retry_at)
     product.closure = {product.mark_at, deferred.retry_at};
 }

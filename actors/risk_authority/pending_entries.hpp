@@ -1,5 +1,5 @@
-// The risk authority's part in pending entries. It cancels them, reports when their obstacle may have gone, and keeps their
-// attempts out of the REJECT_RATE alert.
+// The risk authority's handling of pending entries, which wait for a retry after a temporary obstacle. It cancels them, reports
+// when their obstacle may have cleared, and excludes their attempts from the REJECT_RATE alert.
 #pragma once
 
 #include "actors/risk_authority/risk_authority.hpp"

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view price_check_prefix = "price:";
 constexpr std::int64_t price_check_pause_ns_min = 5 * ns_per_s, price_check_pause_ns_max = 300 * ns_per_s;
 
-// Such moves are ordinary for an option.
+// Whether the product's price jumps need confirmation. Options are exempt, because large moves are normal for them.
 bool doubts_jumps_of(const RiskState& state, const ProductRisk& product) {
   const bool is_option = product.contract && product.contract->kind != ContractKind::future;
   return state.prices.live && !is_option && !product.is_pair();
@@ -30,7 +30,7 @@ Money gain_of_jump(const ProductRisk& product, const UnconfirmedJump& jump) {
   return product.currency.empty() ? gain : in_account_currency(gain, product.rate);
 }
 
-// The gain belongs to the day of the jump.
+// The confirmed gain counts for the day of the jump, not the day of the confirmation.
 void confirm_jump(RiskState& state, ProductId product) {
   const UnconfirmedJump jump = state.jumps.at(product);
   state.jumps.erase(product);
@@ -102,7 +102,8 @@ void RiskAuthority::decide(const State& state, const StopLevelCrossed& crossed, 
   if (!state.jumps.contains(crossed.product)) out(StopCrossingConfirmed{crossed.product, crossed.price, crossed.at});
 }
 
-// A difference in another product does not matter once it is a drift. Any other difference may be in this product.
+// A reconciliation rules out a stock split if the product has no drift and every difference is attributed to another product or
+// to cash. An unattributed difference could be in this product.
 void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed) {
   if (state.jumps.empty()) return;
   std::uint64_t explained = completed.cash && completed.cash->missing > Money{} ? 1 : 0;

@@ -1,8 +1,8 @@
-// Price jumps of held products that may be wrong prices or stock splits. They exist only on the live clock.
+// Price jumps in held products, which may be bad ticks or unbooked stock splits. They are tracked only on the live clock.
 //
-// A jump is confirmed once a later price agrees and a reconciliation has ruled out a split. Until then its gain counts neither
-// for the peak nor for the day's opening equity, so that the return to the true price is no loss. Its loss stops entries at
-// once.
+// A jump is confirmed once a later price agrees and a reconciliation has ruled out a split. Until then, a gain from it raises
+// neither the peak equity nor the day's opening equity, so that a return to the true price does not count as a loss. A loss from
+// it blocks entries at once.
 #pragma once
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -11,7 +11,7 @@ namespace tally {
 
 // Call it before the price becomes the product's mark.
 void check_new_mark(RiskState& state, ProductId product, Price price, Time at);
-// Call it after the fill is booked. A wrong price may have caused the entry, and then only the fill contradicts it.
+// Call it after the fill is booked. If a bad tick caused the entry, only the fill price can reveal the error.
 void check_mark_against_fill(RiskState& state, ProductId product, Price price);
 void drop_jump_if_flat(RiskState& state, ProductId product);
 void convert_price_jump(RiskState& state, const PositionsConverted& split);

@@ -31,7 +31,7 @@ struct Reason {
   std::string text;
 };
 
-// Why an intent may not open; without a rule where it may.
+// Returns the halt that blocks the intent's entry. The result has an empty rule if the entry is allowed.
 Reason stopped_by(const RiskState& state, const BatchRow& row) {
   const std::array<std::pair<Code, TradingScope>, 3> scopes{
       {{Code::SOURCE_HALTED, {ScopeKind::source, row.source.symbol()}},

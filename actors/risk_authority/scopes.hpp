@@ -1,4 +1,5 @@
-// Halts of less than the account: whom they stop, and which books must take back what works.
+// Trading halts limited to a signal source, an investor or a subscription: the entries that they deny, and the products whose
+// open orders must be cancelled.
 #pragma once
 
 #include <optional>
@@ -9,25 +10,25 @@
 
 namespace tally {
 
-// "source crossing", "the account"; for a person.
+// A human-readable name, such as "investor ann" or "the account".
 std::string text_of(const TradingScope& scope);
 
-// The halt that stands for exactly this scope; nullptr where none does. Of the account: an operator's.
+// Returns the active halt with exactly this scope, or null. For the account scope, only an operator's halt counts.
 const Halt* halt_of(const RiskState& state, const TradingScope& scope);
 
-// Ascending.
+// Returns the subscriptions in the scope, sorted by id.
 std::vector<SubscriptionId> subscriptions_in(const RiskState& state, const TradingScope& scope);
 
-// The openings of a batch that a halt of their own stops, or a strategy that is switched off: one denial a rule. `rest` is the
-// batch without them.
+// The entries of a batch that are denied by a scoped halt or a switched-off strategy, with one denial per rule. `rest` is the
+// batch without these entries.
 struct StoppedOpenings {
   std::vector<RiskRejected> denials;
   NettingBatchFormed rest;
 };
-// None where nobody is stopped, which is nearly always.
+// Returns nullopt in the usual case that no entry is denied.
 std::optional<StoppedOpenings> stopped_openings(const RiskState& state, const NettingBatchFormed& batch);
 
-// Products on which an approved opening may still be under way, of those that the scope trades.
+// Returns the scope's products in which an approved entry may still be open.
 std::vector<ProductId> products_opening(const RiskState& state, const TradingScope& scope);
 
 }  // namespace tally

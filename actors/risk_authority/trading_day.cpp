@@ -60,7 +60,7 @@ void verify_trading_day(RiskState& state, std::int64_t day) {
 }
 
 void start_pause(RiskState& state, const TradingHalted& halted) {
-  if (utc_day_number(*halted.until) <= state.day) {  // a late close has caused it
+  if (utc_day_number(*halted.until) <= state.day) {  // a late closing price breached the limit of a day that has ended
     if (state.previous_day) state.previous_day->loss_max.reset();
     return;
   }
@@ -82,7 +82,7 @@ void take_late_close(RiskState& state, ProductId product, Price price, Time at) 
   const Money gain = terms.currency.empty() ? move : in_account_currency(move, terms.rate);
   held.mark = price;
   held.mark_at = at;
-  if (day > previous.day && !previous_day_loss_exceeded(state)) {  // the days of an outage arrive one by one
+  if (day > previous.day && !previous_day_loss_exceeded(state)) {  // after an outage, the missed closes arrive day by day
     previous.day = day;
     previous.loss = {};
     previous.loss_max = daily_loss_limit(state);
@@ -97,7 +97,7 @@ void take_late_close(RiskState& state, ProductId product, Price price, Time at) 
   if (state.halts.contains(Code::DAILY_LOSS_EXCEEDED)) previous.loss_max.reset();
 }
 
-// From the split on, the host converts the prices from before it.
+// Converts the overnight position and its mark for a stock split, because the host converts all earlier prices from now on.
 void convert_overnight_position(RiskState& state, const RecentSplit& split) {
   if (!state.previous_day) return;
   const auto found = state.previous_day->positions.find(split.product);

@@ -1,22 +1,24 @@
 // The UTC days over which the daily loss is measured.
 //
-// On the live clock, a day's last bar arrives after that day has ended. Its move still belongs to that day, as in a backtest. It
-// corrects the current day's first equity, and halts entries if it takes its own day's loss beyond the limit.
+// On the live clock, a day's last bar arrives after that day has ended. Its price move still belongs to that day, as in a
+// backtest. Such a late close corrects the current day's opening equity, and halts entries if it takes its own day's loss beyond
+// the limit.
 #pragma once
 
 #include "actors/risk_authority/state.hpp"
 
 namespace tally {
 
-// Measures the loss of `day` from the present equity.
+// Starts `day`, with the current equity as its opening equity.
 void start_trading_day(RiskState& state, std::int64_t day);
 
-// The clock was set back to `day`. The losses of the days that ended too early count for it again.
+// Call this when the clock is set back to `day`. The losses of the days that ended too early count towards `day` again.
 void reopen_trading_day(RiskState& state, std::int64_t day);
-// The clock is verified. If it was set back by mistake, the day that it left continues.
+// Call this when the clock is verified. If it had been set back by mistake, the interrupted day continues.
 void verify_trading_day(RiskState& state, std::int64_t day);
 
-// Does nothing unless the price is from before the current day, and newer than the one that the day began with.
+// Applies a late close. Does nothing unless the price is from an earlier day, and is newer than the mark that opened the current
+// day.
 void take_late_close(RiskState& state, ProductId product, Price price, Time at);
 
 // Records a daily-loss halt that ends at `halted.until`.
