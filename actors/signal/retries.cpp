@@ -11,10 +11,10 @@
 namespace tally {
 namespace {
 
-constexpr std::uint32_t early_retries_max = 8;  // in a row; further ones keep the following distance
+constexpr std::uint32_t early_retries_max = 8;  // consecutive early retries before early_retry_spacing_ns applies
 constexpr std::int64_t early_retry_spacing_ns = 60 * ns_per_s;
-constexpr std::int64_t price_delay_max_ns =
-    60 * ns_per_s;  // an older price than the last attempt less this belongs to a catch-up
+// A price that predates the last attempt by more than this is backfilled data, and triggers no retry.
+constexpr std::int64_t price_delay_max_ns = 60 * ns_per_s;
 constexpr std::int64_t resize_quote_wait_ns = 5 * ns_per_s;
 constexpr std::size_t prompt_round_size_max = 100;
 constexpr std::size_t expired_names_max = 5;
@@ -66,7 +66,7 @@ void Signal::decide(const State& state, const EntriesUnblocked&, const Moment& m
   retry_early(state.retries, moment, out);
 }
 
-// The closure may have made the last close a valid price.
+// If the market turns out to be closed, the last close may no longer count as stale.
 void Signal::decide(const State& state, const MarketHoursReported&, const Moment& moment, Out<Events>& out) {
   retry_early(state.retries, moment, out);
 }
@@ -77,8 +77,9 @@ void Signal::decide(const State& state, const InstrumentReported& instrument, co
 
 void Signal::decide(const State& state, const DeadlineReached& deadline, const Moment& moment, Out<Events>& out) {
   const Retries& retries = state.retries;
-  if (deadline.name != retry_deadline(retries)) return;  // its round was brought forward
-  // Only the purchases that their cash may cap would wait for the quote, so they would need a second order.
+  if (deadline.name != retry_deadline(retries)) return;  // this round has already run early
+  // The whole round waits briefly for a quote. Otherwise only the cash-capped purchases would wait, and would need a second
+  // order.
   const bool awaits_quote = state.quote && state.quote->status == QuoteStatus::missing && retries.waiting.empty() &&
                             retries.due_at <= moment.now && moment.now - retries.due_at < resize_quote_wait_ns;
   if (awaits_quote && !retries.resizing.empty())
@@ -121,7 +122,7 @@ void Signal::evolve(State& state, const EntryDeferred& deferred) {
 }
 
 void Signal::evolve(State& state, const ResizeRequested& request, Row row) {
-  // Each round retries everybody, so a series of deposits in a closed market shares its rounds.
+  // Each round retries all waiting subscriptions. If there are many, as after deposits in a closed market, requests are batched.
   const bool is_crowded = state.retries.waiting.size() + state.retries.resizing.size() > prompt_round_size_max;
   note_retry_time(state.retries, request.at + (is_crowded ? early_retry_spacing_ns : 0), request.at);
   state.retries.resizing.push_back(request.rows.at(row.index).subscription);

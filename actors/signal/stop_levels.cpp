@@ -1,5 +1,5 @@
-// The stop levels of a product's entry signals. Openings are recorded without an instruction too, so that a new one protects
-// the open positions.
+// The protective stop levels of a product's entry signals. Each entry signal is recorded as an Opening even if its source has no
+// stop instruction, so that a later instruction can protect the open positions.
 #include "actors/signal/signal.hpp"
 #include "actors/stop_level.hpp"
 
