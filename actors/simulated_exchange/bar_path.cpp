@@ -5,17 +5,17 @@
 namespace tally::matching {
 namespace {
 
-// The part of a straight way from `a` to `b` that lies behind it when it comes to `price`.
-Time when(const Point& a, const Point& b, Price price) {
-  const Int128 way = (b.price - a.price).units();
+// The time at which the straight segment from `a` to `b` reaches `price`.
+Time segment_time_at(const Point& a, const Point& b, Price price) {
+  const Int128 price_change = (b.price - a.price).units();
   const Int128 done = (price - a.price).units();
-  return a.at + static_cast<std::int64_t>(static_cast<Int128>(b.at - a.at) * done / way);
+  return a.at + static_cast<std::int64_t>(static_cast<Int128>(b.at - a.at) * done / price_change);
 }
 
-Price where(const Point& a, const Point& b, Time at) {
+Price segment_price_at(const Point& a, const Point& b, Time at) {
   if (b.at <= a.at) return a.price;
-  const Int128 way = (b.price - a.price).units();
-  return a.price + Price::from_units(static_cast<std::int64_t>(way * (at - a.at) / (b.at - a.at)));
+  const Int128 price_change = (b.price - a.price).units();
+  return a.price + Price::from_units(static_cast<std::int64_t>(price_change * (at - a.at) / (b.at - a.at)));
 }
 
 }  // namespace
@@ -23,7 +23,7 @@ Price where(const Point& a, const Point& b, Time at) {
 Price price_on(const Path& path, Time at) {
   if (at <= path.front().at) return path.front().price;
   for (std::size_t i = 1; i < path.size(); ++i)
-    if (at < path[i].at) return where(path[i - 1], path[i], at);
+    if (at < path[i].at) return segment_price_at(path[i - 1], path[i], at);
   return path.back().price;
 }
 
@@ -33,9 +33,9 @@ std::optional<Reached> reached(const OrderCommanded& stop, Time arrives_at, cons
   for (std::size_t i = 1; i < path.size(); ++i) {
     if (path[i].at <= arrives_at) continue;
     const Time from = std::max(path[i - 1].at, arrives_at);
-    const Point there{from, from == path[i - 1].at ? path[i - 1].price : where(path[i - 1], path[i], from)};
-    if (beyond(there.price)) return there;
-    if (beyond(path[i].price)) return Reached{std::max(from, when(path[i - 1], path[i], stop.stop)), stop.stop};
+    const Point start{from, from == path[i - 1].at ? path[i - 1].price : segment_price_at(path[i - 1], path[i], from)};
+    if (beyond(start.price)) return start;
+    if (beyond(path[i].price)) return Reached{std::max(from, segment_time_at(path[i - 1], path[i], stop.stop)), stop.stop};
   }
   return std::nullopt;
 }

@@ -1,4 +1,5 @@
-// The way that a bar's price is taken to have gone, and when it came to a price.
+// The assumed price path within a bar: from the open to the nearer extreme, then to the other extreme, then to the close. Each
+// segment is linear and takes a third of the bar.
 #pragma once
 
 #include <array>
@@ -26,7 +27,8 @@ inline Path path_of(const BarObserved& bar) {
 // The price on the path at that time, not rounded to ticks.
 Price price_on(const Path& path, Time at);
 
-// When the price of a stop order was reached in a bar, and at which price the market was then: beyond it where it opened there.
+// The time and price at which a stop order triggers in a bar. The price is beyond the stop price after a gap, or if the market
+// had already passed it when the order arrived.
 using Reached = Point;
 std::optional<Reached> reached(const OrderCommanded& stop, Time arrives_at, const BarObserved& bar);
 

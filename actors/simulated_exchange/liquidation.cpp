@@ -65,7 +65,7 @@ std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& st
   return liquidation_of(state, account, bar, nullptr, {now, bar.close});
 }
 
-// What the account still had working goes, too.
+// A liquidation also cancels the account's open orders.
 void SimulatedExchange::decide(const State& state, const VenueFactReported& fact, const Moment& moment, Out<Events>& out) {
   if (fact.quantity == Quantity{} || !state.settings) return;
   for (const auto& [product, market] : state.markets)

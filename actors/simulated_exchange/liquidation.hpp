@@ -10,10 +10,11 @@
 
 namespace tally {
 
-// Liquidates when the bar's price is `point`. `quotes` may be null. Returns none if the account has no position in the product.
+// Liquidates at `point` on the bar's price path. `quotes` may be null. Returns nullopt if the account has no position in the
+// product.
 std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& state, AccountId account, const BarObserved& bar,
                                                 const BarQuoted* quotes, const matching::Point& point);
-// The same at the bar's close.
+// Liquidates at the bar's close.
 std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& state, AccountId account, const BarObserved& bar,
                                                 Time now);
 

@@ -1,4 +1,4 @@
-// A bar between its opening and its close, as a market order meets it.
+// Helpers for filling market orders in a bar that has opened but not yet closed.
 #pragma once
 
 #include <algorithm>
@@ -12,8 +12,8 @@ inline BarObserved bar_opened_by(const BarOpened& bar) {
   return {bar.product, open, high, low, close, bar.volume, bar.opened_at, bar.closed_at};
 }
 
-// The opening price holds for a short time. Bars may have no night between them, in which a group's window, the netting windows
-// and the latency could pass.
+// Lets an order that arrives shortly after the open still fill at the opening price. Consecutive bars may have no overnight gap
+// to absorb the order's delay from a group's request window, the netting windows and latency.
 inline BarObserved with_open_held(BarObserved bar, Time arrives_at) {
   const std::int64_t open_holds_ns = std::min((bar.closed_at - bar.opened_at) / 12, 60 * ns_per_s);
   if (arrives_at - bar.opened_at <= open_holds_ns) bar.opened_at = std::max(bar.opened_at, arrives_at);

@@ -7,7 +7,7 @@
 
 namespace tally::matching {
 
-// The venue does not record who made the market. An earlier fill at the order's limit is taken to have rested.
+// The venue does not record maker or taker status. An earlier fill at the order's limit price is assumed to be a maker fill.
 OrderCosts::OrderCosts(const VenueConfigured& settings, const ProductDefined& product, const VenueOrder* order)
     : settings_(settings), product_(product) {
   if (!order || !is_bounded()) return;

@@ -1,4 +1,4 @@
-// The prices that an order meets in a bar with recorded bids and asks: the asks for a buy, and the bids for a sell.
+// The prices at which an order trades in a bar with recorded quotes: the asks for a buy, and the bids for a sell.
 #pragma once
 
 #include "messages/market.hpp"

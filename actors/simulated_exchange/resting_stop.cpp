@@ -15,7 +15,8 @@ BarObserved bar_met_by(const VenueOrder& stop, const VenueConfigured& settings, 
   return with_open_held(side_of_market(stop.command.side, settings, market.product, bar, market.quotes_of(bar)).bar, from);
 }
 
-// The account's last fill in the newest bar. None if this stop replaces one that has met the bar, perhaps before a split.
+// The time of the account's last fill in the newest bar. Returns nullopt if this stop replaces one that was already matched
+// against the bar, perhaps before a split.
 std::optional<Time> unprotected_since(const SimulatedExchangeState& state, const VenueMarket& market,
                                       const OrderCommanded& stop) {
   const auto is_related = [&](const VenueOrder& order) {

@@ -1,4 +1,4 @@
-// When a protective stop triggers at the simulated exchange: at its level, or at the open after a gap.
+// The triggering of protective stops at the simulated exchange. A stop triggers at its level, or at the open after a gap.
 #pragma once
 
 #include "actors/simulated_exchange/state.hpp"
@@ -10,7 +10,7 @@ inline bool is_protective(const VenueOrder& order) { return order.command.batch.
 // Triggers the stop if the market's newest closed bar reaches its level after `from`.
 void trigger_in_closed_bar(const VenueConfigured& settings, const VenueMarket& market, Time from, VenueOrder& stop);
 
-// The same for a bar that has not closed. Only its open counts, because a later fill would reveal the bar's prices.
+// Triggers the stop in a bar that has not closed. Only the open counts, because a later fill would reveal future prices.
 void trigger_at_open(const VenueConfigured& settings, const VenueMarket& market, VenueOrder& stop);
 
 // An account learns of a fill only when its bar closes, whereas a broker would have had the stop right after the fill. So a stop
