@@ -1,7 +1,7 @@
 // The cap on an unleveraged entry at a broker: quantity x quote x (1 + fee rate + reserve) is at most the subscription's cash.
 //
-// The cap ignores the broker's credit, because a pooled account first spends the other investors' cash. The quote is no mark: it
-// never makes an entry larger, so an entry that the cap does not bind has the same size as in a backtest.
+// The cap ignores the broker's credit, because a pooled account would first spend the other investors' cash. The quote can only
+// reduce an entry, so an entry below the cap has the same size as in a backtest.
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
@@ -17,11 +17,11 @@ constexpr Ratio per_mille(std::int64_t count) { return Ratio::from_units(count *
 
 constexpr Ratio slippage_reserve = per_mille(5);
 constexpr Ratio gap_reserve = per_mille(50);     // if the entry is sent without a current price
-constexpr Ratio largest_gap = per_mille(250);    // an entry that can pay for this waits for no quote
-constexpr Ratio assumed_fee_min = per_mille(5);  // these two bound a rate that the broker does not report
+constexpr Ratio largest_gap = per_mille(250);    // an entry that can afford this price gap does not wait for a quote
+constexpr Ratio assumed_fee_min = per_mille(5);  // bounds of the estimated fee rate, if the broker reports none
 constexpr Ratio assumed_fee_max = per_mille(50);
 
-// A margined product pays no notional.
+// Margined products are not capped, because their notional is not paid.
 bool is_capped(const State& state, Price price) {
   return state.quote && leverage_allowed(state) <= Ratio::whole(1) && !state.margin && price > Price{};
 }
@@ -34,7 +34,7 @@ Ratio entry_fee_rate(const State& state) {
 }
 
 bool has_price_limit(const State& state) {
-  if (is_growing(state) && held(state) != Quantity{}) return false;  // it is a market order
+  if (is_growing(state) && held(state) != Quantity{}) return false;  // an addition to a position is a market order
   return state.entry && has_limit(state.entry->type) && state.entry->gives_up;
 }
 
@@ -54,13 +54,13 @@ Ratio price_reserve(const State& state) {
   return status == QuoteStatus::current || status == QuoteStatus::none || has_price_limit(state) ? slippage_reserve : gap_reserve;
 }
 
-// The most that the intent can open, unsigned. Its exit is paid first, at the same price.
+// The largest entry that the intent can pay for, unsigned. The cost of its exit, at the same price, is deducted first.
 Quantity payable_size(const State& state, const IntentCreated& intent, Ratio reserve, bool will_convert) {
   constexpr Ratio whole = Ratio::whole(1);
   const Price price = price_to_pay(state, intent.price);
   const auto value_of = [&](Quantity quantity) { return notional(price, quantity, state.multiplier); };
   const Ratio costs = entry_fee_rate(state) + reserve;
-  const Money released = virtual_capital(state, intent.price) - intent.virtual_capital;  // in this decision
+  const Money released = virtual_capital(state, intent.price) - intent.virtual_capital;  // capital released in this decision
   Money cash = in_product_currency(state, std::max(equity(state, price) - receivables(state) - released, Money{}));
   if (state.foreign && !state.allows_credit && !will_convert)
     cash = std::min(cash, state.foreign->cash - state.foreign->payable + value_of(state.position));
@@ -70,7 +70,8 @@ Quantity payable_size(const State& state, const IntentCreated& intent, Ratio res
   return Quantity::from_units(budget.units() / std::max<Int128>(value_of(state.lot).units(), 1) * state.lot.units());
 }
 
-// An order that the broker would queue outlives its signal's expiry, and so does the wait that replaces it.
+// Defers an entry until the market opens. If the broker would have queued the order, the wait may outlast the signal's expiry, as
+// that order would.
 std::optional<QuoteWait> wait_for_open(const State& state, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
   const Time opens_at = state.quote->opens_at;
@@ -110,7 +111,7 @@ std::optional<QuoteWait> quote_wait(const State& state, const IntentCreated& int
 
   const RuleId obstacle(Code::QUOTE_MISSING);
   const std::uint32_t failures = failures_of(state, text_of(Code::QUOTE_MISSING));
-  if (state.quoted_at != moment.now && failures < quote_waits_max)  // the retry brings a new one
+  if (state.quoted_at != moment.now && failures < quote_waits_max)  // the retry fetches a new quote
     return QuoteWait{obstacle, moment.now, std::max(signal.expires_at.value_or(moment.now), moment.now + short_wait_ns)};
   if (quote.status == QuoteStatus::current) return std::nullopt;
   if (quote.status != QuoteStatus::missing) return wait_for_open(state, moment);

@@ -1,4 +1,4 @@
-// Conversions of a subscription's cash: intents in the currency pair, which are netted and allocated like any other.
+// Currency conversions of a subscription's cash. Each is an intent in the currency pair, netted and allocated like any other.
 #include <algorithm>
 
 #include "actors/denial.hpp"
@@ -10,7 +10,7 @@ namespace tally {
 namespace wishes {
 namespace {
 
-// The most foreign cash that a command may buy: what repays its debt in the currency, and what its free cash pays for.
+// The most foreign cash that a command may buy: the subscription's debt in that currency, plus the value of its free cash.
 Money purchase_limit(const State& state) {
   const Money spendable = std::clamp(state.cash, Money{}, free_cash(state));
   return std::max(-state.foreign->cash, Money{}) + in_foreign_currency(spendable, state.foreign->rate);
@@ -78,7 +78,7 @@ void convert(const State& state, Quantity quantity, const IdempotencyKey& cause,
   out(std::move(intent));
 }
 
-// A conversion is retried only as the first step of a pending entry. Otherwise the alert leaves that to a person.
+// A failed conversion is retried only as a step of a pending entry, a withdrawal or a resize. Otherwise it raises an alert.
 void after_conversion(const State& state, const IntentsReturned& returned, Quantity unfilled, const Moment& moment, Outlet& out) {
   const bool failed = unfilled != Quantity{};
   bool waits = false;

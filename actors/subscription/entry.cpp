@@ -1,4 +1,4 @@
-// The size of a subscription's entry, and the reasons for refusing one.
+// The size of a subscription's entry, and the reasons for refusing one. `state.heard` is the latest signal.
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
@@ -31,7 +31,7 @@ SubscriptionTerms sizing_terms(const State& state, bool will_convert) {
   return terms;
 }
 
-// A signal that repeats the direction while a purchase is pending does not change the position's ratio.
+// A repeated signal does not change the position's stop ratio while an addition to the position is pending.
 Ratio entry_stop_ratio(const State& state) {
   const bool keeps_ratio = is_growing(state) && state.stop_loss_ratio && !unwanted(state);
   return keeps_ratio ? *state.stop_loss_ratio : state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
@@ -44,7 +44,7 @@ Opening opening_of(const State& state, Price price, Money capital, Ratio stop_ra
   return opening;
 }
 
-// A split converts the quantity of an open order. Until there is a new price, a pending entry gets no more than that order would.
+// A stock split converts the quantity of an open order. Until a new price arrives, a pending entry is capped at that quantity.
 Quantity within_split_size(const State& state, Quantity size) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.uncapped_size != Quantity{}) return size;  // the order may have been capped by a quote in new shares
@@ -87,7 +87,7 @@ Sized entry_refusal(const State& state, Price price, bool late, const Moment& mo
     return refused_entry(rules::stop_required, worded(moment.rules, legacy::stop_required,
                                                       "the subscription requires a stop_loss_ratio for every entry"));
   if (signal.arrived_expired) return refused_entry(rules::entry_expired, "the signal arrived after its entry had expired");
-  if (!state.slot && signal.expires_at && moment.now > *signal.expires_at)  // a group times the wait for its exits itself
+  if (!state.slot && signal.expires_at && moment.now > *signal.expires_at)  // a group has its own timeout for this wait
     return refused_entry(rules::entry_expired, "the entry expired while it waited for the subscription's previous order");
   if (price == Price{})
     return refused_entry(rules::mark_missing,
@@ -130,7 +130,7 @@ Quantity size_with_capital(const State& state, Money capital, Ratio stop_ratio) 
   }
 }
 
-// The exit of a reversal does not wait.
+// Defers the entry if it needs a current quote, and returns whether it did. The exit part of a reversal is still sent at once.
 bool await_quote(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment, Outlet& out) {
   const auto wait = quote_wait(state, intent, entry, moment);
   if (!wait) return false;
@@ -141,7 +141,7 @@ bool await_quote(const State& state, const IntentCreated& intent, Quantity entry
 }
 
 void set_entry_terms(const State& state, IntentCreated& intent, const Moment& moment) {
-  // An exit of the open position would wait for a resting order that others share.
+  // An addition to a position uses a market order. A shared resting order would delay any exit of that position.
   if (!state.heard->at_market && !(is_growing(state) && held(state) != Quantity{})) intent.entry = state.entry;
   intent.expires_at = expiry_in_book(state, moment);
   intent.cash_bound = is_bound_by_cash(state, intent);

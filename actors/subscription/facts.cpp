@@ -1,4 +1,5 @@
-// A subscription's rows of dividends, splits, deliveries and settlements. None of them creates an intent in its product.
+// Applies dividends, splits, deliveries and settlements to a subscription. They change its cash and lots directly, without a
+// trade.
 #include <utility>
 
 #include "actors/rule_changes.hpp"
@@ -15,7 +16,7 @@ bool corrects_trading_pnl(FactKind kind) {
   return is_position_fact(kind) || kind == FactKind::return_of_capital || kind == FactKind::cash_in_lieu;
 }
 
-// A contract's end is the exit of a roll, so the roll's entry signal reopens the position in the next contract.
+// A contract's expiry serves as the exit of a roll, so the roll's entry signal reopens the position in the next contract.
 void end_product(State& state) {
   const bool invested = held(state) != Quantity{} || works(state) || state.stage != Subscription::Stage::none || state.pending;
   roll_pending_entry(state);
@@ -37,7 +38,7 @@ void convert_prices(State& state, const PositionsConverted& event) {
   if (state.heard) convert_price(state.heard->price, state.heard->price_at);
 }
 
-// The book returns the open intent in old shares.
+// Records the split ratio, because the netting book will return the open intent in pre-split shares.
 void note_conversion(Subscription::Intent& intent, const PositionsConverted& event) {
   const bool split = event.kind == FactKind::split;
   intent.new_shares = std::max<std::int64_t>(intent.new_shares, 1) * (split ? event.new_shares : 1);
@@ -52,20 +53,20 @@ LotDelivery delivery_of(const PositionsConverted& event, const ConvertedRow& row
   return delivery;
 }
 
-// The gain from before an import is not the subscription's P&L.
+// The total to which the event's gain is added. A gain from before an imported opening balance is not realized P&L.
 Money& result_of(State& state, const PositionsConverted& event) {
   if (event.kind != FactKind::opening_balance) return state.realized;
   return event.currency.empty() ? state.income : state.foreign_income;
 }
 
-// A delivery does not name its fact. Deliveries are reversed newest first, so the last checkpoint is the right one.
+// A delivery does not identify its corporate action. Deliveries are reversed newest first, so the last lot checkpoint matches.
 constexpr std::string_view delivery_prefix = "delivery:";
 
 ExecutionId delivery_booking(const LotDelivery& delivery) {
   return ExecutionId(std::string(delivery_prefix) + std::to_string(delivery.sequence));
 }
 
-// The position has the stop of the latest signal again, if that signal opened it.
+// Undoes a corporate action. A restored position in the direction of the latest signal gets that signal's stop ratio again.
 void reverse_conversion(State& state, const PositionsConverted& event, const ConvertedRow& mine) {
   const int side = sign(held(state));
   if (std::exchange(state.ended, false)) state.rolling = false;
@@ -83,8 +84,8 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
   state.fees += mine.fee;
 }
 
-// An exit that traded before its split was booked had its quantity in old shares, and has left a position. A reversal may
-// restore a position after its exit signal.
+// Closes a position that remains after its exit. This happens if the exit traded in pre-split shares before the split was booked,
+// or if a reversed booking restores the position.
 void exit_rest_after(const std::string& cause, const State& state, const Moment& moment, Outlet& out) {
   if (!retries_exits(moment.rules) || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state)))
     return;
@@ -94,7 +95,7 @@ void exit_rest_after(const std::string& cause, const State& state, const Moment&
   defer_exit(state, Code::PRODUCT_CONVERTED, moment.now + Subscription::flat_retry_min_ns, moment, out);
 }
 
-// The position that a loss limit waited for may be gone.
+// The corporate action may have removed the position that a loss limit was waiting to close.
 void after_fact(const State& state, const Moment& moment, Outlet& out) {
   if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);
 }

@@ -1,4 +1,5 @@
-// An operator's late entry. The product's signal entity repeats the source's last signal for this subscription alone.
+// A late entry, with which an operator lets a subscription catch up on a missed signal. The product's signal entity repeats the
+// source's last signal for this subscription alone.
 //
 //   EnterLate --> LateEntryRequested --> LateEntryGranted --> as after any signal
 #include "actors/denial.hpp"
@@ -12,7 +13,7 @@ namespace {
 ScopedKey late_entry_key(const IdempotencyKey& key) { return {Symbol("enter"), key}; }
 
 void accept_missed_entry(const Subscription::State& state, const EnterLate& command, const Moment& moment, wishes::Outlet& out) {
-  if (has_missed_reversal(state) && !state.entry_accepted)  // the exit stays a problem
+  if (has_missed_reversal(state) && !state.entry_accepted)  // accepts only the entry. The missed exit is still reported
     return out(MissedEntryAccepted{command.key, command.by, command.subscription, moment.now});
   if (unwanted(state) && wishes::closable(state, held(state)))
     return deny(command.key, Code::EXIT_INCOMPLETE, "a missed exit cannot be accepted. See its cause with `tally status`", out);
@@ -30,7 +31,7 @@ bool can_complete_entry(const Subscription::State& state, const Moment& moment) 
   return completes_partial_entries(moment.rules) && !wishes::works(state) && is_incomplete_entry(state);
 }
 
-// Whether it has a complete position, to which new money could be added.
+// Whether the subscription has a fully entered position, to which new money could be added.
 bool may_add_to_position(const Subscription::State& state) {
   const bool sells = is_resizing(state) && !is_purchase(state.resize->kind);
   return held(state) != Quantity{} && !unwanted(state) && !is_incomplete_entry(state) && !wishes::is_busy(state) &&

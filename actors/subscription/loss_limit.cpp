@@ -3,7 +3,7 @@
 //   equity below the level --> LossLimitReached, closing intent --flat--> deadline --> CapitalReleased, LossLimitClosed
 //
 // The deadline is due at once. Its input carries the current prices of all products, which the payout is checked against.
-// Closing an investor and a close-out use the same exit, which then ends with SubscriptionExited.
+// Closing an investor's account and a margin close-out use the same exit, which then ends with SubscriptionExited.
 #include <algorithm>
 
 #include "actors/rule_changes.hpp"
@@ -61,7 +61,7 @@ void schedule_loss_payout(const Moment& moment, Outlet& out) {
 }
 
 void release_for_loss_limit(const State& state, const Moment& moment, Outlet& out) {
-  const bool lot_unknown = state.lot == Quantity{} && !works(state);  // then the book has returned a remainder below one lot
+  const bool lot_unknown = state.lot == Quantity{} && !works(state);  // the netting book has returned a remainder below one lot
   if (!state.loss_exit || !(is_closed(state) || lot_unknown)) return;
   const auto& [key, unit, closes_investor, by] = *state.loss_exit;
   const SubscriptionId self(moment.self);

@@ -1,8 +1,9 @@
-// Entries that met a temporary obstacle.
+// Pending entries: entries that wait for a retry after a temporary obstacle. `state.heard` is the latest signal.
 //
 //   intent --released--> EntryDeferred --> pending --EntriesDue--> a new intent, or EntryExpired
 //
-// Only released quantity is retried, so an order in doubt never is. A group's member keeps its slot and its capital meanwhile.
+// Only a quantity that was returned unfilled is retried, so an order in doubt is never duplicated. A group's member keeps its
+// slot and its capital while it waits.
 #include <algorithm>
 #include <array>
 
@@ -21,12 +22,13 @@ namespace {
 
 constexpr std::int64_t longest_closure_ns = 7 * ns_per_day;
 
-// An order that is queued for the open outlives its signal's expiry. So does its renewal after a split, until the market trades.
+// Whether the entry has expired. An order queued for the open outlasts its signal's expiry. If a split cancels that order, its
+// replacement is therefore valid until the market trades again.
 bool has_lapsed(const Subscription::Heard& signal, const EntriesDue& due, Time now) {
   return now > *signal.expires_at || (signal.renewed && due.mark_at > std::max(signal.at, signal.price_at));
 }
 
-// Other subscriptions close an opposite position in the same intent as the entry.
+// Only a staged entry (staged_entry.cpp) closes an opposite position first. Other entries close it in the same intent.
 bool must_wait_for_exit(const State& state) {
   const bool exits_first = stages_entries(state) && unwanted(state) && closable(state, held(state));
   return works(state) || converting(state) || state.withdrawal || exits_first;
@@ -50,7 +52,8 @@ void note_deferred_size(State& state, const EntryDeferred& deferred) {
       code == order_obstacle::market_closed && state.quote && state.intent && state.intent->open == Quantity{};
   if (awaits_open && state.quote->status == QuoteStatus::queueing) signal.awaited_open = deferred.retry_at;
   if (awaits_open || code == Code::QUOTE_MISSING) signal.uncapped_size = abs(deferred.target);
-  // The book has returned it from behind a stalled order. It may have no cash cap, so only a new size keeps its leverage.
+  // The netting book returned this entry because a stalled order delayed it. It may have no cash cap, so it must be sized again
+  // to respect the leverage limit.
   if (code == Code::QUOTE_MISSING && state.intent && state.intent->open != Quantity{}) signal.uncapped_size = {};
   if (code == order_obstacle::insufficient_funds) signal.funded_size = abs(deferred.target);
   if (code == Code::DAILY_LOSS_PAUSE || temporary_obstacle(deferred.obstacle)->awaits == EntryObstacle::Awaits::price)
@@ -59,7 +62,7 @@ void note_deferred_size(State& state, const EntryDeferred& deferred) {
     state.failures[Code::QUOTE_MISSING] = quote_waits_max - 1;  // each attempt requests a quote at least once
 }
 
-// follow_up() reports it.
+// Records a cancellation, which follow_up() then reports.
 void note_cancellation(State& state, const RuleId& rule) { state.cancelled = {{{}, state.product, state.heard->key, rule}}; }
 
 }  // namespace
@@ -137,7 +140,7 @@ void defer_released_entry(const State& state, const RuleId& rule, std::string_vi
     defer_entry(state, rule, reason, state.position + rest, moment, out, cause);
 }
 
-// A renewed order and a group's entry after a holiday are created after the signal's expiry.
+// The expiry is never in the past, because a renewed order or a group's entry after a holiday may follow the signal's expiry.
 Time expiry_in_book(const State& state, const Moment& moment) {
   return state.heard->has_window ? std::max(state.heard->expires_at.value_or(moment.now), moment.now) : Time{};
 }
@@ -232,7 +235,7 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
   } else if (state.pending) {
     if (enforce_loss_limit(state, moment, out)) return;
     if (!must_wait_for_exit(state)) return retry_entry(state, state.pending->target, moment, out);
-    // The book then reports the end of the exit.
+    // Superseding the intent makes the netting book report when the exit has ended.
     if (defer_entry(state, Code::EXIT_OPEN, {}, state.pending->target, moment, out) && works(state))
       return supersede_intent(state, moment, out);
   }
@@ -240,7 +243,7 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
   if (state.flat_retries > 0) retry_exit(state, moment, out);
 }
 
-// A halt reaches the book directly. follow_up() frees the slot.
+// A halt needs no cancel request here, because the netting book receives it directly. follow_up() frees the group slot.
 void Subscription::decide(const State& state, const EntriesCancelled& cancelled, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
   if (works(state) && state.intent->paused) return supersede_intent(state, moment, out);
@@ -274,7 +277,7 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
     return;
   }
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
-  // A later extension, such as the wait for a quote, replaces the renewal.
+  // A later extension of the expiry, such as the wait for a quote, overrides the extension for a stock split.
   if (state.heard->expires_at < deferred.expires_at) state.heard->renewed = deferred.obstacle == Code::STOCK_SPLIT;
   wishes::note_deferred_size(state, deferred);
   state.heard->expires_at = deferred.expires_at;

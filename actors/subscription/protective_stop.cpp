@@ -1,7 +1,7 @@
-// A subscription's part of a protective stop: it passes the level to the netting book, carries it over a roll, and stays flat
-// after a trigger.
+// A subscription's handling of a protective stop. It passes the level to the netting book, carries it over a contract roll, and
+// stays flat after a trigger. `state.heard` is the latest signal.
 //
-// After an outage, an entry signal and an earlier or later fill of the stop may arrive in either order. Only their times decide.
+// After an outage, an entry signal and a fill of the stop may arrive out of order. Their timestamps decide which came first.
 #include "actors/stop_level.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"
@@ -85,7 +85,7 @@ void Subscription::evolve(State& state, const LateEntryRequested&) {
   if (state.stop) state.stop->reopen_until.reset();
 }
 
-// If the source has turned or gone flat already, its own exit goes on.
+// If the source has already reversed or gone flat, the exit for that signal continues.
 void Subscription::evolve(State& state, const StopTriggered& trigger) {
   if (trigger.product != state.product || !state.stop) return;
   Stop& stop = *state.stop;

@@ -11,7 +11,7 @@ namespace wishes {
 namespace {
 
 constexpr std::int64_t resize_delay_max_s = 900;
-constexpr std::int64_t halt_delay_ns = ns_per_day;          // the end of the halt causes an earlier attempt
+constexpr std::int64_t halt_delay_ns = ns_per_day;          // the end of the halt triggers an earlier retry
 constexpr std::int64_t sale_lifetime_ns = 12 * ns_per_day;  // covers the Lunar New Year
 
 bool is_among(const RuleId& rule, std::initializer_list<Code> codes) {
@@ -20,14 +20,15 @@ bool is_among(const RuleId& rule, std::initializer_list<Code> codes) {
 
 bool is_too_small(const RuleId& rule) { return rule == rules::below_min_lot || given_back::is_dust(rule); }
 
-// A pending entry has already tried smaller orders after a lack of funds.
+// Whether a resize is retried after this refusal. Insufficient funds is final, because the entry has already tried smaller
+// orders.
 bool delays_resize(const RuleId& rule) {
   return is_halt(rule) || (temporary_obstacle(rule) && rule != Code::INSUFFICIENT_FUNDS) ||
          is_among(rule, {Code::ORDER_OPEN, Code::ASK_AGAIN, Code::CANCELLED, Code::OPENINGS_STOPPED, Code::STALE,
                          Code::NOT_JUDGED, Code::DRIFT_OPEN, Code::WITHDRAWAL, Code::CONTRACT_LEFT});
 }
 
-// Such a purchase is not missed, because nothing was to be bought.
+// Whether the refusal means that there was nothing to buy, so that the purchase does not count as missed.
 bool needs_no_purchase(const State& state, const RuleId& rule) {
   return is_among(rule, {Code::SOURCE_FLAT, Code::ALREADY_ENTERED, Code::ACCEPTED, Code::INACTIVE, Code::NO_FREE_SLOT,
                          Code::KEPT_AS_FEE, Code::VC_EXHAUSTED, Code::SHORT_NOT_ALLOWED}) ||
@@ -78,20 +79,21 @@ Quantity size_to_keep(const State& state) {
   return size_with_capital(state, resize.capital, *state.stop_loss_ratio);
 }
 
-// Unsigned, in whole lots.
+// Returns an unsigned quantity in whole lots.
 Quantity quantity_to_sell(const State& state) {
   if (state.resize->kind == ResizeKind::release || held(state) == Quantity{}) return {};
   return in_whole_lots(state, std::max(abs(state.position) - size_to_keep(state), Quantity{}));
 }
 
-// Unlike free_cash(), it is negative if foreign cash covers a part of the margin.
+// The cash that is free without selling foreign currency. Unlike free_cash(), it is negative if foreign cash covers part of the
+// margin.
 Money cash_without_conversion(const State& state) {
   const Money liquid = equity(state, state.price) - receivables(state) - converted(state, convertible_cash(state, state.price));
   return std::min(liquid - required_equity(state, state.position, state.price, leverage_allowed(state)),
                   state.cash - state.payable);
 }
 
-// Releases the surplus, as far as it is free by now. Foreign cash is converted first.
+// Releases the surplus capital to the investor, up to the free cash. Foreign cash is converted first.
 void finish_sale(const State& state, const RuleId& refusal, const Moment& moment, Outlet& out) {
   const Subscription::Resize& resize = *state.resize;
   const Money own = equity(state, state.price);
@@ -141,7 +143,7 @@ bool advance_sale(const State& state, const Moment& moment, Outlet& out) {
 
 }  // namespace
 
-// A bust or a drift may leave an unwanted position for which no exit is under way.
+// An unwanted position counts only while its exit is being retried. A busted trade or a drift may leave one without an exit.
 bool is_busy(const State& state) {
   const bool retries_exit = state.flat_retries > 0 && unwanted(state) && closable(state, held(state));
   return works(state) || converting(state) || state.withdrawal || retries_exit;
@@ -161,7 +163,7 @@ Quantity room_to_grow(const State& state, const SignalReceived& signal) {
 bool advance_resize(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Resize& resize = *state.resize;
   const bool buys = is_purchase(resize.kind);
-  if (state.loss_exit || (!buys && state.withdrawal)) {  // that takes over the subscription's equity
+  if (state.loss_exit || (!buys && state.withdrawal)) {  // a loss limit or a withdrawal takes precedence
     end_resize(state, {}, moment, out);
     return true;
   }

@@ -1,11 +1,11 @@
-// A subscription's purchase with new money, or its sale for a rebalance.
+// The resizing of a subscription's position: a purchase with new money, or a sale for a rebalance.
 //
 //   ResizeRequested --> waiting --ResizeDue--> due --> attempted --ResizeEnded--> ended
 //                          ^                              |
 //                          '--------ResizeDeferred--------'
 //
-// A purchase is a late entry, with the same sizing, limits and pending entry. Unlike a signal's entry, it outlasts a halt. A sale
-// starts as due, and an exit replaces it.
+// A purchase is handled like a late entry on the source's last signal, with the same sizing, limits and retries. Unlike a
+// signal's entry, it survives a halt. A sale starts in the phase `due`, and is superseded by an exit.
 #pragma once
 
 #include "actors/subscription/wishes.hpp"
@@ -31,9 +31,9 @@ Quantity room_to_grow(const State& state, const SignalReceived& signal);
 // A step of follow_up(). Returns whether it emitted anything.
 bool advance_resize(const State& state, const Moment& moment, Outlet& out);
 
-// ---- folds (resize_folds.cpp) ----
+// ---- state updates (resize_folds.cpp) ----
 void see_signal_price(State& state, const SignalReceived& signal);
-// The following ones require `state.resize`.
+// The functions below require `state.resize`.
 void begin_purchase(State& state, const SignalReceived& repeated);
 void note_in_resize(State& state, const IntentCreated& created);
 void note_in_resize(State& state, const EntriesCancelled& cancelled);

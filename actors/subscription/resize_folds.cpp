@@ -1,4 +1,4 @@
-// The folds that start a resize, and that record the outcome of its attempts.
+// The state updates that start a resize (resize.hpp) and record the outcome of its attempts. `state.heard` is the latest signal.
 #include <algorithm>
 #include <array>
 
@@ -12,14 +12,15 @@ namespace {
 
 bool is_flat_by_choice(const State& state) {
   if (state.entry_accepted || (state.heard && state.heard->by_operator)) return true;
-  // After a roll, only the reason is left. A halt or a withdrawal during the exit may have replaced it with its own.
+  // After a contract roll, only `missed` shows that the subscription is deliberately flat. Its code is not checked here, because
+  // a halt or a withdrawal during the exit may have overwritten it.
   if (held_flat(state) && state.missed && state.missed->intent == 0) return true;
   constexpr std::array reasons{Code::FLATTENED,      Code::PROTECTIVE_STOP, Code::ACCEPTED,
                                Code::DRIFT_ASSIGNED, Code::NO_FREE_SLOT,    Code::ORDER_RESOLVED};
   return state.missed && std::ranges::any_of(reasons, [&](Code reason) { return state.missed->rule == reason; });
 }
 
-// Empty if the subscription is to try its purchase now.
+// Returns the code that prevents the purchase, or an empty code if it can be tried now.
 RuleId obstacle_to_purchase(const State& state, const ResizeDue& due) {
   const auto direction = due.signal->direction.value;
   if (!state.terms.active || state.ended || state.loss_exit) return rules::inactive;
@@ -61,7 +62,7 @@ void begin_purchase(State& state, const SignalReceived& repeated) {
                               repeated.rate,
                               repeated.window};
   Subscription::evolve(state, signal);
-  if (!state.resize) return;  // a stop holds it flat
+  if (!state.resize) return;  // a triggered protective stop keeps the subscription flat
   state.entry_accepted = false;
   state.resize->phase = state.stage == Subscription::Stage::none ? ResizePhase::due : ResizePhase::attempted;
 }
@@ -79,7 +80,7 @@ void note_in_resize(State& state, const IntentCreated& created) {
   if (created.reason == IntentReason::rebalance) resize.size = abs(created.target);
 }
 
-// The end of a halt cancels entries too, which is the moment to try again.
+// EntriesCancelled is also emitted when a halt ends. A resize that waited for the halt is then retried.
 void note_in_resize(State& state, const EntriesCancelled& cancelled) {
   Subscription::Resize& resize = *state.resize;
   if (is_growing(state) && !works(state)) {
@@ -116,7 +117,8 @@ void note_trade_in_resize(State& state, int side_before) {
 void Subscription::evolve(State& state, const ResizeRequested& request, Row row) {
   using namespace wishes;
   if (request.investor != state.investor) return;
-  if (request.step == InvestmentStep::purchase && state.resize && state.resize->key == request.key) return;  // it has sold
+  // This subscription sold in the same rebalance.
+  if (request.step == InvestmentStep::purchase && state.resize && state.resize->key == request.key) return;
   const ResizeRow& mine = request.rows.at(row.index);
   const bool was_buying = is_resizing(state) && (is_purchase(state.resize->kind) || state.resize->buys_afterwards);
   Resize& resize = state.resize.emplace({mine.kind,

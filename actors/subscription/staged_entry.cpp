@@ -1,4 +1,5 @@
-// Entries that wait: for the exit of the opposite position, then for a slot in the group, then for the foreign currency.
+// Staged entries, which wait for up to three things in turn: the exit of the opposite position, a position slot in the
+// subscription's group, and the purchase of foreign currency. `state.heard` is the latest signal.
 //
 //   signal --> exit --> SlotUpdated(requested) --> SlotAssigned --> conversion --> entry --> surplus cash returns to the group
 //   flat signal --> exit --> conversion back --> cash returns to the group --> SlotUpdated(free)
@@ -42,7 +43,7 @@ bool convert_back(const State& state, const Moment& moment, Outlet& out) {
   return true;
 }
 
-// A member keeps only the cash that its position needs without leverage.
+// Returns spare cash to the group's pool. A member keeps only the cash that its position needs without leverage.
 bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   if (!state.slot || (state.slot->granted && state.stage != Stage::none)) return false;
   if (is_resizing(state) && (held(state) != Quantity{} || !is_purchase(state.resize->kind))) return false;
