@@ -5,7 +5,8 @@
 
 namespace tally {
 
-// The middle of the bar decides, because daily bars are often cut at midnight UTC and not at the exchange's.
+// An action is due before the first bar whose midpoint is after it. The midpoint is used because daily bars are often cut at
+// midnight UTC and not at the exchange's midnight.
 std::int64_t Strategy::due_after(const strategy::CorporateAction& action) const {
   return action.at.ns + std::min(program_->anchor_ns, ns_per_day) / 2;
 }
@@ -44,7 +45,7 @@ void Strategy::seek_actions() {
   apply_actions(INT64_MIN);
 }
 
-// Rules ignore dividends, so those do not interrupt the evaluation in columns.
+// Rules ignore dividends, so dividends do not interrupt batched (columnar) evaluation.
 void Strategy::apply_actions(std::int64_t closed_at) {
   next_action_due_ = INT64_MAX;
   for (; next_action_ < actions_.size(); ++next_action_) {

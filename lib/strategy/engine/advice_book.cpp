@@ -5,35 +5,36 @@
 namespace tally::strategy {
 namespace {
 
-// The first that is about later bars only.
-auto first_after(const std::vector<Advised>& line, std::int64_t closed_at) {
-  return std::upper_bound(line.begin(), line.end(), closed_at,
+// Returns the first advice that starts after `closed_at`.
+auto first_after(const std::vector<Advised>& history, std::int64_t closed_at) {
+  return std::upper_bound(history.begin(), history.end(), closed_at,
                           [](std::int64_t at, const Advised& advised) { return at < advised.from; });
 }
 
-constexpr std::ptrdiff_t together = 1'000;  // are forgotten at once: each time the others are moved
+constexpr std::ptrdiff_t advice_erase_batch =
+    1'000;  // Old advice is erased in batches, because each erase moves the remaining elements
 
 }  // namespace
 
 void AdviceBook::write(const std::string& model, ProductId product, const Advised& advised) {
-  std::vector<Advised>& line = lines_[{model, product}];
-  if (!line.empty() && line.back().from == advised.from)
-    line.back() = advised;
+  std::vector<Advised>& history = histories_[{model, product}];
+  if (!history.empty() && history.back().from == advised.from)
+    history.back() = advised;
   else
-    line.push_back(advised);
+    history.push_back(advised);
 }
 
 const Advised* AdviceBook::at(const std::string& model, ProductId product, std::int64_t closed_at) const {
-  const auto line = lines_.find({model, product});
-  if (line == lines_.end()) return nullptr;
-  const auto later = first_after(line->second, closed_at);
-  return later == line->second.begin() ? nullptr : &*(later - 1);
+  const auto history = histories_.find({model, product});
+  if (history == histories_.end()) return nullptr;
+  const auto later = first_after(history->second, closed_at);
+  return later == history->second.begin() ? nullptr : &*(later - 1);
 }
 
 void AdviceBook::forget_before(std::int64_t closed_at) {
-  for (auto& [of, line] : lines_) {
-    const auto later = first_after(line, closed_at);
-    if (later - line.cbegin() > together) line.erase(line.cbegin(), later - 1);
+  for (auto& [key, history] : histories_) {
+    const auto later = first_after(history, closed_at);
+    if (later - history.cbegin() > advice_erase_batch) history.erase(history.cbegin(), later - 1);
   }
 }
 

@@ -1,5 +1,5 @@
-// What models advised about products, by time: whoever asks a model, or reads what was recorded of it, writes it down here, and
-// strategies look up what held at their bars. What was advised holds until something else is.
+// History of model predictions ("advice") per model and product. The code that runs a model or replays its recorded predictions
+// writes here, and strategies look up the advice in effect at each bar. Advice stays in effect until it is replaced.
 #pragma once
 
 #include <cstdint>
@@ -14,35 +14,35 @@
 namespace tally::strategy {
 
 struct Advised {
-  std::int64_t from = 0;            // close of the first bar that it is about
-  std::optional<Ratio> confidence;  // none: it has nothing to say
-  bool live = false;                // it may withhold openings; else it is only looked at
-  bool sides = false;               // a confidence in rising: of falling it is 1 less that
+  std::int64_t from = 0;            // close time of the first bar that it applies to
+  std::optional<Ratio> confidence;  // empty if the model has no prediction
+  bool live = false;                // true: the model may suppress entries. False: shadow mode
+  bool sides = false;               // directional: `confidence` refers to a rise, and 1 - confidence to a fall
   Symbol by;                        // short_name() of the model
 
-  // In what an opening of that direction hopes for.
+  // The confidence that an entry in this direction succeeds.
   std::optional<Ratio> confidence_in(int direction) const {
     return confidence && sides && direction < 0 ? Ratio::whole(1) - *confidence : confidence;
   }
 };
 
-// The first twelve digits: enough to name a model to people.
+// The first twelve digits of the hash, which identify a model to users.
 inline Symbol short_name(const ModelHash& hash) { return Symbol(hash.text().substr(0, 12)); }
 
 class AdviceBook {
  public:
-  // Of one model's name and product in order of time. What comes again for the same bar stands in its place.
+  // Calls for one model and product must be in time order. New advice for the same bar replaces the old.
   void write(const std::string& model, ProductId product, const Advised& advised);
 
-  // What held at a bar that closed then; null where nothing was advised by that time.
+  // Returns the advice in effect for the bar that closed at `closed_at`, or null if there was none yet.
   const Advised* at(const std::string& model, ProductId product, std::int64_t closed_at) const;
 
-  void forget() { lines_.clear(); }
-  // Nobody will ask about bars that closed before.
+  void forget() { histories_.clear(); }
+  // Allows old advice to be discarded. The caller must not look up earlier bars afterwards.
   void forget_before(std::int64_t closed_at);
 
  private:
-  std::map<std::pair<std::string, ProductId>, std::vector<Advised>> lines_;
+  std::map<std::pair<std::string, ProductId>, std::vector<Advised>> histories_;
 };
 
 }  // namespace tally::strategy

@@ -1,5 +1,5 @@
-// When the bars of a stretch of time closed, and at which prices, series by series: what every strategy asks of a market first.
-// Made once for all who read the same bars, from then on a quarter of their size.
+// Close times and close prices of a batch of bars, stored as columns per series. Every strategy needs these, so they are
+// extracted once and shared. The columns are a quarter of the size of the bars.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@ namespace tally::strategy {
 class Closes {
  public:
   struct Series {
-    std::size_t first = 0, stride = 1;  // of its bars among all, where series take turns
-    std::vector<std::uint32_t> places;  // else one by one
+    std::size_t first = 0, stride = 1;  // locate its bars in the batch if the series are interleaved round-robin
+    std::vector<std::uint32_t> places;  // otherwise, the batch index of each bar
     std::vector<std::int64_t> closed_at;
-    std::vector<std::int64_t> units;  // of the closes, in 1e-9
-    // Of those before each bar, and of all: what lies between two is one less the other. They may wrap.
+    std::vector<std::int64_t> units;  // close prices, in units of 1e-9
+    // Prefix sums of `units`: sums[j] - sums[i] is the sum over bars [i, j). They may wrap around.
     std::vector<std::int64_t> sums;
     bool rises = true;     // each bar closed later than the one before
-    bool seamless = true;  // and opened when that one closed
-    bool small = true;     // all units are, see is_small()
+    bool seamless = true;  // each bar opened when the previous one closed
+    bool small = true;     // is_small() is true for every close
 
     void add_up();
     std::size_t size() const { return closed_at.size(); }
@@ -30,17 +30,17 @@ class Closes {
     std::size_t first_after(std::size_t from, Time time) const;
   };
 
-  // Below 2^50 either way: sums of a thousand fit, and their doubles tell all apart.
+  // Whether the magnitude is below 2^50. A thousand such values can be summed without overflow, and each is exact as a double.
   static constexpr bool is_small(std::int64_t units) { return static_cast<std::uint64_t>(units) + bound < 2 * bound; }
 
-  // Bars in the order of closing, each of the series beside it. Replaces what was read before.
+  // Replaces the contents. `bars` are ordered by close time, and bars[i] belongs to series[i].
   void read(std::span<const BarObserved> bars, std::span<const std::uint32_t> series);
 
-  // Null where it has no bars.
+  // Returns null if the series has no bars.
   const Series* of(std::uint32_t series) const {
     return series < series_.size() && series_[series].size() > 0 ? &series_[series] : nullptr;
   }
-  // Whether these series have bars, of the same moments, and one a moment.
+  // Whether all these series have bars with identical, strictly increasing close times.
   bool together(std::span<const std::uint32_t> series) const;
 
  private:
@@ -50,7 +50,7 @@ class Closes {
   void read_one_by_one(std::span<const BarObserved> bars, std::span<const std::uint32_t> series);
 
   std::vector<Series> series_;
-  bool whole_ = false;  // all series have one bar in every moment
+  bool aligned_ = false;  // every series has exactly one bar in every time step
 };
 
 }  // namespace tally::strategy

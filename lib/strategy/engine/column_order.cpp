@@ -10,11 +10,12 @@
 namespace tally::strategy {
 namespace {
 
-// Whole products below it are exact as doubles. And where a y and b x differ, they do so by 1 at least, so that a / x and b / y
-// differ by more than a 2^51st of themselves: that is more than neighbouring doubles do, and rounding keeps them apart.
+// The limit for comparing a / x with b / y by cross-multiplication. Integer products below it are exact as doubles. If a * y and
+// b * x differ, they differ by at least 1, so the quotients have a relative difference above 2^-51. That exceeds the spacing of
+// doubles, so the rounded quotients differ too.
 constexpr double exact = 0x1p51;
 
-ColumnOrder compare_plainly(const double* a, const double* b) {
+ColumnOrder compare_scalar(const double* a, const double* b) {
   ColumnOrder out;
   for (std::size_t i = 0; i < moments_at_once; ++i) {
     out.less.words[i / 64] |= std::uint64_t{a[i] < b[i]} << (i % 64);
@@ -23,7 +24,7 @@ ColumnOrder compare_plainly(const double* a, const double* b) {
   return out;
 }
 
-bool compare_products_plainly(const Quotients& a, double a_factor, const Quotients& b, double b_factor, ColumnOrder& out) {
+bool compare_products_scalar(const Quotients& a, double a_factor, const Quotients& b, double b_factor, ColumnOrder& out) {
   out = {};
   bool inexact = false;
   for (std::size_t i = 0; i < moments_at_once; ++i) {
@@ -52,8 +53,8 @@ __attribute__((target("avx2"))) ColumnOrder compare_avx2(const double* a, const 
   return out;
 }
 
-// A whole number below 2^51 stands, with 1.5 * 2^52 added to it, in the last bits of that double. A larger one gives a double
-// that is not below 2^51 either.
+// Converts int64 to double with the magic constant 1.5 * 2^52, whose low mantissa bits can hold any integer below 2^51. A larger
+// integer yields a double that is not below 2^51 either, which the caller detects.
 __attribute__((target("avx2"))) inline __m256d products_avx2(const Quotients& of, std::size_t from, __m256d factor) {
   const __m256d shifted = _mm256_set1_pd(0x1.8p52);
   const auto four = [from](const std::int64_t* numbers) __attribute__((target("avx2"))) {
@@ -98,7 +99,7 @@ bool has_avx2() {
 
 Comparer::Comparer() : Comparer(false) {}
 
-Comparer::Comparer(bool plain) : doubles_(compare_plainly), products_(compare_products_plainly) {
+Comparer::Comparer(bool plain) : doubles_(compare_scalar), products_(compare_products_scalar) {
 #if defined(__x86_64__)
   if (plain || !has_avx2()) return;
   doubles_ = compare_avx2;

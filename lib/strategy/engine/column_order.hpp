@@ -1,5 +1,5 @@
-// How the numbers of two columns stand to each other: a bit a moment, so that what holds of all moments of a block fits in a few
-// words.
+// Element-wise comparison of two numeric columns. The result has one bit per time step ("moment"), so a condition over a whole
+// block fits in a few machine words.
 #pragma once
 
 #include <array>
@@ -8,9 +8,9 @@
 
 namespace tally::strategy {
 
-inline constexpr std::size_t moments_at_once = 256;  // of every column
+inline constexpr std::size_t moments_at_once = 256;  // time steps per block, which is the length of every column
 
-// Of moment m bit m % 64 of word m / 64.
+// A bit set over one block. Time step m is bit m % 64 of word m / 64.
 struct Bits {
   std::array<std::uint64_t, moments_at_once / 64> words{};
 
@@ -32,11 +32,11 @@ struct Bits {
   friend Bits operator~(const Bits& a) {
     return each([&](std::size_t w) { return ~a.words[w]; });
   }
-  // What was so a moment before; in the first one `first`.
+  // Shifts by one time step, so that each step gets the previous step's bit. Step 0 gets `first`.
   Bits before(bool first) const {
     return each([&](std::size_t w) { return words[w] << 1 | (w == 0 ? std::uint64_t{first} : words[w - 1] >> 63); });
   }
-  // The first `count` moments.
+  // A mask of the first `count` time steps.
   static Bits first(std::size_t count) {
     return each([&](std::size_t w) {
       const std::size_t from = w * 64;
@@ -46,11 +46,11 @@ struct Bits {
 };
 
 struct ColumnOrder {
-  Bits less, greater;  // neither where one is not a number
+  Bits less, greater;  // neither bit is set if an operand is NaN
 };
 
-// Whole numbers by one divisor: a mean is a sum of prices by how many they are. Of the numbers something is to be taken off
-// first, as of sums that began earlier.
+// A column of fractions (numbers[i] - less[i]) / divisor. For a moving average, `numbers` and `less` are prefix sums at the two
+// ends of the window, and `divisor` is its length.
 struct Quotients {
   const std::int64_t* numbers = nullptr;
   const std::int64_t* less = nothing.data();
@@ -62,17 +62,17 @@ struct Quotients {
   }
 };
 
-// Two ways to the same bits: with the instructions of newer processors, and everywhere.
+// Compares columns with AVX2 or with portable scalar code. Both give the same bits.
 class Comparer {
  public:
-  // The best there is here.
+  // Selects the fastest implementation that the CPU supports.
   Comparer();
-  // For tests. False where the processor cannot: then the plain way is taken.
+  // For tests: `plain` forces the scalar code. Without AVX2 the scalar code is always used.
   explicit Comparer(bool plain);
 
   ColumnOrder operator()(const double* a, const double* b) const { return doubles_(a, b); }
-  // As if each quotient were rounded to a double, and those compared; but nothing is divided. False where a number is so large
-  // that this could differ.
+  // Gives the same result as comparing the quotients rounded to doubles, but without dividing. Returns false if a number is too
+  // large to guarantee that.
   bool operator()(const Quotients& a, const Quotients& b, ColumnOrder& out) const;
 
  private:

@@ -9,54 +9,54 @@ namespace {
 
 constexpr const char* roll_rule = "roll";
 
-int wished(const ContractRole& role) { return role.wish ? role.wish->direction.value : 0; }
+int role_target_direction(const ContractRole& role) { return role.wish ? role.wish->direction.value : 0; }
 
-// Said because of the strategy's own last word, and not because another contract is meant.
-bool follows_wish(const ContractRole& role) { return role.chosen_at == role.wish->anchor_closed_at; }
+// Whether the strategy's latest intent, rather than a roll, triggered the choice of contract.
+bool is_caused_by_strategy(const ContractRole& role) { return role.chosen_at == role.wish->anchor_closed_at; }
 
 StrategyIntent to_contract(const ContractRole& role, ProductId contract, Direction direction) {
   StrategyIntent intent = *role.wish;
   intent.product = contract;
   intent.direction = direction;
-  if (wished(role) == 0) return intent;
+  if (role_target_direction(role) == 0) return intent;
   intent.anchor_closed_at = role.chosen_at;
-  if (!follows_wish(role)) intent.rule = roll_rule;
+  if (!is_caused_by_strategy(role)) intent.rule = roll_rule;
   if (!role.contract.empty()) intent.evidence.push_back({"contract before", std::string(role.contract.text())});
   if (role.choice == ContractChoice::found) intent.evidence.push_back({"contract meant", std::string(role.next.text())});
   return intent;
 }
 
-StrategyIntent leaving(const ContractRole& role) {
+StrategyIntent contract_exit_intent(const ContractRole& role) {
   StrategyIntent intent = to_contract(role, role.contract, {});
   intent.stop_loss_ratio.reset();
   intent.size_hint.reset();
   return intent;
 }
 
-StrategyIntent opening(const ContractRole& role) { return to_contract(role, role.next, role.wish->direction); }
+StrategyIntent contract_entry_intent(const ContractRole& role) { return to_contract(role, role.next, role.wish->direction); }
 
 bool must_leave(const ContractRole& role, const ContractOutlook& outlook) {
   if (role.told.value == 0) return false;
-  if (wished(role) == 0) return true;
+  if (role_target_direction(role) == 0) return true;
   if (role.choice == ContractChoice::found) return role.next != role.contract;
   return role.choice == ContractChoice::rejected && (outlook.ends || role.told != role.wish->direction);
 }
 
 }  // namespace
 
-void evolve(ContractRole& role, const StrategyIntent& said) {
-  if (said.product == role.underlying) {
-    role.wish = said;
+void evolve(ContractRole& role, const StrategyIntent& recorded) {
+  if (recorded.product == role.underlying) {
+    role.wish = recorded;
     role.interrupted = false;
-    role.choice = said.direction.value == 0 ? ContractChoice::none : ContractChoice::wanted;
-    role.chosen_at = said.anchor_closed_at;
+    role.choice = recorded.direction.value == 0 ? ContractChoice::none : ContractChoice::wanted;
+    role.chosen_at = recorded.anchor_closed_at;
     return;
   }
-  if (!is_contract_of(role.underlying, said.product)) return;
-  role.contract = said.product;
-  role.told = said.direction;
-  role.interrupted = said.direction.value == 0 && said.rule == roll_rule;
-  if (said.direction.value != 0) role.choice = ContractChoice::none;
+  if (!is_contract_of(role.underlying, recorded.product)) return;
+  role.contract = recorded.product;
+  role.told = recorded.direction;
+  role.interrupted = recorded.direction.value == 0 && recorded.rule == roll_rule;
+  if (recorded.direction.value != 0) role.choice = ContractChoice::none;
 }
 
 void evolve(ContractRole& role, const InstrumentResolved& found) {
@@ -82,19 +82,21 @@ void evolve(ContractRole& role, const ChangeSubscription& moved) {
 
 ContractStep next_step(const ContractRole& role, std::span<const Subscriber> subscribers, const ContractOutlook& outlook) {
   if (role.choice == ContractChoice::wanted) return ChooseContract{role.chosen_at};
-  if (must_leave(role, outlook)) return SayDirection{leaving(role)};
+  if (must_leave(role, outlook)) return SayDirection{contract_exit_intent(role)};
   if (role.choice != ContractChoice::found) return {};
   if (!role.defined) return DefineContract{role.next};
 
-  const auto is_elsewhere = [&](const Subscriber& one) {
-    return one.product != role.next && !role.moved.contains(one.subscription);
+  const auto is_elsewhere = [&](const Subscriber& subscriber) {
+    return subscriber.product != role.next && !role.moved.contains(subscriber.subscription);
   };
-  if (std::ranges::any_of(subscribers, [&](const Subscriber& one) { return is_elsewhere(one) && !one.flat; })) return {};
+  if (std::ranges::any_of(subscribers,
+                          [&](const Subscriber& subscriber) { return is_elsewhere(subscriber) && !subscriber.flat; }))
+    return {};
   if (!outlook.priced) return {};
-  StrategyIntent intent = opening(role);
+  StrategyIntent intent = contract_entry_intent(role);
   if (const auto mover = std::ranges::find_if(subscribers, is_elsewhere); mover != subscribers.end()) {
     ChangeSubscription move{signal_key_of(intent), mover->subscription, mover->investor, mover->terms, mover->entry, role.next};
-    move.only.emplace();  // the product alone: the terms may have changed since they were read
+    move.only.emplace();  // change only the product, because the terms may have changed since they were read
     return move;
   }
   return SayDirection{std::move(intent)};

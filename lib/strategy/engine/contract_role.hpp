@@ -1,17 +1,18 @@
-// A role that is bound to an underlying: its rules read the underlying, its orders go to one contract of it at a time. This is
-// how what the strategy wishes becomes steps to be recorded, one after the other. Pure.
+// Pure state machine that selects and rolls futures or option contracts for a role (a strategy's placeholder for a product).
+// The role's rules read the underlying, and its orders go to one contract at a time. Each intent of the strategy becomes a
+// sequence of steps, which the caller records one by one.
 //
-//   opening    choose a contract -> [leave the old one -> wait until nobody holds it] -> move the subscriptions -> open
-//   exit       leave
-//   roll       another contract is meant: leave -> wait -> move -> open again
+//   entry   choose a contract -> [exit the old one -> wait until all subscribers are flat] -> move the subscriptions -> enter
+//   exit    exit the current contract
+//   roll    another contract is selected -> exit -> wait -> move the subscriptions -> enter again
 //
-// Laws
-//   recorded   the state is a fold of what is recorded, and a step's keys follow from it: whoever takes over goes on where the
-//              last one stopped, and a step that is taken twice changes nothing the second time
-//   one        a direction is said in a contract only when nobody whom it reaches holds another one
-//   rejected   where no contract is found nothing is opened; what is held stays while the strategy wishes for it, but not beyond
-//              the contract's end. It is opened again once another contract is found
-//   way out    leaving waits for nothing
+// Invariants
+// - The state is a fold of the recorded events, and each step's idempotency keys derive from it. After a restart or failover,
+//   the sequence resumes where it stopped. Repeating a step has no effect.
+// - An entry is signalled for a contract only if no subscriber that it reaches holds another contract.
+// - If no contract is found, nothing is opened. An existing position is kept while the strategy wants it, but not beyond the
+//   contract's expiry. It is reopened once another contract is found.
+// - An exit never waits.
 #pragma once
 
 #include <boost/container/flat_set.hpp>
@@ -31,63 +32,64 @@ struct Subscriber {
   ProductId product;
   SubscriptionTerms terms;
   std::optional<EntryTerms> entry;
-  bool flat = true;  // holds nothing, and nothing works for it
+  bool flat = true;  // no position and no open order
 };
 
 enum class ContractChoice : std::uint8_t {
-  none,    // nothing is to be chosen
+  none,    // no selection is pending
   wanted,  // the strategy wants to open
-  found,   // `next`, where nothing was said so far
+  found,   // `next` is selected, but its entry has not been signalled yet
   rejected,
 };
 
 struct ContractRole {
-  ProductId underlying;                // what the role is bound to
-  std::optional<StrategyIntent> wish;  // what the strategy said last
+  ProductId underlying;
+  std::optional<StrategyIntent> wish;  // the strategy's latest intent
   ContractChoice choice = ContractChoice::none;
-  Time chosen_at;                                    // the bar that wanted it, or the look that found another one to be meant
-  ProductId next;                                    // found
-  bool defined = false;                              // `next`, as a product of the account
-  boost::container::flat_set<SubscriptionId> moved;  // were told to trade `next`
-  ProductId contract;                                // where a direction was said last
-  Direction told;                                    // this one
+  Time chosen_at;        // time of the bar that requested the entry, or of the check that triggered a roll
+  ProductId next;        // the selected contract
+  bool defined = false;  // `next` is defined as a product of the account
+  boost::container::flat_set<SubscriptionId> moved;  // subscriptions already instructed to trade `next`
+  ProductId contract;                                // the contract of the latest signal
+  Direction told;                                    // the direction of the latest signal
   bool interrupted = false;                          // a roll left `contract`, and the strategy still wants its position
 };
 
-// What is recorded of the role, in its order. Other facts change nothing.
-void evolve(ContractRole& role, const StrategyIntent& said);  // of the underlying: by the strategy; of a contract: a step
+// Apply the role's recorded events in journal order. Unrelated events are ignored. An intent on the underlying comes from the
+// strategy, and an intent on a contract is a recorded step.
+void evolve(ContractRole& role, const StrategyIntent& recorded);
 void evolve(ContractRole& role, const InstrumentResolved& found);
 void evolve(ContractRole& role, const InstrumentRejected& rejected);
 void evolve(ContractRole& role, const ProductDefined& product);
 void evolve(ContractRole& role, const ChangeSubscription& moved);
 
-// What cannot be told from records.
+// Inputs that cannot be derived from the journal.
 struct ContractOutlook {
-  bool ends = false;   // `contract` trades no longer than today
-  bool priced = true;  // `next` has a price of now
+  bool ends = false;   // `contract` has its last trading day today or earlier
+  bool priced = true;  // `next` has a current price
 };
 
-struct ChooseContract {  // ask the resolver, and record what it answers
+struct ChooseContract {  // query the contract resolver and record its response
   Time at;
 };
-struct DefineContract {  // record it as a product of the account
+struct DefineContract {  // record the contract as a product of the account
   ProductId contract;
 };
-struct SayDirection {  // record it with its signal
+struct SayDirection {  // record the intent and its signal
   StrategyIntent intent;
 };
 using ContractStep = std::variant<std::monostate, ChooseContract, DefineContract, ChangeSubscription, SayDirection>;
 
-// Nothing: there is nothing to be done until another fact, or a price, comes.
+// Returns monostate if there is nothing to do until another event or a price arrives.
 ContractStep next_step(const ContractRole& role, std::span<const Subscriber> subscribers, const ContractOutlook& outlook);
 
-// The signal of a SayDirection step. That of a roll is marked, so that it reopens only the positions that the roll closed.
+// The signal for a SayDirection step. A roll's signal is flagged, so that it reopens only the positions that the roll closed.
 SendSignal signal_of_step(const StrategyIntent& intent);
 
 // Whether the next step waits for subscribers or for a price.
 bool waits(const ContractRole& role);
 
-// "ES-2013-12-20" and "TWX-2014-06-21-C-72.5" are contracts of ES and TWX; "ES" and "ES-USD" are none.
+// For example, "ES-2013-12-20" is a contract of ES and "TWX-2014-06-21-C-72.5" of TWX. "ES" and "ES-USD" are not contracts.
 bool is_contract_of(ProductId underlying, ProductId product);
 
 }  // namespace tally::strategy

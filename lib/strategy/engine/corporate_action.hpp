@@ -11,7 +11,7 @@ namespace tally::strategy {
 struct CorporateAction {
   ProductId product;
   Time at;                      // the start of the ex-date
-  std::int64_t new_shares = 1;  // they differ in a split. The end of a product is a split into no shares
+  std::int64_t new_shares = 1;  // differs from old_shares in a split. Zero marks the end of the product
   std::int64_t old_shares = 1;
   Money dividend{};       // per share
   bool spin_off = false;  // `dividend` is the value of the delivered shares
@@ -24,7 +24,7 @@ struct CorporateAction {
   bool operator==(const CorporateAction&) const = default;
 };
 
-// Nothing unless the fact is a valid split, a dividend per share, a spin-off with a price, or ends the whole product.
+// Returns nullopt unless the fact is a valid split, a dividend per share, a spin-off with a price, or ends the whole product.
 std::optional<CorporateAction> corporate_action_of(const AccountFact& fact);
 
 }  // namespace tally::strategy

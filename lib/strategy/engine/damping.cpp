@@ -3,7 +3,7 @@
 namespace tally::strategy {
 namespace {
 
-// What is left of an opening that is withheld: leaving what was held before.
+// Turns a suppressed entry into an exit, so that the previous position is still closed.
 void make_flat(StrategyIntent& intent) {
   intent.direction = {};
   intent.stop_loss_ratio.reset();
@@ -22,35 +22,35 @@ std::int8_t Damping::said(const std::string& name) const { return role(name).sai
 
 void Damping::record(const StrategyIntent& said) {
   Role& role = roles_[said.role];
-  if (said.anchor_closed_at.ns <= role.said_at) return;
+  if (said.anchor_closed_at.ns <= role.emitted_at) return;
   role.said = said.direction.value;
-  role.said_at = said.anchor_closed_at.ns;
+  role.emitted_at = said.anchor_closed_at.ns;
 }
 
 bool Damping::lets(StrategyIntent& intent, std::int64_t complete_until) {
   Role& role = roles_[intent.role];
   const std::int64_t closed_at = intent.anchor_closed_at.ns;
   const std::int8_t wanted = intent.direction.value;
-  if (std::exchange(role.misses, false)) missed_.push_back({intent.role, intent.product, 0, closed_at, false, {}});
+  if (std::exchange(role.entry_missed, false)) missed_.push_back({intent.role, intent.product, 0, closed_at, false, {}});
   const Advised* advised = wanted != 0 && damper_ && advice_ ? advice_->at(damper_->model, intent.product, closed_at) : nullptr;
   const std::optional<Ratio> confidence = advised ? advised->confidence_in(wanted) : std::nullopt;
   if (confidence && *confidence < damper_->least) {
-    role.misses = true;
+    role.entry_missed = true;
     ++(advised->live ? counts_.withheld : counts_.would_withhold);
     missed_.push_back({intent.role, intent.product, wanted, closed_at, advised->live, advised->by});
     if (advised->live) make_flat(intent);
   }
-  if (closed_at <= role.said_at || closed_at <= complete_until || intent.direction.value == role.said) return false;
+  if (closed_at <= role.emitted_at || closed_at <= complete_until || intent.direction.value == role.said) return false;
   if (confidence && advised->live)
     intent.evidence.push_back({"advice of " + damper_->model + " (" + std::string(advised->by.text()) + ")", confidence->text()});
   role.said = intent.direction.value;
-  role.said_at = closed_at;
+  role.emitted_at = closed_at;
   return true;
 }
 
 bool Damping::astray(const std::string& name, int wanted, std::int64_t closed_at) const {
   const Role role = this->role(name);
-  return role.said != 0 && role.said != wanted && closed_at > role.said_at;
+  return role.said != 0 && role.said != wanted && closed_at > role.emitted_at;
 }
 
 ProgramPtr with_damper(ProgramPtr program, const std::optional<StrategyDamper>& damper) {

@@ -17,18 +17,19 @@ Routine Emitter::compile(const std::string& text, ValueType wanted, std::uint32_
   return routine;
 }
 
-void Emitter::emit_whole(const Expression& of, ValueType wanted) {
-  if (emit(of) == wanted) return;
-  throw ExpressionError(of.at, wanted == ValueType::condition
-                                   ? "expected a condition, but " + quoted(written(of)) + " is a number"
-                                   : "expected a number, but " + quoted(written(of)) + " is a condition");
+void Emitter::emit_whole(const Expression& expression, ValueType wanted) {
+  if (emit(expression) == wanted) return;
+  throw ExpressionError(expression.at, wanted == ValueType::condition
+                                           ? "expected a condition, but " + quoted(written(expression)) + " is a number"
+                                           : "expected a number, but " + quoted(written(expression)) + " is a condition");
 }
 
-// Pushes a value, and notes it for the evidence of an intent.
-void Emitter::load(const Expression& of, Instruction from) {
+// Emits a load and registers it, so that its value appears in an intent's evidence.
+void Emitter::load(const Expression& expression, Instruction from) {
   push(from);
   std::vector<Read>& reads = context_.routine->reads;
-  if (std::ranges::find(reads, written(of), &Read::name) == reads.end()) reads.push_back({std::string(written(of)), from});
+  if (std::ranges::find(reads, written(expression), &Read::name) == reads.end())
+    reads.push_back({std::string(written(expression)), from});
 }
 
 // Bounds the memory and the time of a compilation, because "*" and rank() multiply an expression by the number of roles.
@@ -42,39 +43,41 @@ void Emitter::count_term() {
                    {}}});
 }
 
-ValueType Emitter::emit(const Expression& of) {
+ValueType Emitter::emit(const Expression& expression) {
   count_term();
-  switch (of.kind) {
+  switch (expression.kind) {
     case Expression::Kind::number:
-      return push({Code::constant, 0, 0, of.number}), ValueType::number;
+      return push({Code::constant, 0, 0, expression.number}), ValueType::number;
     case Expression::Kind::parameter:
-      return push({Code::constant, 0, 0, names_.parameter(of)}), ValueType::number;
+      return push({Code::constant, 0, 0, names_.parameter(expression)}), ValueType::number;
     case Expression::Kind::text:
-      throw ExpressionError(of.at, "a string is allowed only in advice(\"name\", default)");
+      throw ExpressionError(expression.at, "a string is allowed only in advice(\"name\", default)");
     case Expression::Kind::unary: {
-      const bool negates = of.op == Operator::negate;
+      const bool negates = expression.op == Operator::negate;
       const ValueType type = negates ? ValueType::number : ValueType::condition;
-      emit_as(of.operands[0], type, negates ? "-" : "not");
+      emit_as(expression.operands[0], type, negates ? "-" : "not");
       return push({negates ? Code::negate : Code::not_}), type;
     }
     case Expression::Kind::binary:
-      return emit_binary(of);
+      return emit_binary(expression);
     case Expression::Kind::reference:
-      return emit_reference(of);
+      return emit_reference(expression);
   }
   __builtin_unreachable();
 }
 
-void Emitter::emit_as(const Expression& of, ValueType wanted, std::string_view who) { require_type(of, emit(of), wanted, who); }
-
-void Emitter::require_type(const Expression& of, ValueType found, ValueType wanted, std::string_view who) const {
-  if (found == wanted) return;
-  const bool of_numbers = wanted == ValueType::number;
-  throw ExpressionError(of.at, quoted(who) + (of_numbers ? " takes numbers, but " : " takes conditions, but ") +
-                                   quoted(written(of)) + (of_numbers ? " is a condition" : " is a number"));
+void Emitter::emit_as(const Expression& expression, ValueType wanted, std::string_view operation) {
+  require_type(expression, emit(expression), wanted, operation);
 }
 
-ValueType Emitter::emit_binary(const Expression& of) {
+void Emitter::require_type(const Expression& expression, ValueType found, ValueType wanted, std::string_view operation) const {
+  if (found == wanted) return;
+  const bool of_numbers = wanted == ValueType::number;
+  throw ExpressionError(expression.at, quoted(operation) + (of_numbers ? " takes numbers, but " : " takes conditions, but ") +
+                                           quoted(written(expression)) + (of_numbers ? " is a condition" : " is a number"));
+}
+
+ValueType Emitter::emit_binary(const Expression& expression) {
   struct Row {
     Operator op;
     std::string_view written;
@@ -95,7 +98,7 @@ ValueType Emitter::emit_binary(const Expression& of) {
       {Operator::and_, "and", ValueType::condition, ValueType::condition, Code::and_},
       {Operator::or_, "or", ValueType::condition, ValueType::condition, Code::or_},
   };
-  const std::vector<const Expression*> chain = chain_of(of);
+  const std::vector<const Expression*> chain = chain_of(expression);
   ValueType type = emit(chain.front()->operands[0]);
   for (const Expression* link : chain) {
     const Row& row = *std::ranges::find(rows, link->op, &Row::op);
@@ -107,21 +110,22 @@ ValueType Emitter::emit_binary(const Expression& of) {
   return type;
 }
 
-ValueType Emitter::emit_reference(const Expression& of) {
-  if (of.called && of.names.size() == 1 && is_function(of.names[0].text)) return emit_function(of);
-  const std::uint32_t back = names_.bars_back(of);
-  if (of.called && of.names.back().text == session_vwap_name) {
-    if (!of.operands.empty()) throw ExpressionError(of.operands[0].at, "'session_vwap' takes no arguments");
-  } else if (of.called) {
-    const Meant meant = names_.meant_by_call(of, context_.role);
-    load(of, {Code::slot, back, slot_of(meant, stream_of(meant), back, of)});
+ValueType Emitter::emit_reference(const Expression& expression) {
+  if (expression.called && expression.names.size() == 1 && is_function(expression.names[0].text))
+    return emit_function(expression);
+  const std::uint32_t back = names_.bars_back(expression);
+  if (expression.called && expression.names.back().text == session_vwap_name) {
+    if (!expression.operands.empty()) throw ExpressionError(expression.operands[0].at, "'session_vwap' takes no arguments");
+  } else if (expression.called) {
+    const Meant meant = names_.meant_by_call(expression, context_.role);
+    load(expression, {Code::slot, back, slot_of(meant, stream_of(meant), back, expression)});
     return ValueType::number;
   }
-  const auto other = of.names.size() > 1 ? names_.role_named(of.names[0]) : std::nullopt;
-  return emit_word(of, other ? 1 : 0, other.value_or(context_.role), back);
+  const auto other = expression.names.size() > 1 ? names_.role_named(expression.names[0]) : std::nullopt;
+  return emit_word(expression, other ? 1 : 0, other.value_or(context_.role), back);
 }
 
-ValueType Emitter::emit_function(const Expression& of) {
+ValueType Emitter::emit_function(const Expression& expression) {
   struct Function {
     std::string_view name;
     std::size_t arguments;
@@ -132,45 +136,48 @@ ValueType Emitter::emit_function(const Expression& of) {
       {"min", 2, Code::smaller},  {"max", 2, Code::greater_of}, {"crosses_above", 2, Code::crosses_above},
       {"if", 3, Code::choose},    {"rank", 1, Code::slot},      {"crosses_below", 2, Code::crosses_below},
   };
-  const std::string& name = of.names[0].text;
-  if (of.timeframe) throw ExpressionError(of.timeframe->at, "only a series or an indicator can have a timeframe");
-  if (of.output) throw ExpressionError(of.output->at, quoted(name) + " has no outputs");
-  if (!of.bars_back.empty() && name != "rank")
-    throw ExpressionError(of.bars_back[0].at, "only a series or an indicator can have a lookback, as in close[1]");
-  if (name == "advice") return emit_advice(of);
+  const std::string& name = expression.names[0].text;
+  if (expression.timeframe) throw ExpressionError(expression.timeframe->at, "only a series or an indicator can have a timeframe");
+  if (expression.output) throw ExpressionError(expression.output->at, quoted(name) + " has no outputs");
+  if (!expression.bars_back.empty() && name != "rank")
+    throw ExpressionError(expression.bars_back[0].at, "only a series or an indicator can have a lookback, as in close[1]");
+  if (name == "advice") return emit_advice(expression);
   const Function& function = *std::ranges::find(functions, name, &Function::name);
-  if (of.operands.size() != function.arguments)
-    throw ExpressionError(of.at, quoted(name) + " takes " + std::to_string(function.arguments) +
-                                     (function.arguments == 1 ? " argument, not " : " arguments, not ") +
-                                     std::to_string(of.operands.size()));
-  if (name == "rank") return emit_rank(of);
-  if (name == "if") return emit_choice(of);
-  for (const Expression& operand : of.operands) emit_as(operand, ValueType::number, name);
+  if (expression.operands.size() != function.arguments)
+    throw ExpressionError(expression.at, quoted(name) + " takes " + std::to_string(function.arguments) +
+                                             (function.arguments == 1 ? " argument, not " : " arguments, not ") +
+                                             std::to_string(expression.operands.size()));
+  if (name == "rank") return emit_rank(expression);
+  if (name == "if") return emit_choice(expression);
+  for (const Expression& operand : expression.operands) emit_as(operand, ValueType::number, name);
   if (!name.starts_with("crosses_")) return push({function.code}), ValueType::number;
   if (context_.in_series)
-    throw ExpressionError(of.at, quoted(name) + " cannot be used in an indicator or a rank. Write a > b and a[1] <= b[1]");
+    throw ExpressionError(expression.at,
+                          quoted(name) + " cannot be used in an indicator or a rank. Write a > b and a[1] <= b[1]");
   const std::uint32_t crossing = layout_.crossing();
   push({function.code, 0, crossing});
-  context_.routine->crossings.push_back({std::string(written(of.operands[0])), std::string(written(of.operands[1])), crossing});
+  context_.routine->crossings.push_back(
+      {std::string(written(expression.operands[0])), std::string(written(expression.operands[1])), crossing});
   return ValueType::condition;
 }
 
 // Both branches have the type of the first one.
-ValueType Emitter::emit_choice(const Expression& of) {
-  emit_whole(of.operands[0], ValueType::condition);
+ValueType Emitter::emit_choice(const Expression& expression) {
+  emit_whole(expression.operands[0], ValueType::condition);
   const bool outer = std::exchange(context_.in_branch, true);
-  const ValueType type = emit(of.operands[1]);
-  emit_whole(of.operands[2], type);
+  const ValueType type = emit(expression.operands[1]);
+  emit_whole(expression.operands[2], type);
   context_.in_branch = outer;
   push({Code::choose});
   program_.stepwise = true;
   return type;
 }
 
-ValueType Emitter::emit_advice(const Expression& of) {
-  const bool right = of.operands.size() == 2 && of.operands[0].kind == Expression::Kind::text && !of.operands[0].name.empty();
-  if (!right) throw ExpressionError(of.at, "advice takes a name and a default value", "advice(\"name\", 0)");
-  load(of, {Code::advice, 0, layout_.advice(of.operands[0].name, names_.constant(of.operands[1]))});
+ValueType Emitter::emit_advice(const Expression& expression) {
+  const bool is_valid = expression.operands.size() == 2 && expression.operands[0].kind == Expression::Kind::text &&
+                        !expression.operands[0].name.empty();
+  if (!is_valid) throw ExpressionError(expression.at, "advice takes a name and a default value", "advice(\"name\", 0)");
+  load(expression, {Code::advice, 0, layout_.advice(expression.operands[0].name, names_.constant(expression.operands[1]))});
   return ValueType::number;
 }
 

@@ -12,7 +12,7 @@ namespace tally::strategy {
 
 enum class ValueType : std::uint8_t { number, condition };
 
-// The entries under `indicators` that were read so far.
+// The definitions in the strategy file's `indicators` section that have been parsed so far.
 struct NamedSeries {
   struct Definition {
     std::string text;
@@ -22,15 +22,15 @@ struct NamedSeries {
   std::set<std::string> invalid;
 };
 
-// An expression uses an indicator whose own mistake was already reported.
+// Thrown if an expression uses an invalid indicator whose error was already reported.
 struct ReportedAlready {};
 
 class Emitter {
  public:
   Emitter(Program& program, const NamedSeries& named);
 
-  // Both throw ExpressionError and ReportedAlready. `roles` receives the roles whose bars the routine reads. `why_no_position` is
-  // empty if position variables are allowed.
+  // compile() and check() throw ExpressionError and ReportedAlready. `roles` receives the roles (product placeholders) whose bars
+  // the routine reads. `why_no_position` is the error text for position variables, or empty if they are allowed.
   Routine compile(const std::string& text, ValueType wanted, std::uint32_t role, std::set<std::uint32_t>& roles,
                   std::string_view why_no_position = {});
   void check(const std::string& name, const NamedSeries::Definition& definition);
@@ -38,15 +38,15 @@ class Emitter {
   void finish() { layout_.finish(); }
 
  private:
-  // What the expression that is being emitted belongs to.
+  // The target and scope of the expression being compiled.
   struct Context {
     Routine* routine = nullptr;
     std::set<std::uint32_t>* roles = nullptr;
-    std::uint32_t role = 0;  // of the names that have none
+    std::uint32_t role = 0;  // default role for unqualified names
     std::string_view why_no_position;
     bool in_series = false;
     bool in_branch = false;
-    std::size_t depth = 0;  // of series within series
+    std::size_t depth = 0;  // nesting depth of derived series
   };
   struct Series {
     std::uint32_t stream = 0;
@@ -58,8 +58,8 @@ class Emitter {
   std::string_view written(const Expression& of) const { return names_.written(of); }
   void emit_whole(const Expression& of, ValueType wanted);
   ValueType emit(const Expression& of);
-  void emit_as(const Expression& of, ValueType wanted, std::string_view who);
-  void require_type(const Expression& of, ValueType found, ValueType wanted, std::string_view who) const;
+  void emit_as(const Expression& of, ValueType wanted, std::string_view operation);
+  void require_type(const Expression& of, ValueType found, ValueType wanted, std::string_view operation) const;
   void count_term();
   ValueType emit_binary(const Expression& of);
   ValueType emit_reference(const Expression& of);
@@ -67,7 +67,7 @@ class Emitter {
   ValueType emit_choice(const Expression& of);
   ValueType emit_advice(const Expression& of);
 
-  // series.cpp
+  // Defined in series.cpp.
   ValueType emit_word(const Expression& of, std::size_t next, std::uint32_t role, std::uint32_t back);
   ValueType emit_variable(const Expression& of, const Word& word, std::uint32_t role, std::uint32_t back);
   ValueType emit_rank(const Expression& of);

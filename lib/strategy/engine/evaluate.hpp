@@ -1,4 +1,5 @@
-// The code of a rule at one moment, wherever the numbers of that moment are kept.
+// Stack machine that evaluates a compiled rule for one time step. Callbacks supply the inputs, so it is independent of their
+// storage.
 #pragma once
 
 #include <array>
@@ -9,9 +10,9 @@
 
 namespace tally::strategy {
 
-// A value that is not finite, as everything before the first value of an indicator, is not known; nor is what is made of it.
+// The result of a rule. A non-finite value, such as an indicator during warm-up, is unknown. So is any value computed from it.
 struct Evaluated {
-  double value = 0;  // of conditions 1 or 0
+  double value = 0;  // 1 or 0 for a condition
   bool known = false;
 };
 
@@ -20,21 +21,21 @@ inline constexpr double unknown = std::numeric_limits<double>::quiet_NaN();
 inline double logarithm_of(double value) { return value > 0 ? std::log(value) : unknown; }
 inline double square_root_of(double value) { return value >= 0 ? std::sqrt(value) : unknown; }
 
-// `read(instruction)` gives the number of a slot or an advice; `cross(instruction, a, b, known)` whether a crosses b, and makes
-// `known` false where one of its numbers is not.
+// `read(instruction)` returns the value of a series slot, model prediction or position variable. `cross(instruction, a, b,
+// known)` returns whether a crosses b, and clears `known` if one of its inputs is unknown.
 //
-// Numbers meet conditions in comparisons only, so that is where a number must be known; and where one divides, for a division by
-// what is not finite would hide it.
+// Unknown values propagate through arithmetic, so they are checked only where they could get lost: in comparisons, which turn
+// numbers into conditions, and in divisors, because dividing by infinity gives a finite result.
 template <class Read, class Cross>
 Evaluated evaluate(const Routine& routine, const Read& read, const Cross& cross) {
   std::array<double, stack_max> stack;
-  std::size_t top = 0;  // of values on the stack
+  std::size_t top = 0;  // number of values on the stack
   bool known = true;
-  const auto both = [&](auto operation) {
+  const auto apply_binary = [&](auto operation) {
     --top;
     stack[top - 1] = operation(stack[top - 1], stack[top]);
   };
-  const auto compared = [&](auto operation) {
+  const auto apply_comparison = [&](auto operation) {
     --top;
     known = known && std::isfinite(stack[top - 1]) && std::isfinite(stack[top]);
     stack[top - 1] = operation(stack[top - 1], stack[top]) ? 1.0 : 0.0;
@@ -50,20 +51,20 @@ Evaluated evaluate(const Routine& routine, const Read& read, const Cross& cross)
         stack[top++] = read(instruction);
         break;
       case Code::add:
-        both([](double a, double b) { return a + b; });
+        apply_binary([](double a, double b) { return a + b; });
         break;
       case Code::subtract:
-        both([](double a, double b) { return a - b; });
+        apply_binary([](double a, double b) { return a - b; });
         break;
       case Code::multiply:
-        both([](double a, double b) { return a * b; });
+        apply_binary([](double a, double b) { return a * b; });
         break;
       case Code::divide:
         known = known && std::isfinite(stack[top - 1]) && stack[top - 1] != 0;
-        both([](double a, double b) { return a / b; });
+        apply_binary([](double a, double b) { return a / b; });
         break;
       case Code::divide_in_branch:
-        both([](double a, double b) { return std::isfinite(b) && b != 0 ? a / b : unknown; });
+        apply_binary([](double a, double b) { return std::isfinite(b) && b != 0 ? a / b : unknown; });
         break;
       case Code::choose:
         top -= 2;
@@ -76,10 +77,10 @@ Evaluated evaluate(const Routine& routine, const Read& read, const Cross& cross)
         stack[top - 1] = square_root_of(stack[top - 1]);
         break;
       case Code::smaller:
-        both([](double a, double b) { return std::isnan(a) || a < b ? a : b; });
+        apply_binary([](double a, double b) { return std::isnan(a) || a < b ? a : b; });
         break;
       case Code::greater_of:
-        both([](double a, double b) { return std::isnan(a) || a > b ? a : b; });
+        apply_binary([](double a, double b) { return std::isnan(a) || a > b ? a : b; });
         break;
       case Code::negate:
         stack[top - 1] = -stack[top - 1];
@@ -88,28 +89,28 @@ Evaluated evaluate(const Routine& routine, const Read& read, const Cross& cross)
         stack[top - 1] = std::fabs(stack[top - 1]);
         break;
       case Code::less:
-        compared([](double a, double b) { return a < b; });
+        apply_comparison([](double a, double b) { return a < b; });
         break;
       case Code::less_or_equal:
-        compared([](double a, double b) { return a <= b; });
+        apply_comparison([](double a, double b) { return a <= b; });
         break;
       case Code::greater:
-        compared([](double a, double b) { return a > b; });
+        apply_comparison([](double a, double b) { return a > b; });
         break;
       case Code::greater_or_equal:
-        compared([](double a, double b) { return a >= b; });
+        apply_comparison([](double a, double b) { return a >= b; });
         break;
       case Code::equal:
-        compared([](double a, double b) { return a == b; });
+        apply_comparison([](double a, double b) { return a == b; });
         break;
       case Code::unequal:
-        compared([](double a, double b) { return a != b; });
+        apply_comparison([](double a, double b) { return a != b; });
         break;
       case Code::and_:
-        both([](double a, double b) { return a * b; });
+        apply_binary([](double a, double b) { return a * b; });
         break;
       case Code::or_:
-        both([](double a, double b) { return a > b ? a : b; });
+        apply_binary([](double a, double b) { return a > b ? a : b; });
         break;
       case Code::not_:
         stack[top - 1] = 1 - stack[top - 1];

@@ -35,7 +35,8 @@ struct ProgramSignal {
   std::vector<StrategyReading> evidence{};
 };
 
-// The reason, with the traceback if there is one. An evaluator that returned one is destroyed without another call.
+// An error message, with the traceback if there is one, or nullopt on success. An evaluator that fails is destroyed without
+// another call.
 using EvaluatorFailure = std::optional<std::string>;
 
 class Evaluator {

@@ -22,7 +22,7 @@ bool is_time_of_day(const Derived& derived) {
           derived.clock == ClockField::minutes_to_close);
 }
 
-// The result of one operator, if the known operands determine it. A crossing counts from the time at which it becomes possible.
+// The result of one operator if the known operands determine it, otherwise NaN. A crossing is treated as a plain comparison.
 double partial_result(Code code, std::span<const double> operands) {
   if (code == Code::and_ && std::ranges::count(operands, 0.0) > 0) return 0;
   if (code == Code::or_ && std::ranges::count(operands, 1.0) > 0) return 1;
@@ -128,27 +128,27 @@ double LateExit::minute_of(std::int64_t at, std::int64_t day) const {
   return static_cast<double>(local_time_of(zone_, at) - day * ns_per_day) / ns_per_clock_minute;
 }
 
-// The first bar of a session shows at which times its later bars close, so that warning precedes the first night.
-std::optional<Warning> LateExit::look(std::int64_t at) {
+// The first bar of a session determines when its later bars close, so the warning can be raised before the first overnight gap.
+std::optional<Warning> LateExit::check_step(std::int64_t at) {
   const std::int64_t day = zone_.day_number(at - 1), anchor_ns = program_->anchor_ns;
-  constexpr std::int64_t night_ns = 3'600 * ns_per_s;  // or a daily break
+  constexpr std::int64_t night_ns = 3'600 * ns_per_s;  // shortest gap that counts as a night or a daily break
   if (before_last_ != INT64_MIN && last_ - before_last_ <= anchor_ns && at - last_ >= anchor_ns + night_ns) {
     const std::int64_t ended = zone_.day_number(last_ - 1);
     if (auto warning = check({calendar_.hours_of(ended), minute_of(before_last_, ended), minute_of(last_, ended), true}))
       return warning;
   }
-  if (at <= next_look_) return std::nullopt;
+  if (at <= next_check_) return std::nullopt;
   const TradingCalendar::Hours hours = calendar_.hours_of(day);
   const double minute = minute_of(at, day), bar = static_cast<double>(anchor_ns) / ns_per_clock_minute;
   const bool is_early = minute <= hours.open;
   const std::int64_t until_open = day * ns_per_day + hours.open * (60 * ns_per_s) - local_time_of(zone_, at);
-  next_look_ = is_early ? at + until_open : zone_.start_of(day + 1);
+  next_check_ = is_early ? at + until_open : zone_.start_of(day + 1);
   if (is_early || minute >= hours.close || hours.close == 24 * 60) return std::nullopt;
   return check({hours, minute + bar * (std::ceil((hours.close - minute) / bar - 1e-9) - 1), static_cast<double>(hours.close)});
 }
 
-// A rule that turns true exactly at the end may be meant for the closing price, or for a market that stays open. It counts only
-// if it then exits whatever the prices are, and the market does close.
+// A rule that turns true exactly at the session's end may be meant for the closing price, or for a market that stays open. It
+// causes a warning only if it exits regardless of prices and the market really closes.
 std::optional<Warning> LateExit::check(const SessionEnd& session) {
   constexpr std::size_t checked_max = 64;
   if (std::ranges::find(checked_, session) != checked_.end()) return std::nullopt;

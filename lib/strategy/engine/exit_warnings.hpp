@@ -1,5 +1,5 @@
 // Warnings about rules that cannot act as their author expects. They change no signal, and are not part of a checkpoint.
-// A version gets each of them once.
+// Each warning is raised at most once per strategy version.
 #pragma once
 
 #include <utility>
@@ -11,25 +11,25 @@ namespace tally::strategy {
 
 struct Warning {
   tally::Code code;
-  std::string text;  // it continues "strategy NAME ..."
+  std::string text;  // completes the sentence "strategy NAME ..."
 };
 
 Warning withheld_reversal_warning(const std::string& role, std::int64_t at);
 
-// Detects an `exit` rule that loses against the entry rule of the open position.
+// Detects an `exit` rule that is overridden because the entry rule of the open position is still true.
 //
-// If the rule reads the position, it is a stop or a time limit, and one bar suffices. Any other rule must turn true during the
-// position and lose twice in a row. That spares a rule that only stands for "otherwise", and a crossing that meets the entry
-// rule.
+// An exit rule that reads position variables is a stop or a time limit, so one overridden bar triggers the warning. Any other
+// exit rule must turn true while the position is open and be overridden on two consecutive bars. This avoids false warnings for a
+// catch-all exit rule, and for a crossing that coincides with the entry rule.
 class OverruledExit {
  public:
-  // Call it after the decision of each bar. Returns whether to warn.
+  // Call it after each bar's decision. `holding` is the bit mask of the rules that are true. Returns whether to warn.
   bool take(const RoleProgram& rules, int holding, int direction) {
     if (direction != 0 && (holding & exit_holds) != 0) return take_true_exit(rules, holding, direction);
     state_ = direction == 0 ? State::idle : State::armed;
     return false;
   }
-  // Whether bars with a true exit rule change nothing, if the program does not read positions.
+  // While idle, bars with a true exit rule can be skipped, provided that the program reads no position variables.
   bool is_idle() const { return state_ == State::idle; }
   void reset() { state_ = State::idle; }
 
@@ -46,13 +46,13 @@ Warning overruled_exit_warning(const std::string& role, int direction, std::int6
 // The session ends at the calendar's close, and before a night without bars.
 class LateExit {
  public:
-  // Nothing if the bars are daily or longer, or if no such rule reads the time of day.
+  // Returns nullopt if the bars are daily or longer, or if no such rule reads the time of day.
   static std::optional<LateExit> of(const ProgramPtr& program);
 
   // Call it for each time step.
   std::optional<Warning> take(std::int64_t at) {
-    const bool is_routine = at <= next_look_ && at <= last_ + program_->anchor_ns;
-    auto warning = is_routine ? std::nullopt : look(at);
+    const bool is_routine = at <= next_check_ && at <= last_ + program_->anchor_ns;
+    auto warning = is_routine ? std::nullopt : check_step(at);
     before_last_ = std::exchange(last_, at);
     return warning;
   }
@@ -67,7 +67,7 @@ class LateExit {
 
   explicit LateExit(ProgramPtr program);
 
-  std::optional<Warning> look(std::int64_t at);
+  std::optional<Warning> check_step(std::int64_t at);
   std::optional<Warning> check(const SessionEnd& session);
   double minute_of(std::int64_t at, std::int64_t day) const;
   std::vector<int> exits_at(const TradingCalendar::Hours& hours, double minute) const;
@@ -75,10 +75,10 @@ class LateExit {
   ProgramPtr program_;
   Zone zone_;
   TradingCalendar calendar_;
-  std::vector<std::uint32_t> roles_;    // whose exits read the time of day
-  std::vector<std::uint32_t> derived_;  // the series that depend on it
-  std::vector<SessionEnd> checked_;     // the last few
-  std::int64_t last_ = INT64_MIN, before_last_ = INT64_MIN, next_look_ = INT64_MIN;
+  std::vector<std::uint32_t> roles_;    // roles whose exit rules read the time of day
+  std::vector<std::uint32_t> derived_;  // series that depend on the time of day
+  std::vector<SessionEnd> checked_;     // recently checked sessions, to avoid repeating the work
+  std::int64_t last_ = INT64_MIN, before_last_ = INT64_MIN, next_check_ = INT64_MIN;
 };
 
 }  // namespace tally::strategy

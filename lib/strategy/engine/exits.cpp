@@ -1,12 +1,12 @@
-// The part of Strategy that follows positions: exits, position variables, and their recovery from the journal.
+// The part of Strategy that tracks positions: exits, position variables, and their recovery from the journal.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
 
 namespace tally {
 
-// A position that the previous version did not follow is recovered from the warm-up, like one of the journal. Exit levels are
-// evaluated again by the new version, and the old ones apply until that is possible.
+// Carries positions over to a new strategy version. A position that the previous version did not track is rebuilt during warm-up,
+// in the same way as a journaled position. The new version recomputes the exit levels, and the old levels apply until it can.
 void Strategy::carry_positions(const strategy::Program& next, const std::vector<Role>& roles, Time after) {
   std::vector<strategy::Position> positions(next.tracks_positions ? roles.size() : 0);
   for (std::size_t i = 0; i < positions.size(); ++i) {
@@ -34,7 +34,7 @@ void Strategy::judge_with_position(const strategy::RoleProgram& rules) {
   strategy::Position& position = positions_[rules.role];
   const bool evaluated = has_bars_for(rules) || bridges_missing_bars(rules);
   const std::optional<int> holding = evaluated ? holding_of(rules) : std::nullopt;
-  const bool is_new_bar = position.seen_at <= moment_;  // and not the warm-up of a new version
+  const bool is_new_bar = position.seen_at <= moment_;  // false during the warm-up of a new version
   if (is_new_bar)
     while (const auto recorded = position.take_recorded(moment_)) position.change(*recorded);
   if (position.direction != 0 && !position.has_levels && moment_ >= position.changed_at)
@@ -51,15 +51,15 @@ void Strategy::decide(const strategy::RoleProgram& rules, std::optional<int> hol
   const auto exit = position && moment_ > role.said_at && moment_ > quiet_until_ ? position->exit() : std::nullopt;
   if (exit) return say(rules, {0, strategy::exit_names[static_cast<std::size_t>(*exit)], nullptr}, column);
   if (!holding) return;
-  if (const auto wish = wish_of(rules, *holding)) {
-    if (!position || wish->direction == 0 || wish->direction != position->blocked) say(rules, *wish, column);
+  if (const auto decision = wish_of(rules, *holding)) {
+    if (!position || decision->direction == 0 || decision->direction != position->blocked) say(rules, *decision, column);
   } else if (damping_ && !column && moment_ > quiet_until_ &&
              damping_->astray(program_->definition.roles[rules.role], role.direction, moment_)) {
     say(rules, {0, "flat", &rules.flat_when});
   }
 }
 
-// Nothing if one of them is unknown or out of range.
+// Returns nullopt if any level is unknown or out of range.
 std::optional<strategy::ExitLevels> Strategy::exit_levels(const strategy::RoleProgram& rules, Place column) {
   strategy::ExitLevels levels{};
   for (std::size_t i = 0; i < levels.size(); ++i) {
@@ -72,7 +72,7 @@ std::optional<strategy::ExitLevels> Strategy::exit_levels(const strategy::RolePr
   return levels;
 }
 
-// Columns cannot recover a position.
+// Batched (columnar) evaluation cannot rebuild a position, so it requires all positions to be up to date.
 bool Strategy::positions_are_current() const {
   if (!positions_.empty() && moment_ < recorded_until_) return false;
   return std::ranges::all_of(positions_, [&](const strategy::Position& position) {
@@ -80,8 +80,8 @@ bool Strategy::positions_are_current() const {
   });
 }
 
-// The first of the columns' moments from `from` on at which the role may change its direction. Its position has then seen the
-// closes up to that moment.
+// Returns the first time step of the batch, at or after `from`, at which the role may change direction. Advances the role's
+// position through the closes up to that step.
 std::size_t Strategy::next_decision(std::uint32_t role, const std::int64_t* closes, std::size_t from, std::size_t moments) {
   if (positions_.empty()) return columns_->next_wish(role, from, roles_[role].direction);
   strategy::Position& position = positions_[role];
@@ -89,14 +89,14 @@ std::size_t Strategy::next_decision(std::uint32_t role, const std::int64_t* clos
     position.unblock_unless(columns_->holding(role, from));
     if (position.blocked == 0) break;
   }
-  const std::size_t wish = from < moments ? columns_->next_wish(role, from, roles_[role].direction) : moments;
-  const std::size_t until = std::min(wish + 1, moments);
-  if (position.direction != 0) return std::min(wish, from + position.see_until_exit({closes + from, closes + until}));
+  const std::size_t decision = from < moments ? columns_->next_wish(role, from, roles_[role].direction) : moments;
+  const std::size_t until = std::min(decision + 1, moments);
+  if (position.direction != 0) return std::min(decision, from + position.see_until_exit({closes + from, closes + until}));
   position.see(closes[until - 1]);
-  return wish;
+  return decision;
 }
 
-// A replay may pass bars from before the role's position.
+// Warns if an entry rule overrides the exit rule. Replayed bars from before the position was opened are ignored.
 void Strategy::watch_exit(const strategy::RoleProgram& rules, int holding, std::int64_t at) {
   Role& role = roles_[rules.role];
   if (at < role.said_at || at <= quiet_until_ || (at == role.said_at && (holding & strategy::exit_holds) != 0))
@@ -106,7 +106,8 @@ void Strategy::watch_exit(const strategy::RoleProgram& rules, int holding, std::
   warn(strategy::overruled_exit_warning(program_->definition.roles[rules.role], role.direction, at));
 }
 
-// The same for moments of the columns in which the role keeps its direction. It visits only those that can change the result.
+// Batch form of watch_exit(), for time steps in which the role keeps its direction. It visits only steps that can change the
+// result.
 void Strategy::watch_exits(std::uint32_t role, std::span<const std::int64_t> closed_at, std::size_t from, std::size_t until) {
   using strategy::Bits;
   if (from >= until) return;

@@ -65,7 +65,7 @@ class NeedCollector {
     add(rule, {role, values, values});
   }
 
-  // `reader` is the number of values that the routine must give, in the timeframe of that stream.
+  // `reader` specifies how many values the routine must produce, in the timeframe of `reader.stream`.
   void add(const Routine& routine, const HistoryNeed& reader) {
     for (const Instruction& from : routine.code) {
       if (from.code != Code::slot) continue;

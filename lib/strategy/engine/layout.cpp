@@ -9,7 +9,7 @@ namespace {
 
 constexpr double history_max = 131'072;
 
-// The values that an indicator needs. One with exponential smoothing has forgotten its start after ten periods.
+// The number of input values that an indicator needs. Exponential smoothing is taken to converge after ten periods.
 double values_needed_by(const indicators::Spec& spec) {
   const std::string_view kind = spec.kind().name;
   const double periods = std::accumulate(spec.parameters().begin(), spec.parameters().end(), 1.0);
@@ -69,7 +69,7 @@ void Layout::keep_history(Derived& derived) {
   }
 }
 
-// Notes the expressions and roles that depend on a rank or on a calendar condition.
+// Marks the expressions and roles that depend on a rank or on a calendar condition.
 void Layout::find_rotations() {
   std::vector<const Derived*> derived_of(program_.streams.size());
   const auto for_each_derived = [&](const Routine& routine, const auto& visit) {

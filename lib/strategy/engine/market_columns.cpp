@@ -8,7 +8,7 @@
 namespace tally::strategy {
 namespace {
 
-constexpr std::size_t stretch = 64;  // a loop of a fixed length takes several numbers an instruction
+constexpr std::size_t divide_block_size = 64;  // a fixed loop length lets the compiler vectorize
 
 Int128 units_of(const BarObserved& bar, Field field) {
   switch (field) {
@@ -26,13 +26,14 @@ Int128 units_of(const BarObserved& bar, Field field) {
   __builtin_unreachable();
 }
 
-// The doubles nearest to the decimals, as anchor_bar_of() has them where all are exact as integers: one division each.
+// Converts units of 1e-9 to the nearest doubles, with one division each. This matches anchor_bar_of() if all units are exact as
+// doubles.
 void divide(std::span<const std::int64_t> units, double* __restrict out) {
   std::size_t from = 0;
-  for (; from + stretch <= units.size(); from += stretch) {
-    const std::int64_t* const some = units.data() + from;
-    for (std::size_t i = 0; i < stretch; ++i) out[from + i] = static_cast<double>(some[i]);
-    for (std::size_t i = 0; i < stretch; ++i) out[from + i] /= 1e9;
+  for (; from + divide_block_size <= units.size(); from += divide_block_size) {
+    const std::int64_t* const block = units.data() + from;
+    for (std::size_t i = 0; i < divide_block_size; ++i) out[from + i] = static_cast<double>(block[i]);
+    for (std::size_t i = 0; i < divide_block_size; ++i) out[from + i] /= 1e9;
   }
   for (; from < units.size(); ++from) out[from] = static_cast<double>(units[from]) / 1e9;
 }

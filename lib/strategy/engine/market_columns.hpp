@@ -1,5 +1,5 @@
-// Bars of a stretch of time as columns, in whole units of 1e-9 and in the doubles that rules read. A column is made when it is
-// first asked for, and once for all strategies over the same market.
+// Columnar view of a batch of bars, both as integers in units of 1e-9 and as the doubles that rules read. Each column is built on
+// first use and shared by all strategies on the same market data.
 #pragma once
 
 #include <array>
@@ -17,32 +17,32 @@ namespace tally::strategy {
 
 class MarketColumns {
  public:
-  // Bars in the order of closing, each of the series beside it; their closes, where somebody has read them already. All of it is
-  // to stay where it is until the next call.
+  // `bars` are ordered by close time, and bars[i] belongs to series[i]. Pass `closes` if they were already extracted. All
+  // arguments must stay valid until the next call.
   void read(std::span<const BarObserved> bars, std::span<const std::uint32_t> series, const Closes* closes = nullptr);
 
   const Closes& closes() const { return given_ ? *given_ : own_; }
-  // When the bars of a series closed; nothing where it has none.
+  // The close times of a series. Empty if it has no bars.
   std::span<const std::int64_t> closed_at(std::uint32_t series) const {
     const Closes::Series* const one = closes().of(series);
     return one ? std::span(one->closed_at) : std::span<const std::int64_t>();
   }
   bool together(std::span<const std::uint32_t> series) const { return closes().together(series); }
-  // Of a series that has bars, as many numbers as closed_at().
+  // Returns one value per element of closed_at(). The series must have bars.
   const double* column(std::uint32_t series, Field field);
-  // The same in units. Null where one is not small.
+  // Like column(), in units of 1e-9. Returns null if any value fails Closes::is_small().
   const std::int64_t* units(std::uint32_t series, Field field);
-  // Sums of the closes, as Closes has them, where units() are there.
+  // Prefix sums of the close prices. Valid only if units() is not null for the closes.
   const std::int64_t* close_sums(std::uint32_t series) const { return closes().of(series)->sums.data(); }
 
-  // Makes `bars` what a strategy reads one by one whose roles have these series.
+  // Fills `bars` with the input for bar-by-bar evaluation of a strategy whose roles are bound to these series.
   void list(std::span<const std::uint32_t> series_of_role, std::vector<AnchorBar>& bars) const;
 
  private:
   struct Column {
-    std::vector<std::int64_t> units;  // of the closes: in Closes
+    std::vector<std::int64_t> units;  // unused for the close, which Closes stores
     std::vector<double> numbers;
-    bool has_units = false, has_numbers = false;  // of these bars
+    bool has_units = false, has_numbers = false;  // whether built for the current batch
     bool small = false;
   };
 
@@ -56,7 +56,7 @@ class MarketColumns {
   std::span<const BarObserved> bars_;
   std::span<const std::uint32_t> series_of_bar_;
   Closes own_;
-  const Closes* given_ = nullptr;                                // else they are its own
+  const Closes* given_ = nullptr;                                // if null, own_ is used
   std::vector<std::array<Column, field_names.size()>> columns_;  // by series
 };
 

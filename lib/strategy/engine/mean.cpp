@@ -1,4 +1,4 @@
-// sma() over columns: sums first, then all divisions side by side.
+// Batch form of the simple moving average. It computes all window sums first, so that the divisions can be vectorized.
 #include "strategy/engine/mean.hpp"
 
 #include <algorithm>
@@ -6,21 +6,21 @@
 namespace tally::strategy {
 namespace {
 
-constexpr std::size_t at_once = 256;
+constexpr std::size_t mean_block_size = 256;
 
 }  // namespace
 
 void ExactMean::update(const indicators::BarColumns& bars, std::size_t count, const Outputs& out) {
-  std::array<std::int64_t, at_once> units;
-  for (std::size_t done = 0; done < count; done += at_once) {
-    const std::size_t n = std::min(at_once, count - done);
+  std::array<std::int64_t, mean_block_size> units;
+  for (std::size_t done = 0; done < count; done += mean_block_size) {
+    const std::size_t n = std::min(mean_block_size, count - done);
     for (std::size_t i = 0; i < n; ++i) units[i] = units_of(bars.close[done + i]);
     update({units.data(), n}, out[0] + done);
   }
 }
 
 void ExactMean::update(std::span<const std::int64_t> units, double* out) {
-  std::array<std::int64_t, at_once> sums;
+  std::array<std::int64_t, mean_block_size> sums;
   const std::size_t unready = std::min(std::max<std::size_t>(missing(), 1) - 1, units.size());
   if (units.size() > sums.size() || !add(units, sums.data())) {
     for (std::size_t i = 0; i < units.size(); ++i) {

@@ -1,8 +1,8 @@
 // The evaluation of rules in a time step that lacks some of their bars.
 //
-// Most rules skip such a step. A rotation cannot: its exits and entries belong together, and its day comes once a month. So a
-// rule is evaluated on the last bars if it reads a rank, or a calendar condition that is true. If it needs a product whose prices
-// have ended, it can only exit.
+// Most rules skip such a step. A rotation strategy cannot, because its exits and entries must happen together and it may
+// rebalance only once a month. A rule that reads a rank, or a calendar condition that is true, is therefore evaluated on the
+// latest available bars. If it needs a product that has stopped trading, it can only exit.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::int64_t level_one = 1'000'000'000;
 
-// Whether a price has moved from `from` by at least that ratio of its size. A ratio of 0 is an exit that is not set.
+// Whether `distance` is at least `ratio` (in units of 1e-9) times |from|. A ratio of 0 means that the exit is not set.
 bool moved_by(Int128 distance, std::int64_t from, std::int64_t ratio) {
   return ratio != 0 && distance * level_one >= Int128{from < 0 ? -from : from} * ratio;
 }
@@ -50,21 +50,21 @@ void Position::see(std::int64_t units) {
   ++bars_held;
 }
 
-// Most stretches trigger nothing, which their highest and lowest close show.
+// Works in blocks. A block's highest and lowest close usually prove that it triggers no exit, so it can be applied at once.
 std::size_t Position::see_until_exit(std::span<const std::int64_t> closes) {
-  constexpr std::size_t stretch = 32;
-  for (std::size_t from = 0; from < closes.size(); from += stretch) {
-    const auto some = closes.subspan(from, std::min(stretch, closes.size() - from));
-    std::int64_t least = some[0], most = some[0];
-    for (const std::int64_t units : some) least = std::min(least, units), most = std::max(most, units);
+  constexpr std::size_t block_length = 32;
+  for (std::size_t from = 0; from < closes.size(); from += block_length) {
+    const auto block = closes.subspan(from, std::min(block_length, closes.size() - from));
+    std::int64_t least = block[0], most = block[0];
+    for (const std::int64_t units : block) least = std::min(least, units), most = std::max(most, units);
     const std::int64_t high = std::max(highest, most), low = std::min(lowest, least);
-    const std::int64_t bars = bars_held + static_cast<std::int64_t>(some.size());
+    const std::int64_t bars = bars_held + static_cast<std::int64_t>(block.size());
     if (!exit_at(least, high, low, bars) && !exit_at(most, high, low, bars)) {
-      close = some.back(), highest = high, lowest = low, bars_held = bars;
+      close = block.back(), highest = high, lowest = low, bars_held = bars;
       continue;
     }
-    for (std::size_t i = 0; i < some.size(); ++i) {
-      see(some[i]);
+    for (std::size_t i = 0; i < block.size(); ++i) {
+      see(block[i]);
       if (exit()) return from + i;
     }
   }
@@ -94,7 +94,7 @@ std::optional<RecordedChange> Position::take_recorded(std::int64_t at) {
   return next;
 }
 
-// The warm-up of a new version passes the splits again that the position has already seen.
+// Ignores splits that were already applied, because the warm-up of a new strategy version replays them.
 void Position::split(const CorporateAction& action) {
   if (action.at.ns <= split_at) return;
   split_at = action.at.ns;

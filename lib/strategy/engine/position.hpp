@@ -1,4 +1,4 @@
-// A role's own position, as the strategy signalled it: its entry, its best and worst close, and the exits that watch it.
+// The position that a strategy has signalled for one role (product): its entry price, highest and lowest close, and exit levels.
 //
 // It is measured from the close that triggered the entry, never from an investor's fill. Prices and ratios are integers of 1e-9,
 // so a close exactly at a threshold triggers the exit.
@@ -15,10 +15,10 @@ namespace tally::strategy {
 
 // Indexed by Exit: three ratios in 1e-9, and a number of bars. 0 means that the exit is not set.
 using ExitLevels = std::array<std::int64_t, exit_names.size()>;
-// Nothing if the value is out of range for that exit.
+// Returns nullopt if the value is out of range for that exit.
 std::optional<std::int64_t> exit_level_of(Exit exit, double value);
 
-// To the nearest 1e-9, limited to what a Price can hold.
+// Converts a price to units of 1e-9, rounded to nearest and clamped to the range of Price.
 std::int64_t price_units_of(double price);
 
 // An intent of the journal that the replay of the bars has not reached yet.
@@ -30,7 +30,7 @@ struct RecordedChange {
 
 struct Position {
   std::int8_t direction = 0;
-  std::int8_t blocked = 0;  // the side that an exit closed, until its entry condition has been false
+  std::int8_t blocked = 0;  // after an exit, this direction cannot be re-entered until its entry condition has been false
   std::int64_t changed_at = INT64_MIN;
   std::int64_t seen_at = INT64_MIN;   // the close time of the role's last bar
   std::int64_t split_at = INT64_MIN;  // the last split that was applied
@@ -41,24 +41,25 @@ struct Position {
   std::vector<RecordedChange> recorded;  // oldest first, from `replayed` on
   std::size_t replayed = 0;
 
-  // Takes the next close.
+  // Updates the position with the next close.
   void see(std::int64_t units);
-  // Takes closes until one triggers an exit, and returns its index, or their number if none does.
+  // Applies closes until one triggers an exit. Returns its index, or closes.size() if none does.
   std::size_t see_until_exit(std::span<const std::int64_t> closes);
   // The exit that the last close triggers.
   std::optional<Exit> exit() const { return direction == 0 ? std::nullopt : exit_at(close, highest, lowest, bars_held); }
   // Enters, reverses or exits at the last close.
   void change(const RecordedChange& to);
-  // `holding` is the sum of the rules that hold at a bar.
+  // Allows re-entry once the blocked side's entry rule is false. `holding` is the bit mask of the rules that are true.
   void unblock_unless(int holding) {
     if ((holding & (blocked > 0 ? long_holds : short_holds)) == 0) blocked = 0;
   }
-  // Adds a change of the journal, unless it is already known.
+  // Queues a journaled change for replay. Returns false if it is already known.
   bool expect(const RecordedChange& change);
   // Removes and returns the next recorded change, if it is not later than `at`.
   std::optional<RecordedChange> take_recorded(std::int64_t at);
   void split(const CorporateAction& action);
-  // The journal's form. The caller fills in the role, the direction and its time.
+  // Convert to and from the journaled form. The caller of save() fills in the role, the direction and the time of the last
+  // change.
   void save(StrategyPosition& saved) const;
   void restore(const StrategyPosition& saved, Time through);
 

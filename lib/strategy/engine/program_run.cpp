@@ -115,7 +115,8 @@ std::vector<EvaluatedStep> ProgramRun::evaluate() {
   if (failure_) return evaluated;
   if (!evaluator_ && !start()) {
     if (failure_) return evaluated;
-    for (std::size_t i = digests_.size(); i < steps_.size(); ++i) evaluated.push_back({steps_[i].at, {}});  // its code is gone
+    // The version's code no longer exists, so its steps have no signals.
+    for (std::size_t i = digests_.size(); i < steps_.size(); ++i) evaluated.push_back({steps_[i].at, {}});
     steps_.resize(digests_.size());
   }
   while (waiting() > 0) {

@@ -1,4 +1,4 @@
-// The life of a strategy program: its last saved state, the time steps since then, and the evaluator that is running.
+// Supervisor of a strategy program. It holds the last saved state, the time steps since then, and the running evaluator.
 //
 // After a failure or a restore, a new evaluator starts from the saved state and replays the steps that were already evaluated.
 // Their signals are compared with the earlier ones and not returned again. A batch that fails returns no signal at all.
@@ -21,13 +21,13 @@ class ProgramRun {
 
   ProgramRun(ProgramPtr program, EvaluatorFactory factory);
 
-  // The parts of the open time step, and its end.
+  // add() collects the current time step, and end_step() queues it for evaluation.
   void add(std::uint32_t role, const indicators::Bar& bar) { open_.bars[role] = bar; }
   void add(const RoleAction& action) { open_.actions.push_back(action); }
   void end_step(std::int64_t at);
 
   std::size_t waiting() const { return steps_.size() - digests_.size(); }
-  // All time steps so far. Their number is unknown once the program has saved its state.
+  // The total number of time steps, or nullopt once the program has saved its state.
   std::optional<std::size_t> steps() const { return saved_.empty() ? std::optional(steps_.size()) : std::nullopt; }
   bool has_full_batch() const { return waiting() >= batch_; }
   // Evaluates the waiting steps, unless there is a failure. Starts the program if necessary.
@@ -37,7 +37,7 @@ class ProgramRun {
   const EvaluatorFailure& failure() const { return failure_; }
   bool is_running() const { return evaluator_ != nullptr; }
   std::string runtime() const { return evaluator_ ? evaluator_->runtime() : std::string(); }
-  // The first step whose replay gave other signals, once.
+  // Returns and clears the time of the first step whose replay produced different signals.
   std::optional<std::int64_t> take_difference() { return std::exchange(difference_, std::nullopt); }
 
   void write_state(indicators::StateWriter& out) const;
@@ -55,7 +55,7 @@ class ProgramRun {
   std::unique_ptr<Evaluator> evaluator_;
   std::string saved_;
   std::vector<TimeStep> steps_;         // since the saved state
-  std::vector<std::uint64_t> digests_;  // of the signals of those steps that were evaluated
+  std::vector<std::uint64_t> digests_;  // a hash of the signals of each evaluated step in steps_
   TimeStep open_;
   EvaluatorFailure failure_;
   std::optional<std::int64_t> difference_;

@@ -43,7 +43,7 @@ void Strategy::take_signals() {
   moment_ = newest;
 }
 
-// The journal has every intent of the steps before its last one. A crash may have cut that last step short.
+// The journal is complete for all steps before the last recorded step. A crash may have lost some intents of that last step.
 void Strategy::take_signals(const strategy::EvaluatedStep& step) {
   moment_ = step.at;
   if (step.at <= quiet_until_) return;
@@ -60,7 +60,8 @@ void Strategy::take_signals(const strategy::EvaluatedStep& step) {
     }
 }
 
-// The rate limit has already counted the later entries of the journal, so it may explain any entry that is missing there.
+// Flags a divergence if the replayed signal differs from the journal. With a rate limit, a missing entry is never flagged. The
+// limiter has already counted later entries, so it cannot show whether it suppressed this one.
 void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const strategy::ProgramSignal* signal) {
   strategy::Position& position = positions_[role];
   while (const auto earlier = position.take_recorded(at - 1)) position.change(*earlier);

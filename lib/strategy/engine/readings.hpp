@@ -1,4 +1,4 @@
-// What a rule read, in words: the evidence of an intent.
+// Formats the values that a rule read as text. They are attached to an intent as its evidence.
 #pragma once
 
 #include <string>
@@ -10,14 +10,14 @@
 
 namespace tally::strategy {
 
-// Makes `text` say that; mostly it does already, and then that is all.
+// Sets `text` to `word` + `more`. It skips the assignment in the common case that the text is unchanged.
 inline void make_say(std::string& text, std::string_view word, std::string_view more = {}) {
   const bool same = text.size() == word.size() + more.size() && text.starts_with(word) && text.ends_with(more);
   if (!same) text.assign(word).append(more);
 }
 
-// `read(instruction)` gives the number of a slot or an advice, `before(index)` both sides of a crossing a moment earlier. What
-// `readings` held is written over, in the same memory.
+// Overwrites `readings`, reusing its memory. `read(instruction)` returns the value of a series slot or model prediction.
+// `before(index)` returns both operands of a crossing at the previous time step.
 template <class Numbers, class Before>
 void write_readings(std::vector<StrategyReading>& readings, const Routine& routine, const Numbers& read, const Before& before) {
   readings.resize(routine.reads.size() + 2 * routine.crossings.size());

@@ -24,7 +24,7 @@ void Strategy::restore_positions(std::span<const StrategyPosition> saved, Time t
   for (std::size_t i = 0; i < roles_.size(); ++i) {
     const auto found = std::ranges::find(saved, program_->definition.roles[i], &StrategyPosition::role);
     const StrategyPosition position = found == saved.end() ? StrategyPosition{.changed_at = {roles_[i].said_at}} : *found;
-    if (damping_) {  // its rules do not follow the recorded intents
+    if (damping_) {  // with an entry filter, the rules' direction can differ from the recorded intents
       roles_[i].direction = position.direction.value;
       roles_[i].said_at = position.changed_at.ns;
     }

@@ -9,7 +9,7 @@
 namespace tally::strategy {
 namespace {
 
-constexpr std::size_t program_copies_max = 50;  // each is a process
+constexpr std::size_t program_copies_max = 50;  // each copy of a strategy program runs in its own process
 
 // `main.close` becomes `close`, which every copy reads from its own product.
 void remove_role_prefix(std::string& expression, const std::string& role) {
@@ -95,7 +95,8 @@ class EvaluatorOfCopies final : public Evaluator {
     std::vector<ProgramSignal> own_signals;
     if (auto failure = copy.evaluator->evaluate(own_steps, own_signals)) return failure;
     for (ProgramSignal& signal : own_signals) {
-      signal.step = signal.step < indexes.size() ? indexes[signal.step] : steps.size();  // the caller refuses the latter
+      // An invalid step stays out of range, so that the caller refuses it.
+      signal.step = signal.step < indexes.size() ? indexes[signal.step] : steps.size();
       signal.role = role;
       signals.push_back(std::move(signal));
     }

@@ -7,19 +7,20 @@
 
 namespace tally::strategy {
 
-// The role in the strategy file. For a role that is no copy, that is its own name.
+// Returns the role's name in the strategy file, without any :PRODUCT suffix.
 inline std::string original_role(const std::string& role) { return role.substr(0, role.find(':')); }
 inline bool is_copy(const std::string& role) { return role.find(':') != std::string::npos; }
 
-// The index in `roles` of the one that continues another version's `role`, which was bound to `product` there. A role is renamed
-// when its binding changes between one product and a list. A role of the same name counts whatever its product is.
+// Maps a role of another strategy version, where it was bound to `product`, to its index in `roles`. A role with the same name
+// always matches. Otherwise the product decides, because a role is renamed when its binding changes between one product and a
+// list.
 std::optional<std::uint32_t> continued_role(const std::vector<std::string>& roles, const std::vector<StrategyBinding>& bindings,
                                             const std::string& role, ProductId product);
 
 // Returns `program` itself if no binding names a copy. Throws std::invalid_argument if its role cannot be copied.
 ProgramPtr with_role_copies(ProgramPtr program, const std::vector<StrategyBinding>& bindings);
 
-// An evaluator that runs one of `factory` for each copy. Like the factory, it returns null if the code no longer exists.
+// Returns an evaluator that runs one evaluator from `factory` per copy, or null if the program's code no longer exists.
 std::unique_ptr<Evaluator> make_evaluator_of_copies(const Program& program, const EvaluatorFactory& factory);
 
 }  // namespace tally::strategy

@@ -29,7 +29,7 @@ void Emitter::check(const std::string& name, const NamedSeries::Definition& defi
   stream_of(names_.meant_by_call(read, 0));
 }
 
-// `next` is the first of the names that is not the role.
+// `next` is the index in `of.names` of the first name after any role prefix.
 ValueType Emitter::emit_word(const Expression& of, std::size_t next, std::uint32_t role, std::uint32_t back) {
   const Word& head = of.names[next];
   if (const auto field = field_of(head.text)) {
@@ -84,30 +84,30 @@ std::uint32_t Emitter::slot_of_named(const NamedSeries::Definition& named, const
                                                 " cannot take a timeframe here. Set it in the definition, under indicators");
   if (left > 1) throw ExpressionError(of.names[next + 2].at, "unexpected name after the indicator's output");
   const Names::Reading outer = names_.read(named.text);
-  std::optional<Meant> meant;
-  if (is_indicator_call(named.expression)) meant = names_.meant_by_call(named.expression, role);
-  const std::uint32_t stream = meant ? stream_of(*meant) : series_of(named.expression, role, program_.definition.anchor);
+  std::optional<Meant> resolved;
+  if (is_indicator_call(named.expression)) resolved = names_.meant_by_call(named.expression, role);
+  const std::uint32_t stream = resolved ? stream_of(*resolved) : series_of(named.expression, role, program_.definition.anchor);
   names_.return_to(outer);
-  if (!meant) return require_single_series(of, next), layout_.field(stream, Field::close, back);
-  if (left == 1) names_.choose_output(*meant, of.names[next + 1]);
-  return slot_of(*meant, stream, back, of);
+  if (!resolved) return require_single_series(of, next), layout_.field(stream, Field::close, back);
+  if (left == 1) names_.choose_output(*resolved, of.names[next + 1]);
+  return slot_of(*resolved, stream, back, of);
 }
 
-std::uint32_t Emitter::stream_of(const Meant& meant) {
-  if (meant.argument) return series_of(*meant.argument, meant.role, meant.timeframe);
-  context_.roles->insert(meant.role);
-  return layout_.stream(meant.role, meant.timeframe);
+std::uint32_t Emitter::stream_of(const Meant& resolved) {
+  if (resolved.argument) return series_of(*resolved.argument, resolved.role, resolved.timeframe);
+  context_.roles->insert(resolved.role);
+  return layout_.stream(resolved.role, resolved.timeframe);
 }
 
-std::uint32_t Emitter::slot_of(const Meant& meant, std::uint32_t stream, std::uint32_t back, const Expression& of) {
-  const auto outputs = outputs_of(meant.spec.kind().name);
-  if (!outputs.empty() && !meant.output_chosen) {
+std::uint32_t Emitter::slot_of(const Meant& resolved, std::uint32_t stream, std::uint32_t back, const Expression& of) {
+  const auto outputs = outputs_of(resolved.spec.kind().name);
+  if (!outputs.empty() && !resolved.output_chosen) {
     std::string names;
     for (const std::string_view output : outputs) names += (names.empty() ? "" : ", ") + std::string(output);
     throw ExpressionError(of.at, quoted(written(of)) + " has several outputs. Choose one of: " + names,
                           std::string(written(of)) + '.' + std::string(outputs[0]));
   }
-  return layout_.output(layout_.computed(stream, meant.spec, meant.input), meant.output, back);
+  return layout_.output(layout_.computed(stream, resolved.spec, resolved.input), resolved.output, back);
 }
 
 Routine Emitter::input_of(const Expression& of, std::uint32_t role, const std::string& timeframe,
@@ -139,7 +139,7 @@ std::uint32_t Emitter::series_of(const Expression& of, std::uint32_t role, const
   return known->second.stream;
 }
 
-// A role that has no bar is ranked by its last one, so the rule does not wait for the other roles.
+// A role without a bar in this time step is ranked by its latest bar, so the rule does not wait for the other roles.
 ValueType Emitter::emit_rank(const Expression& of) {
   const std::string timeframe = names_.timeframe_of(of);
   const std::pair key(std::string(written(of.operands[0])), timeframe);

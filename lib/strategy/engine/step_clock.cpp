@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::int64_t clock_day_max = INT64_MAX / ns_per_day - 3;  // leaves room for the day's end in any zone
 
-// Only a damaged checkpoint has such a time.
+// An out-of-range time can come only from a damaged checkpoint.
 void require_clock_range(bool is_in_range) {
   if (!is_in_range) throw indicators::StateError("the time of the strategy's last step is out of range");
 }
@@ -44,7 +44,7 @@ void StepClock::move_to(std::int64_t closed_at) {
   minute_ = is_intraday_ ? static_cast<double>(local_ns) / static_cast<double>(60 * ns_per_s) : hours_.close;
 }
 
-// Before the first day with bars, the calendar decides whether an earlier day would have had some.
+// Whether today is the first trading day since `first_day`. If no earlier day had bars, the calendar decides.
 bool StepClock::is_first_since(std::int64_t first_day) const {
   if (!hours_.trades()) return false;
   return day_before_ == INT64_MIN ? calendar_.next_trading_day(first_day - 1) == day_ : day_before_ < first_day;

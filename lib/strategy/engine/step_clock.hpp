@@ -13,7 +13,7 @@ class StepClock {
  public:
   explicit StepClock(const Program& program);
 
-  // Times never fall.
+  // `closed_at` must never decrease.
   void move_to(std::int64_t closed_at);
 
   double value_of(ClockField field) const;  // conditions are 1 or 0
@@ -38,7 +38,7 @@ class StepClock {
   std::int64_t closed_at_ = INT64_MIN;
   std::int64_t day_ = INT64_MIN;
   std::int64_t day_before_ = INT64_MIN;  // the last earlier trading day that had a step
-  // These follow from the above.
+  // Derived from the members above, and not part of a checkpoint.
   std::int64_t day_start_ = INT64_MIN, day_end_ = INT64_MIN, next_day_ = 0;
   TradingCalendar::Hours hours_;
   double minute_ = 0;

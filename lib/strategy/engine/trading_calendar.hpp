@@ -15,7 +15,7 @@ namespace tally {
 inline constexpr std::array<std::string_view, 7> weekday_names = {"monday", "tuesday",  "wednesday", "thursday",
                                                                   "friday", "saturday", "sunday"};
 
-// "9:30" or "09:30" in minutes after midnight, up to "24:00". Nothing for any other text.
+// Parses "9:30" or "09:30" as minutes after midnight, up to "24:00". Returns nullopt for any other text.
 std::optional<std::uint32_t> minutes_of_day(std::string_view text);
 
 class TradingCalendar {
