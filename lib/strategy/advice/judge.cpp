@@ -9,32 +9,32 @@
 namespace tally::advice {
 namespace {
 
-constexpr std::size_t distances_max = 2'000;  // of one test
-constexpr std::size_t tries = 200'000;        // of all together
+constexpr std::size_t distances_max = 2'000;  // random shifts evaluated per test
+constexpr std::size_t tries = 200'000;        // samples of the combined AUC under the null hypothesis
 
-// Twice the rank of each prediction, from 2; equal ones share the middle of theirs.
-std::vector<std::int32_t> ranks_of(std::span<const float> said) {
-  std::vector<std::uint32_t> order(said.size());
+// Returns twice the 1-based rank of each prediction. Ties get their average rank, which the doubling keeps an integer.
+std::vector<std::int32_t> ranks_of(std::span<const float> predictions) {
+  std::vector<std::uint32_t> order(predictions.size());
   std::iota(order.begin(), order.end(), 0u);
-  std::sort(order.begin(), order.end(), [&](std::uint32_t a, std::uint32_t b) { return said[a] < said[b]; });
-  std::vector<std::int32_t> ranks(said.size());
+  std::sort(order.begin(), order.end(), [&](std::uint32_t a, std::uint32_t b) { return predictions[a] < predictions[b]; });
+  std::vector<std::int32_t> ranks(predictions.size());
   for (std::size_t begin = 0, end = 0; begin < order.size(); begin = end) {
-    while (end < order.size() && said[order[end]] == said[order[begin]]) ++end;
+    while (end < order.size() && predictions[order[end]] == predictions[order[begin]]) ++end;
     for (std::size_t i = begin; i < end; ++i) ranks[order[i]] = static_cast<std::int32_t>(begin + end + 1);
   }
   return ranks;
 }
 
-// One test, ready to be turned.
-class Turned {
+// A test prepared for computing its AUC at any circular shift.
+class ShiftableTest {
  public:
-  explicit Turned(const Test& test) : ranks_(ranks_of(test.said)), yes_(test.yes.begin(), test.yes.end()) {
+  explicit ShiftableTest(const Test& test) : ranks_(ranks_of(test.said)), yes_(test.yes.begin(), test.yes.end()) {
     ranks_.insert(ranks_.end(), ranks_.begin(), ranks_.end());
     count_ = std::accumulate(yes_.begin(), yes_.end(), std::int64_t{0});
   }
   std::size_t rows() const { return yes_.size(); }
 
-  // The auc where each answer meets the prediction of `distance` rows later.
+  // The AUC when each outcome is paired with the prediction `distance` rows later.
   double auc(std::size_t distance) const {
     const std::int64_t no = static_cast<std::int64_t>(rows()) - count_;
     if (count_ == 0 || no == 0) return 0.5;
@@ -45,12 +45,12 @@ class Turned {
   }
 
  private:
-  std::vector<std::int32_t> ranks_;  // twice, one after the other
+  std::vector<std::int32_t> ranks_;  // stored twice in a row, so that a shifted range needs no wrap-around
   std::vector<std::int32_t> yes_;
-  std::int64_t count_ = 0;
+  std::int64_t count_ = 0;  // number of positive outcomes
 };
 
-// The point of the normal distribution above which `share` of it lies.
+// Returns the z-score whose upper tail probability is `share`.
 double normal_above(double share) {
   double low = 0, high = 10;
   for (int i = 0; i < 60; ++i) {
@@ -64,8 +64,8 @@ double chance_allowed(std::uint64_t attempts) { return chance_max / static_cast<
 
 }  // namespace
 
-double auc_of(std::span<const float> said, std::span<const std::uint8_t> yes) {
-  return Turned({{said.begin(), said.end()}, {yes.begin(), yes.end()}}).auc(0);
+double auc_of(std::span<const float> predictions, std::span<const std::uint8_t> yes) {
+  return ShiftableTest({{predictions.begin(), predictions.end()}, {yes.begin(), yes.end()}}).auc(0);
 }
 
 Judged shift_test(std::span<const Test> tests, std::uint64_t seed) {
@@ -73,39 +73,39 @@ Judged shift_test(std::span<const Test> tests, std::uint64_t seed) {
   for (const Test& test : tests) rows += static_cast<double>(test.yes.size());
   if (rows == 0) return {};
   Draws draws(seed);
-  Judged judged{0, 0, 0};
-  std::vector<std::vector<double>> by_luck;  // of each test, its part of the whole at random distances
+  Judged score{0, 0, 0};
+  std::vector<std::vector<double>> shifted_aucs;  // per test: its weighted AUC at each random shift
   for (const Test& test : tests) {
-    const Turned turned(test);
-    const double share = static_cast<double>(turned.rows()) / rows;
-    judged.auc += share * turned.auc(0);
-    auto& parts = by_luck.emplace_back();
-    for (std::size_t i = 0; i < std::min(distances_max, turned.rows()); ++i)
-      parts.push_back(share * turned.auc(draws.below(turned.rows())));
+    const ShiftableTest shiftable(test);
+    const double share = static_cast<double>(shiftable.rows()) / rows;
+    score.auc += share * shiftable.auc(0);
+    auto& parts = shifted_aucs.emplace_back();
+    for (std::size_t i = 0; i < std::min(distances_max, shiftable.rows()); ++i)
+      parts.push_back(share * shiftable.auc(draws.below(shiftable.rows())));
   }
   double sum = 0, squares = 0;
   std::size_t as_good = 0;
   for (std::size_t i = 0; i < tries; ++i) {
     double auc = 0;
-    for (const auto& parts : by_luck)
+    for (const auto& parts : shifted_aucs)
       if (!parts.empty()) auc += parts[draws.below(parts.size())];
     sum += auc;
     squares += auc * auc;
-    as_good += auc >= judged.auc - 1e-12 ? 1 : 0;
+    as_good += auc >= score.auc - 1e-12 ? 1 : 0;
   }
   const double mean = sum / tries;
-  judged.spread = std::sqrt(std::max(0.0, squares / tries - mean * mean));
-  judged.chance = static_cast<double>(as_good + 1) / (tries + 1);
-  return judged;
+  score.spread = std::sqrt(std::max(0.0, squares / tries - mean * mean));
+  score.chance = static_cast<double>(as_good + 1) / (tries + 1);
+  return score;
 }
 
-double auc_visible(const Judged& judged, std::uint64_t attempts) {
-  return 0.5 + normal_above(chance_allowed(attempts)) * judged.spread;
+double auc_visible(const Judged& score, std::uint64_t attempts) {
+  return 0.5 + normal_above(chance_allowed(attempts)) * score.spread;
 }
 
-Verdict verdict_of(const Judged& judged, std::uint64_t attempts) {
-  if (judged.auc > 0.5 && judged.chance <= chance_allowed(attempts)) return Verdict::edge;
-  return judged.spread == 0 || auc_visible(judged, attempts) > auc_worth_finding ? Verdict::too_few_bars : Verdict::nothing_here;
+Verdict verdict_of(const Judged& score, std::uint64_t attempts) {
+  if (score.auc > 0.5 && score.chance <= chance_allowed(attempts)) return Verdict::edge;
+  return score.spread == 0 || auc_visible(score, attempts) > auc_worth_finding ? Verdict::too_few_bars : Verdict::nothing_here;
 }
 
 }  // namespace tally::advice

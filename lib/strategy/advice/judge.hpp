@@ -1,8 +1,8 @@
-// Whether a model that was tested forward did better than luck.
+// Significance test for a model's walk-forward results.
 //
-// Answers that overlap resemble each other, and so do predictions: whoever counts rows as if each were news finds edges in noise.
-// The shift test keeps both as they are and turns the answers of each test against its predictions by a random distance: what is
-// then left of the score is luck, and its share that is as good as the real one is the chance.
+// Outcomes with overlapping horizons are autocorrelated, and so are predictions. Treating rows as independent would find edges in
+// noise. The shift test preserves the autocorrelation by circularly shifting each fold's outcomes against its predictions by a
+// random distance. The p-value is the fraction of shifted scores that are at least as good as the real score.
 #pragma once
 
 #include <cstdint>
@@ -13,29 +13,31 @@
 
 namespace tally::advice {
 
-// One forward test: what was said of each row, in any measure that rises with the confidence, and what came.
+// One walk-forward fold, with a prediction (`said`) and an outcome (`yes`) per row. Predictions may use any scale that increases
+// with confidence.
 struct Test {
   std::vector<float> said;
   std::vector<std::uint8_t> yes;
 };
 
-// The share of pairs, one yes and one no, of which the yes had the higher prediction; equal ones count half. 0.5 where there are
-// no pairs.
-double auc_of(std::span<const float> said, std::span<const std::uint8_t> yes);
+// Area under the ROC curve: the fraction of (positive, negative) pairs in which the positive row has the higher prediction. Ties
+// count half. Returns 0.5 if there are no pairs.
+double auc_of(std::span<const float> predictions, std::span<const std::uint8_t> yes);
 
+// The result of the shift test.
 struct Judged {
-  double auc = 0.5;   // of all tests, by their rows
-  double spread = 0;  // of that by luck: its standard deviation
-  double chance = 1;  // of an auc as high by luck
+  double auc = 0.5;   // mean over all tests, weighted by row count
+  double spread = 0;  // standard deviation of the AUC under random shifts
+  double chance = 1;  // p-value of `auc`
 };
 Judged shift_test(std::span<const Test> tests, std::uint64_t seed);
 
-// An edge is what luck would show in one of a hundred tries, all attempts together.
+// The significance level for an edge. It is divided by the number of attempts (Bonferroni correction).
 inline constexpr double chance_max = 0.01;
-// A smaller edge than this pays for no costs. Bars that could not even show this one are too few.
+// A smaller edge does not cover trading costs. If the data could not reveal even this AUC, the verdict is too_few_bars.
 inline constexpr double auc_worth_finding = 0.53;
 
-// What the smallest auc is that so much luck could not hide, in half of all cases.
+// The smallest AUC that the test would detect with 50 % power.
 double auc_visible(const Judged& judged, std::uint64_t attempts);
 Verdict verdict_of(const Judged& judged, std::uint64_t attempts);
 

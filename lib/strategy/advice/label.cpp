@@ -9,7 +9,7 @@
 namespace tally::advice {
 namespace {
 
-constexpr std::uint64_t asked_max = 1'000'000;
+constexpr std::uint64_t pending_samples_max = 1'000'000;
 
 [[noreturn]] void no_label(std::string_view text) {
   throw std::invalid_argument("'" + std::string(text) +
@@ -62,12 +62,13 @@ std::string Label::text() const {
   return "barrier(" + length_text(horizon_ns) + ',' + indicators::number_text(width) + ')';
 }
 
-void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<Answer>& answered) {
-  std::erase_if(asked_, [&](const Asked& asked) {
-    const bool above = bar.high >= asked.above, below = bar.low <= asked.below;
-    if (!above && !below && closed_at - asked.at < label_.horizon_ns) return false;
+void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<Answer>& outcomes) {
+  std::erase_if(pending_, [&](const PendingSample& sample) {
+    const bool above = bar.high >= sample.above, below = bar.low <= sample.below;
+    if (!above && !below && closed_at - sample.at < label_.horizon_ns) return false;
     const bool by_close = above == below;
-    answered.push_back({asked.at, closed_at, by_close ? bar.close > asked.close : above, by_close && bar.close == asked.close});
+    outcomes.push_back(
+        {sample.at, closed_at, by_close ? bar.close > sample.close : above, by_close && bar.close == sample.close});
     return true;
   });
   range_.update(bar);
@@ -78,12 +79,12 @@ void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std:
 bool BarrierWatch::ask() {
   const double width = range_.ready() ? label_.width * range_.value() : 0;
   if (!(width > 0)) return false;
-  asked_.push_back({closed_at_, close_, close_ + width, close_ - width});
+  pending_.push_back({closed_at_, close_, close_ + width, close_ - width});
   return true;
 }
 
 std::size_t BarrierWatch::bounded(std::uint64_t count) {
-  if (count > asked_max) throw indicators::StateError("the saved state has too many pending samples");
+  if (count > pending_samples_max) throw indicators::StateError("the saved state has too many pending samples");
   return static_cast<std::size_t>(count);
 }
 

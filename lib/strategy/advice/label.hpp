@@ -1,4 +1,4 @@
-// What a model is asked about a bar, and how it turned out.
+// Training labels: the outcome that a model predicts for a bar, and how that outcome is determined.
 #pragma once
 
 #include <cstdint>
@@ -13,19 +13,20 @@
 
 namespace tally::advice {
 
-// barrier(60m,1.25): is the price first 1.25 average true ranges above the bar's close, and not below? Where neither is touched
-//   within 60 minutes: is it above the close then?
-// trade: would the strategy's opening at this bar earn, after costs?
+// There are two kinds:
+// - barrier(60m,1.25) is positive if the price rises 1.25 average true ranges (ATR) above the bar's close before it falls as far
+//   below. If neither barrier is touched within 60 minutes, it is positive if the price is then above the close.
+// - trade is positive if the strategy's entry at this bar would be profitable after costs.
 struct Label {
   enum class Kind : std::uint8_t { barrier, trade };
   Kind kind = Kind::barrier;
-  std::int64_t horizon_ns = 0;  // of barriers
-  double width = 0;             // in ranges
+  std::int64_t horizon_ns = 0;  // barrier labels only
+  double width = 0;             // distance of each barrier, in ATRs
 
-  // Throws std::invalid_argument, with the form that is meant.
+  // Throws std::invalid_argument with a message that shows the expected syntax.
   static Label parse(std::string_view text);
   std::string text() const;
-  // A confidence in rising: of falling it is 1 less that.
+  // Whether the label is directional. If so, a confidence p refers to a rise, and 1 - p to a fall.
   bool has_sides() const { return kind == Kind::barrier; }
   bool operator==(const Label&) const = default;
 };
@@ -33,37 +34,37 @@ struct Label {
 // "90s", "60m", "36h" or "5d" in nanoseconds, up to 365 days. Throws std::invalid_argument.
 std::int64_t horizon_of(std::string_view text);
 
-// One answer, once it is known.
+// The outcome of one labelled bar.
 struct Answer {
-  std::int64_t asked_at = 0;     // close of the bar that was asked about
-  std::int64_t answered_at = 0;  // and of the bar that gave the answer
+  std::int64_t asked_at = 0;     // close time of the labelled bar
+  std::int64_t answered_at = 0;  // close time of the bar that decided the outcome
   bool yes = false;
   bool unchanged = false;  // no single barrier was touched and the price is where it was, so it neither rose nor fell
 };
 
-// Answers barriers, live and offline: takes anchor bars one after the other, as Features does. A bar that touches both sides
-// answers by its close.
+// Computes barrier labels, live and offline. Like Features, it consumes anchor (base timeframe) bars in order. If a bar touches
+// both barriers, its close decides the outcome.
 class BarrierWatch {
  public:
   explicit BarrierWatch(const Label& label) : label_(label) {}
 
-  // Appends what this bar answers to `answered`, in order of asking.
-  void take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<Answer>& answered);
-  // Asks about the last bar taken. False where there is no range yet, or none at all.
+  // Appends the outcomes that this bar decides to `outcomes`, oldest sample first.
+  void take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<Answer>& outcomes);
+  // Starts a sample at the last bar. Returns false if the ATR is still warming up or is zero.
   bool ask();
 
-  // For a checkpoint: indicators::StateWriter and StateReader.
+  // Visits the checkpoint state with indicators::StateWriter or StateReader.
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
     visit(self.range_, self.close_, self.closed_at_);
-    std::uint64_t count = self.asked_.size();
+    std::uint64_t count = self.pending_.size();
     visit(count);
-    if constexpr (Visitor::reads) self.asked_.resize(bounded(count));
-    for (auto& asked : self.asked_) visit(asked.at, asked.close, asked.above, asked.below);
+    if constexpr (Visitor::reads) self.pending_.resize(bounded(count));
+    for (auto& sample : self.pending_) visit(sample.at, sample.close, sample.above, sample.below);
   }
 
  private:
-  struct Asked {
+  struct PendingSample {
     std::int64_t at;
     double close, above, below;
   };
@@ -73,7 +74,7 @@ class BarrierWatch {
   indicators::Atr range_{14};
   double close_ = 0;
   std::int64_t closed_at_ = INT64_MIN;
-  std::deque<Asked> asked_;
+  std::deque<PendingSample> pending_;
 };
 
 }  // namespace tally::advice

@@ -7,19 +7,19 @@
 namespace tally::advice {
 namespace {
 
-// What an answer loses of which a share was said to be yes: where it is, and where it is not. Of a certainty that was wrong it
-// would be without end.
+// The log loss of a predicted probability for a positive and for a negative outcome. The probability is clamped, because a wrong
+// prediction of 0 or 1 would have infinite loss.
 struct Losses {
   double yes, no;
 
-  static Losses of(Ratio said) {
-    const double share = std::clamp(static_cast<double>(said.units()) / 1e9, 0.005, 0.995);
+  static Losses of(Ratio predicted) {
+    const double share = std::clamp(static_cast<double>(predicted.units()) / 1e9, 0.005, 0.995);
     return {-std::log(share), -std::log(1 - share)};
   }
 };
 
-// Confidences are hundredths, and all that count are asked for at every bar.
-const Losses& losses_of_hundredth(Ratio said) {
+// Uses a lookup table, because confidences are multiples of 0.01 and the whole window is scored again at every bar.
+const Losses& losses_of_hundredth(Ratio predicted) {
   constexpr std::int64_t hundredth = 10'000'000;
   static const auto all = [] {
     std::array<Losses, 101> losses;
@@ -27,57 +27,57 @@ const Losses& losses_of_hundredth(Ratio said) {
       losses[k] = Losses::of(Ratio::from_units(static_cast<std::int64_t>(k) * hundredth));
     return losses;
   }();
-  return all[static_cast<std::size_t>(std::clamp<std::int64_t>(said.units() / hundredth, 0, 100))];
+  return all[static_cast<std::size_t>(std::clamp<std::int64_t>(predicted.units() / hundredth, 0, 100))];
 }
 
 }  // namespace
 
-void LiveScore::take(std::int64_t closed_at, const indicators::Bar& bar, std::optional<Ratio> said) {
-  now_.clear();
-  watch_.take(closed_at, bar, now_);
-  if (asks_ && !now_.empty()) {
-    asked_.yes = now_.front().yes;
-    if (legacy_ || !now_.front().unchanged) answers_.push_back(asked_);
-    if (answers_.size() > answers_max) answers_.pop_front();
-    asks_ = false;
+void LiveScore::take(std::int64_t closed_at, const indicators::Bar& bar, std::optional<Ratio> predicted) {
+  resolved_.clear();
+  watch_.take(closed_at, bar, resolved_);
+  if (has_pending_ && !resolved_.empty()) {
+    pending_.yes = resolved_.front().yes;
+    if (legacy_ || !resolved_.front().unchanged) samples_.push_back(pending_);
+    if (samples_.size() > answers_max) samples_.pop_front();
+    has_pending_ = false;
   }
-  if (asks_ || !said) return;
-  asked_.said = *said;
-  asks_ = watch_.ask();
+  if (has_pending_ || !predicted) return;
+  pending_.predicted = *predicted;
+  has_pending_ = watch_.ask();
 }
 
-double LiveScore::loss_of(std::optional<Ratio> instead) const {
-  const Losses same = Losses::of(instead.value_or(Ratio{}));
+double LiveScore::loss_of(std::optional<Ratio> constant) const {
+  const Losses same = Losses::of(constant.value_or(Ratio{}));
   double sum = 0;
-  for (const Answered& answer : answers_) {
-    const Losses& losses = instead ? same : losses_of_hundredth(answer.said);
-    sum += answer.yes ? losses.yes : losses.no;
+  for (const Sample& sample : samples_) {
+    const Losses& losses = constant ? same : losses_of_hundredth(sample.predicted);
+    sum += sample.yes ? losses.yes : losses.no;
   }
-  return answers_.empty() ? 0 : sum / static_cast<double>(answers_.size());
+  return samples_.empty() ? 0 : sum / static_cast<double>(samples_.size());
 }
 
 bool LiveScore::worse_than_base_rate() const {
-  if (answers_.size() < answers_max) return false;
+  if (samples_.size() < answers_max) return false;
   const double mean_excess = loss() - loss_of_base_rate();
   if (legacy_ || mean_excess <= 0) return mean_excess > 0;
   const Losses base = Losses::of(base_rate_);
   double squares = 0;
-  for (const Answered& answer : answers_) {
-    const Losses& own = losses_of_hundredth(answer.said);
-    const double deviation = (answer.yes ? own.yes - base.yes : own.no - base.no) - mean_excess;
+  for (const Sample& sample : samples_) {
+    const Losses& own = losses_of_hundredth(sample.predicted);
+    const double deviation = (sample.yes ? own.yes - base.yes : own.no - base.no) - mean_excess;
     squares += deviation * deviation;
   }
-  const auto count = static_cast<double>(answers_.size());
+  const auto count = static_cast<double>(samples_.size());
   return mean_excess > standard_errors_max * std::sqrt(squares / (count - 1) / count);
 }
 
 std::vector<Reliability> LiveScore::reliability() const {
   std::vector<Reliability> tenths(10);
-  for (const Answered& answer : answers_) {
-    const auto tenth = static_cast<std::size_t>(std::clamp<std::int64_t>(answer.said.units() / 100'000'000, 0, 9));
+  for (const Sample& sample : samples_) {
+    const auto tenth = static_cast<std::size_t>(std::clamp<std::int64_t>(sample.predicted.units() / 100'000'000, 0, 9));
     ++tenths[tenth].rows;
-    tenths[tenth].said += answer.said;
-    if (answer.yes) tenths[tenth].came += Ratio::whole(1);
+    tenths[tenth].said += sample.predicted;
+    if (sample.yes) tenths[tenth].came += Ratio::whole(1);
   }
   for (Reliability& tenth : tenths) {
     if (tenth.rows == 0) continue;

@@ -1,7 +1,6 @@
-// How what a model said came true, against saying the share of yes in its training each time.
+// Rolling score of a model's live predictions, compared with always predicting the base rate of its training data.
 //
-// One question is open at a time, so that no two answers are about the same minutes: 500 answers are 500, not the same few moves
-// counted again and again.
+// Only one prediction awaits its outcome at a time. The samples therefore never overlap, and no price move is counted twice.
 #pragma once
 
 #include <deque>
@@ -13,56 +12,56 @@ namespace tally::advice {
 
 class LiveScore {
  public:
-  static constexpr std::size_t answers_max = 500;
-  static constexpr double standard_errors_max = 3;  // by which the loss may exceed the base rate's by chance
+  static constexpr std::size_t answers_max = 500;   // outcomes in the rolling window
+  static constexpr double standard_errors_max = 3;  // tolerance for a loss above the base rate's
 
   // `legacy`: see Model::has_legacy_monitoring().
   LiveScore(const Label& label, Ratio base_rate, bool legacy) : base_rate_(base_rate), legacy_(legacy), watch_(label) {}
 
-  // An anchor bar, and what was said of it; nothing: there is no question about it.
-  void take(std::int64_t closed_at, const indicators::Bar& bar, std::optional<Ratio> said);
+  // Consumes an anchor (base timeframe) bar and the model's prediction for it. A bar without a prediction starts no sample.
+  void take(std::int64_t closed_at, const indicators::Bar& bar, std::optional<Ratio> predicted);
 
-  std::size_t answers() const { return answers_.size(); }
-  // Log loss an answer, of the last answers_max; 0 of none. The less the better.
+  std::size_t answers() const { return samples_.size(); }
+  // Mean log loss over the window, or 0 if it is empty. Lower is better.
   double loss() const { return loss_of({}); }
   double loss_of_base_rate() const { return loss_of(base_rate_); }
   // Whether answers_max outcomes show a loss that is significantly above the base rate's.
   bool worse_than_base_rate() const;
-  std::vector<Reliability> reliability() const;  // ten, as in ModelFacts
+  std::vector<Reliability> reliability() const;  // ten calibration bins, as in ModelFacts
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
-    visit(self.watch_, self.asks_, self.asked_);
-    std::uint64_t count = self.answers_.size();
+    visit(self.watch_, self.has_pending_, self.pending_);
+    std::uint64_t count = self.samples_.size();
     visit(count);
     if constexpr (Visitor::reads) {
       if (count > answers_max) throw indicators::StateError("the saved state has more outcomes than the scoring window allows");
-      self.answers_.resize(count);
+      self.samples_.resize(count);
     }
-    for (auto& answer : self.answers_) visit(answer);
+    for (auto& sample : self.samples_) visit(sample);
   }
 
  private:
-  struct Answered {
-    Ratio said;
+  struct Sample {
+    Ratio predicted;
     bool yes = false;
 
     template <class Self, class Visitor>
     static void fields(Self& self, Visitor& visit) {
-      std::int64_t units = self.said.units();
+      std::int64_t units = self.predicted.units();
       visit(units, self.yes);
-      if constexpr (Visitor::reads) self.said = Ratio::from_units(units);
+      if constexpr (Visitor::reads) self.predicted = Ratio::from_units(units);
     }
   };
-  double loss_of(std::optional<Ratio> instead) const;  // of what was said each time; none: of what the model said
+  double loss_of(std::optional<Ratio> constant) const;  // scores `constant` if given, otherwise the model's predictions
 
   Ratio base_rate_;
   bool legacy_;
   BarrierWatch watch_;
-  bool asks_ = false;  // a question is open
-  Answered asked_;     // and what was said
-  std::deque<Answered> answers_;
-  std::vector<Answer> now_;  // scratch
+  bool has_pending_ = false;
+  Sample pending_;  // the prediction that awaits its outcome
+  std::deque<Sample> samples_;
+  std::vector<Answer> resolved_;  // scratch
 };
 
 }  // namespace tally::advice

@@ -17,7 +17,7 @@ constexpr std::int64_t version = 1;
 
 [[noreturn]] void refuse(const std::string& why) { throw ModelError("invalid model file: " + why); }
 
-// ---- writing: floats stand as the doubles of the same value, which are read back exactly
+// ---- writing. Floats are stored as doubles of the same value, so they are read back exactly.
 
 template <class Numbers>
 json::array numbers(const Numbers& of) {
@@ -50,7 +50,7 @@ float float_of(const json::value& value) {
   return static_cast<float>(number);
 }
 
-std::int32_t whole_of(const json::value& value) {
+std::int32_t int32_of(const json::value& value) {
   if (!value.is_int64() || !std::in_range<std::int32_t>(value.get_int64())) refuse("expected an integer");
   return static_cast<std::int32_t>(value.get_int64());
 }
@@ -69,16 +69,16 @@ Tree tree_of(const json::value& value) {
   if (!value.is_object()) refuse("a tree is not a JSON object");
   const json::object& from = value.get_object();
   Tree tree;
-  for (const json::value& feature : array_of(part(from, "feature"), "feature")) tree.feature.push_back(whole_of(feature));
+  for (const json::value& feature : array_of(part(from, "feature"), "feature")) tree.feature.push_back(int32_of(feature));
   for (const json::value& number : array_of(part(from, "value"), "value")) tree.value.push_back(float_of(number));
-  for (const json::value& yes : array_of(part(from, "yes"), "yes")) tree.yes.push_back(whole_of(yes));
+  for (const json::value& yes : array_of(part(from, "yes"), "yes")) tree.yes.push_back(int32_of(yes));
   return tree;
 }
 
 json::value parsed(std::string_view bytes) {
-  boost::system::error_code wrong;
-  json::value value = json::parse(bytes, wrong);
-  if (wrong) refuse("the file is not valid JSON (" + wrong.message() + ')');
+  boost::system::error_code parse_error;
+  json::value value = json::parse(bytes, parse_error);
+  if (parse_error) refuse("the file is not valid JSON (" + parse_error.message() + ')');
   return value;
 }
 

@@ -41,7 +41,7 @@ struct FeatureImportance {
   bool operator==(const FeatureImportance&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(FeatureImportance, (), (feature, auc_lost))
-using FeatureWorth = FeatureImportance;  // released name
+using FeatureWorth = FeatureImportance;  // alias kept for compatibility with earlier releases
 
 struct ModelFacts {
   std::string program;    // program that wrote the file: "tally 0.1.0"
@@ -59,7 +59,7 @@ struct ModelFacts {
   Ratio auc;                          // over all folds
   std::optional<Ratio> auc_shuffled;  // with randomly shuffled folds, which leak; shown as a warning
   Ratio chance;                       // p-value of the AUC, from the shift test
-  std::uint64_t attempts = 1;         // on these bars, this one included
+  std::uint64_t attempts = 1;         // training runs on these bars, including this one
   std::vector<Fold> folds;
   std::vector<Reliability> reliability;
   std::vector<FeatureImportance> worth;

@@ -7,12 +7,12 @@
 namespace tally::indicators {
 namespace {
 
-// What has nine decimals at most and 15 digits in all, as prices and many means of them do: no other text of so few digits reads
-// back as the same double. Null: it is none of these.
+// Fast path for numbers with at most 9 decimals and 15 digits in total, such as prices. No other text that short parses to the
+// same double. Returns the end of the output, or null if the number does not qualify.
 char* write_decimal(double size, char* to) {
   constexpr double parts = 1e9, size_max = 1e6;
   if (!(size < size_max)) return nullptr;
-  const auto units = static_cast<std::uint64_t>(static_cast<std::int64_t>(size * parts * 2) + 1) / 2;  // the nearest
+  const auto units = static_cast<std::uint64_t>(static_cast<std::int64_t>(size * parts * 2) + 1) / 2;  // rounds to nearest
   if (static_cast<double>(units) / parts != size) return nullptr;
   constexpr auto whole = static_cast<std::uint64_t>(parts);
   constexpr std::uint32_t decimals = 9, tenth = whole / 10;
@@ -27,7 +27,7 @@ char* write_decimal(double size, char* to) {
 }  // namespace
 
 void write_number(double number, std::string& text) {
-  std::array<char, 32> buffer;  // for 24 characters at most
+  std::array<char, 32> buffer;  // the longest output has 24 characters
   char *const begin = buffer.data(), *const end = begin + buffer.size();
   const double size = std::fabs(number);
   const bool plain = number == 0 || (size >= 1e-4 && size < 1e16);

@@ -1,4 +1,4 @@
-// The conversion of remembered values at a stock split.
+// The factor that adjusts an indicator's stored values for a stock split.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ struct Scale {
 
   Scale inverse() const { return {over, times}; }
   double of(double value) const { return value * static_cast<double>(times) / static_cast<double>(over); }
-  // To the nearest unit, limited to 64 bits.
+  // Rounds to the nearest unit and saturates at 64 bits.
   std::int64_t of(std::int64_t units) const {
     const __int128 twice = static_cast<__int128>(units) * times * 2;
     const __int128 nearest = (twice + (twice < 0 ? -over : over)) / (static_cast<__int128>(over) * 2);

@@ -7,14 +7,14 @@
 namespace tally::statistics {
 namespace {
 
-double normal_below(double x) { return std::erfc(-x / std::numbers::sqrt2) / 2; }
+double standard_normal_cdf(double x) { return std::erfc(-x / std::numbers::sqrt2) / 2; }
 
 }  // namespace
 
 double normal_quantile(double p) {
   double low = -40, high = 40;
   for (double middle = 0; low < middle && middle < high; middle = low + (high - low) / 2)
-    (normal_below(middle) < p ? low : high) = middle;
+    (standard_normal_cdf(middle) < p ? low : high) = middle;
   return high;
 }
 
@@ -28,7 +28,7 @@ double deflated_sharpe(const SharpeRecord& record, double luck) {
   if (record.days < 2) return std::numeric_limits<double>::quiet_NaN();
   const double s = record.sharpe;
   const double spread = 1 - record.skewness * s + (record.excess_kurtosis + 2) / 4 * s * s;
-  return normal_below((s - luck) * std::sqrt(static_cast<double>(record.days - 1)) / std::sqrt(spread));
+  return standard_normal_cdf((s - luck) * std::sqrt(static_cast<double>(record.days - 1)) / std::sqrt(spread));
 }
 
 }  // namespace tally::statistics

@@ -1,14 +1,14 @@
-// How much of the best Sharpe ratio of many tries is the choosing: Bailey and Lopez de Prado, "The Deflated Sharpe Ratio" (2014).
-// Sharpe ratios here are those of one day, not of a year.
+// Correction of the best Sharpe ratio of many trials for selection bias: Bailey and Lopez de Prado, "The Deflated Sharpe Ratio"
+// (2014). All Sharpe ratios here are daily, not annualized.
 #pragma once
 
 #include <cstdint>
 
 namespace tally::statistics {
 
-// The highest that is to be expected of so many tries without any skill, whose Sharpe ratios deviate by `deviation`:
+// The expected maximum Sharpe ratio of `tries` trials without skill, whose ratios have the standard deviation `deviation`:
 //   deviation x ((1 - g) Q(1 - 1/tries) + g Q(1 - 1/(e tries))), Q the normal quantile, g = 0.5772... (Euler)
-// Zero of one try.
+// Returns zero for a single trial.
 double sharpe_of_luck(double deviation, std::uint64_t tries);
 
 struct SharpeRecord {
@@ -18,12 +18,12 @@ struct SharpeRecord {
   double excess_kurtosis = 0;
 };
 
-// The probability that the true ratio lies above `luck`:
+// The probability that the true Sharpe ratio exceeds the benchmark `luck`:
 //   P((sharpe - luck) sqrt(days - 1) / sqrt(1 - skewness sharpe + (excess_kurtosis + 2) / 4 sharpe^2)), P the normal distribution
-// NaN where the record has no Sharpe ratio or is shorter than two days.
+// Returns NaN if the track record has no Sharpe ratio or is shorter than two days.
 double deflated_sharpe(const SharpeRecord& record, double luck);
 
-// x with P(x) = p, 0 < p < 1.
+// The inverse of the standard normal CDF, for 0 < p < 1.
 double normal_quantile(double p);
 
 }  // namespace tally::statistics

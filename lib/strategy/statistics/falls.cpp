@@ -4,19 +4,19 @@
 
 namespace tally::statistics {
 
-std::vector<Fall> deepest_falls(const std::vector<DayClose>& closes, std::size_t most) {
+std::vector<Fall> deepest_falls(const std::vector<DayClose>& closes, std::size_t count_max) {
   std::vector<Fall> all;
   std::optional<std::int64_t> peak;
-  bool below = false;
+  bool in_drawdown = false;
   for (const DayClose& close : closes) {
     if (close.drawdown == 0) {
-      if (below) all.back().recovered = close.day;
-      below = false;
+      if (in_drawdown) all.back().recovered = close.day;
+      in_drawdown = false;
       peak = close.day;
       continue;
     }
-    if (!below) all.push_back({0, peak, close.day, std::nullopt, 0});
-    below = true;
+    if (!in_drawdown) all.push_back({0, peak, close.day, std::nullopt, 0});
+    in_drawdown = true;
     Fall& fall = all.back();
     ++fall.days;
     if (close.drawdown >= fall.depth) continue;
@@ -24,7 +24,7 @@ std::vector<Fall> deepest_falls(const std::vector<DayClose>& closes, std::size_t
     fall.trough = close.day;
   }
   std::ranges::stable_sort(all, {}, &Fall::depth);
-  all.resize(std::min(all.size(), most));
+  all.resize(std::min(all.size(), count_max));
   return all;
 }
 

@@ -1,5 +1,5 @@
-// The falls of a record, the deepest first: each from its peak, over its lowest close, to the first close that is back at the
-// peak. The first of them is the drawdown of daily closes (drawdown.hpp).
+// The drawdown periods of an equity curve. Each runs from a peak through its trough to the first close that regains the peak. The
+// deepest is the maximum drawdown of daily closes (drawdown.hpp).
 #pragma once
 
 #include <optional>
@@ -9,16 +9,16 @@
 
 namespace tally::statistics {
 
-// Days are numbers since 1970-01-01, as those of the closes.
+// One drawdown period. Dates are days since 1970-01-01.
 struct Fall {
-  double depth = 0;                  // below zero
-  std::optional<std::int64_t> peak;  // the last close at the peak; none: the starting equity
+  double depth = 0;                  // a negative fraction of the peak
+  std::optional<std::int64_t> peak;  // last day at the peak, or empty if the peak is the starting equity
   std::int64_t trough = 0;
-  std::optional<std::int64_t> recovered;  // none: still below
+  std::optional<std::int64_t> recovered;  // empty if not recovered yet
   std::uint64_t days = 0;                 // closes below the peak
 };
 
-// At most `most` of them; of equal depth the earlier first.
-std::vector<Fall> deepest_falls(const std::vector<DayClose>& closes, std::size_t most);
+// Returns up to `count_max` drawdowns, deepest first. Ties are in time order.
+std::vector<Fall> deepest_falls(const std::vector<DayClose>& closes, std::size_t count_max);
 
 }  // namespace tally::statistics

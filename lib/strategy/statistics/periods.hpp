@@ -1,5 +1,5 @@
-// What a record earned by the month and by the year: last close / last close of the period before - 1, the first against the
-// starting equity.
+// Monthly and yearly returns of an equity curve. A period's return is its last close / the previous period's last close - 1. The
+// first period is measured from the starting equity.
 #pragma once
 
 #include <vector>
@@ -10,13 +10,13 @@ namespace tally::statistics {
 
 struct PeriodReturn {
   int year = 0;
-  unsigned month = 0;  // 1 to 12; 0: the whole year
+  unsigned month = 0;  // 1 to 12, or 0 for a whole year
   double earned = 0;
 };
 
 enum class Period { month, year };
 
-// In order of time; periods without a close are left out. `starting_equity` must be above zero.
+// Returns the periods in time order, omitting those without a close. `starting_equity` must be positive.
 std::vector<PeriodReturn> returns_by(Period period, const std::vector<DayClose>& closes, Money starting_equity);
 
 }  // namespace tally::statistics

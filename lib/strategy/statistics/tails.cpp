@@ -12,14 +12,14 @@ Tails tails_of(std::span<const double> returns) {
   Tails tails = moments_of(returns);
   if (returns.empty()) return tails;
   std::vector<double> sorted(returns.begin(), returns.end());
-  const std::size_t twentieth = (sorted.size() + 19) / 20;
-  const auto tail_end = sorted.begin() + static_cast<std::ptrdiff_t>(twentieth);
+  const std::size_t tail_size = (sorted.size() + 19) / 20;
+  const auto tail_end = sorted.begin() + static_cast<std::ptrdiff_t>(tail_size);
   std::ranges::nth_element(sorted, tail_end - 1);
   std::sort(sorted.begin(), tail_end);
   tails.worst = sorted.front();
   tails.best = std::ranges::max(returns);
-  tails.value_at_risk = sorted[twentieth - 1];
-  tails.expected_shortfall = mean_of(std::span(sorted).first(twentieth));
+  tails.value_at_risk = sorted[tail_size - 1];
+  tails.expected_shortfall = mean_of(std::span(sorted).first(tail_size));
   return tails;
 }
 

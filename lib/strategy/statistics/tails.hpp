@@ -1,5 +1,5 @@
-// What the worst days of a record were like, and how far its days are from a bell curve. Signs are those of returns: a loss is
-// below zero. NaN where there is no day, or where all days are equal.
+// Tail risk and higher moments of daily returns. Losses are negative. All fields are NaN if there are no returns. Skewness and
+// kurtosis are also NaN if all returns are equal.
 #pragma once
 
 #include <limits>
@@ -11,8 +11,8 @@ struct Tails {
   static constexpr double none = std::numeric_limits<double>::quiet_NaN();
   double best = none;
   double worst = none;
-  double value_at_risk = none;       // the mildest of the worst twentieth of days, rounded up to whole days
-  double expected_shortfall = none;  // the mean of that twentieth
+  double value_at_risk = none;       // historical 95 % VaR: the best of the worst 5 % of days (count rounded up)
+  double expected_shortfall = none;  // mean return of those worst days
   double skewness = none;            // m3 / m2^1.5, m the central moments
   double excess_kurtosis = none;     // m4 / m2^2 - 3
 };

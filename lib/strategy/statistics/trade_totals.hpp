@@ -1,5 +1,5 @@
-// Wins and losses of closed trades, for backtests and live accounts alike. Zero by zero is NaN, and anything else by zero is
-// infinite.
+// Wins and losses of closed trades, for backtests and live accounts alike. In the ratios, 0 / 0 is NaN and any other division by
+// zero is infinite.
 #pragma once
 
 #include <boost/describe/class.hpp>
