@@ -1,4 +1,4 @@
-// Text as a part of a URL's path or query: letters, digits and -_. as they are, every other byte as %XX.
+// Percent-encoding for URL paths and queries. Letters, digits and -_. are kept, and every other byte becomes %XX.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// The broker Binance spot: an account's orders over the WebSocket API, with REST as the way to ask while that is away.
-// docs/reference/brokers-binance.md says how it behaves.
+// Broker adapter for Binance spot. Orders go through the WebSocket API. Queries fall back to REST while it is disconnected. See
+// docs/reference/brokers-binance.md.
 #pragma once
 
 #include <map>
@@ -14,7 +14,8 @@ namespace tally {
 
 class BinanceSpot : public BrokerAdapter {
  public:
-  // `products` of the account's profile, for check(). Throws std::invalid_argument where the settings name a product twice.
+  // `products` come from the account's profile and are used by check(). Throws std::invalid_argument if the settings list a
+  // product or symbol twice.
   BinanceSpot(BinanceSettings settings, binance_spot::ApiKey key, std::vector<ProductDefined> products);
   ~BinanceSpot() override;
 

@@ -19,7 +19,7 @@ Time wall_clock() {
   return {std::chrono::duration_cast<std::chrono::nanoseconds>(since).count()};
 }
 
-// An account without orders and products, to see whether its events come.
+// A stub account without orders or products, used to test the subscription to account events.
 class Listener : public BrokerDesk {
  public:
   void say(std::vector<Message>) override {}
@@ -29,31 +29,31 @@ class Listener : public BrokerDesk {
   std::vector<VenuePosition> positions() const override { return {}; }
   std::vector<ExecutionReported> executions(Time) const override { return {}; }
   void connected(bool yes, const std::string&) override {
-    const std::lock_guard held(mutex_);
-    came_ = came_ || yes;
+    const std::lock_guard lock(mutex_);
+    subscribed_ = subscribed_ || yes;
     changed_.notify_all();
   }
   void note(std::string_view, Severity, std::string, std::string text) override {
-    const std::lock_guard held(mutex_);
-    trouble_ = std::move(text);
+    const std::lock_guard lock(mutex_);
+    last_error_ = std::move(text);
   }
   void show(std::vector<BarObserved>) override {}
   Time now() const override { return wall_clock(); }
   AccountId account() const override { return AccountId("check"); }
   const std::vector<ProductDefined>& products() const override { return none_; }
 
-  // Why no events came; empty: they did.
+  // Waits for the subscription. Returns the error, or an empty string on success.
   std::string wait(std::int64_t within_ms) {
-    std::unique_lock held(mutex_);
-    if (changed_.wait_for(held, std::chrono::milliseconds(within_ms), [&] { return came_; })) return {};
-    return trouble_.empty() ? "timed out while connecting" : trouble_;
+    std::unique_lock lock(mutex_);
+    if (changed_.wait_for(lock, std::chrono::milliseconds(within_ms), [&] { return subscribed_; })) return {};
+    return last_error_.empty() ? "timed out while connecting" : last_error_;
   }
 
  private:
   std::mutex mutex_;
   std::condition_variable changed_;
-  bool came_ = false;
-  std::string trouble_;
+  bool subscribed_ = false;
+  std::string last_error_;
   const std::vector<ProductDefined> none_;
 };
 
@@ -73,7 +73,7 @@ class Checker {
  private:
   void add(std::string what, Verdict verdict, std::string text) { found_.push_back({std::move(what), verdict, std::move(text)}); }
 
-  Reply ask(const Request& request) const {
+  Reply send_request(const Request& request) const {
     const Time now = wall_clock();
     const Stamp stamp{now.ns / ns_per_ms + ahead_ms_, settings_.rules.recv_window_ms};
     return read_body(fetch(settings_.hosts, http(request, key_, stamp), settings_.rules.connect_within_ms), now);
@@ -81,7 +81,7 @@ class Checker {
 
   bool clock() {
     const Time before = wall_clock();
-    const Reply reply = ask({Call::time});
+    const Reply reply = send_request({Call::time});
     const Time after = wall_clock();
     if (!reply.good()) {
       add("clock", Verdict::missing, settings_.hosts.rest_host + " is not responding: " + reply.text);
@@ -98,7 +98,7 @@ class Checker {
   }
 
   bool account() {
-    const Reply reply = ask({Call::account});
+    const Reply reply = send_request({Call::account});
     if (!reply.good()) {
       add("key", Verdict::missing,
           "the venue rejected the API key: " + reply.text +
@@ -106,21 +106,21 @@ class Checker {
       return false;
     }
     add("key", Verdict::good, "accepted by the venue");
-    const json::object& said = reply.result.as_object();
-    const bool may_trade = said.at("canTrade").as_bool();
-    const std::string type(said.at("accountType").as_string());
+    const json::object& body = reply.result.as_object();
+    const bool may_trade = body.at("canTrade").as_bool();
+    const std::string type(body.at("accountType").as_string());
     add("account", type == "SPOT" && may_trade ? Verdict::good : Verdict::missing,
         type + (may_trade ? ", trading enabled" : ", trading disabled. Contact the venue"));
     return true;
   }
 
   void rights() {
-    const Reply reply = ask({Call::rights});
-    if (!reply.good())  // test networks have no such question
+    const Reply reply = send_request({Call::rights});
+    if (!reply.good())  // test networks lack this endpoint
       return add("rights", Verdict::warning,
                  "cannot read the API key's permissions (" + reply.text + "). Check that withdrawals are disabled");
-    const json::object& said = reply.result.as_object();
-    const auto may = [&](const char* what) { return said.contains(what) && said.at(what).as_bool(); };
+    const json::object& body = reply.result.as_object();
+    const auto may = [&](const char* what) { return body.contains(what) && body.at(what).as_bool(); };
     if (!may("enableSpotAndMarginTrading"))
       add("rights", Verdict::missing, "the API key has no trading permission. Enable spot trading for it");
     else if (may("enableWithdrawals"))
@@ -133,7 +133,7 @@ class Checker {
 
   void fees() {
     if (settings_.products.empty()) return;
-    const Reply reply = ask(commission(settings_.products.front().symbol));
+    const Reply reply = send_request(commission(settings_.products.front().symbol));
     if (!reply.good()) return add("fees", Verdict::warning, "cannot read the fee settings: " + reply.text);
     const json::value* const discount = reply.result.as_object().if_contains("discount");
     const bool in_bnb = discount && discount->is_object() && discount->as_object().contains("enabledForAccount") &&
@@ -149,24 +149,24 @@ class Checker {
     const std::string name(one.product.text());
     const auto defined = std::ranges::find(products, one.product, &ProductDefined::product);
     if (defined == products.end()) return add(name, Verdict::missing, "this product is not defined in the account's profile");
-    const Reply reply = ask(instrument(one.symbol));
+    const Reply reply = send_request(instrument(one.symbol));
     if (!reply.good()) return add(name, Verdict::missing, one.symbol + ": " + reply.text);
     const Instrument known = read_instrument(reply.result, one.symbol);
     found_.push_back(check_product(*defined, report_of(known, one.product, {}, wall_clock()), known.quote, settings_.currency));
     if (found_.back().verdict == Verdict::missing) return;
-    const Money worth = std::max(known.notional_min, Money::whole(5)) + known.notional_min;
-    const Reply tried =
-        ask({Call::test, {{"symbol", one.symbol}, {"side", "BUY"}, {"type", "MARKET"}, {"quoteOrderQty", worth.text()}}});
-    add(name + " test order", tried.good() ? Verdict::good : Verdict::missing,
-        tried.good() ? "the venue accepted a test order (no order was placed)"
-                     : "the venue rejected a test order: " + tried.text);
+    const Money test_notional = std::max(known.notional_min, Money::whole(5)) + known.notional_min;
+    const Reply test_reply = send_request(
+        {Call::test, {{"symbol", one.symbol}, {"side", "BUY"}, {"type", "MARKET"}, {"quoteOrderQty", test_notional.text()}}});
+    add(name + " test order", test_reply.good() ? Verdict::good : Verdict::missing,
+        test_reply.good() ? "the venue accepted a test order (no order was placed)"
+                          : "the venue rejected a test order: " + test_reply.text);
   }
 
   void events() {
     Listener listener;
-    BinanceSettings alone = settings_;
-    alone.products.clear();
-    Session session(alone, key_, listener, static_cast<std::uint64_t>(wall_clock().ns));
+    BinanceSettings without_products = settings_;
+    without_products.products.clear();
+    Session session(without_products, key_, listener, static_cast<std::uint64_t>(wall_clock().ns));
     std::string why;
     {
       const Connection connection(session, settings_.hosts, wall_clock);

@@ -1,5 +1,5 @@
-// What `tally broker check` finds at Binance spot before any order is sent: clock, key, rights, account, fees, products, a test
-// order that the venue checks and does not place, and account events.
+// The pre-flight checks of `tally broker check` for Binance spot: clock, API key, permissions, account, fees, products, account
+// events, and a test order that the venue validates without placing it.
 #pragma once
 
 #include "venues/binance_spot/requests.hpp"
@@ -7,11 +7,11 @@
 
 namespace tally::binance_spot {
 
-// Connects by itself and waits for the answers. `products` of the account's profile.
+// Opens its own connections and blocks until the checks finish. `products` come from the account's profile.
 std::vector<BrokerCheck> check_account(const BinanceSettings& settings, const ApiKey& key,
                                        const std::vector<ProductDefined>& products);
 
-// How a product of the profile fits what the venue says of its symbol. Pure.
+// Compares a product of the profile with the venue's instrument definition. Pure.
 BrokerCheck check_product(const ProductDefined& product, const InstrumentReported& at_venue, const std::string& quote,
                           const std::string& currency);
 

@@ -25,17 +25,17 @@ using tls_client::WebSocket;
 constexpr auto tick_every = milliseconds(20);
 constexpr auto close_within = milliseconds(1'000);
 constexpr std::int64_t fetch_within_ms = 10'000;
-constexpr std::size_t frame_bytes_max = 8'388'608, body_bytes_max = 33'554'432;  // exchangeInfo is the longest
+constexpr std::size_t frame_bytes_max = 8'388'608, body_bytes_max = 33'554'432;  // exchangeInfo is the largest response
 
-// The target is signed: an error must not quote it.
-asio::awaitable<void> ask(asio::io_context& io, ssl::context& tls, const BinanceHosts& hosts, const HttpRequest& asked,
-                          std::int64_t within_ms, HttpAnswer& answer) {
+// The request target contains a signature, so error messages must not include it.
+asio::awaitable<void> send_rest_request(asio::io_context& io, ssl::context& tls, const BinanceHosts& hosts,
+                                        const HttpRequest& rest_request, std::int64_t within_ms, HttpAnswer& answer) {
   try {
-    const tls_client::Resource resource{hosts.rest_host, hosts.rest_port, asked.target, body_bytes_max};
+    const tls_client::Resource resource{hosts.rest_host, hosts.rest_port, rest_request.target, body_bytes_max};
     tls_client::Request request;
-    request.method_string(asked.verb);
-    if (!asked.key_name.empty()) request.set("X-MBX-APIKEY", asked.key_name);
-    if (asked.verb == "POST") request.content_length(0);
+    request.method_string(rest_request.verb);
+    if (!rest_request.key_name.empty()) request.set("X-MBX-APIKEY", rest_request.key_name);
+    if (rest_request.verb == "POST") request.content_length(0);
     tls_client::Response response = co_await tls_client::send(io, tls, resource, request, within_ms);
     answer.status = response.result_int();
     answer.body = std::move(response.body());
@@ -78,15 +78,15 @@ struct Connection::Runner {
       perform();
     }
     for (auto& [number, stream] : streams_) asio::co_spawn(io_, WebSocket::close(stream), asio::detached);
-    const auto patience = std::chrono::steady_clock::now() + close_within;
-    while (!streams_.empty() && std::chrono::steady_clock::now() < patience) {
+    const auto deadline = std::chrono::steady_clock::now() + close_within;
+    while (!streams_.empty() && std::chrono::steady_clock::now() < deadline) {
       timer_.expires_after(milliseconds(5));
       co_await timer_.async_wait(use_awaitable);
     }
     io_.stop();
   }
 
-  // One thing that fails must not end the others.
+  // Logs exceptions, so that one failing callback does not stop the I/O thread.
   void guarded(const std::function<void()>& work) {
     try {
       work();
@@ -101,7 +101,7 @@ struct Connection::Runner {
         perform(*order);
       } else if (auto* text = std::get_if<WriteText>(&action)) {
         const auto found = streams_.find(text->link);
-        if (found == streams_.end()) continue;  // the speaker hears of its end
+        if (found == streams_.end()) continue;  // the Speaker is notified of the closed connection through lost()
         asio::co_spawn(io_, WebSocket::write(found->second, std::move(text->text)), asio::detached);
       } else {
         asio::co_spawn(io_, fetch_one(std::move(std::get<Fetch>(action))), asio::detached);
@@ -113,7 +113,7 @@ struct Connection::Runner {
     if (order.kind == LinkOrder::Kind::open) {
       const auto stream = std::make_shared<WebSocket>(io_, tls_);
       streams_.emplace(order.link, stream);
-      asio::co_spawn(io_, live(order.link, stream), asio::detached);
+      asio::co_spawn(io_, run_websocket(order.link, stream), asio::detached);
       return;
     }
     const auto found = streams_.find(order.link);
@@ -126,13 +126,13 @@ struct Connection::Runner {
 
   asio::awaitable<void> fetch_one(Fetch wanted) {
     HttpAnswer answer;
-    co_await ask(io_, tls_, hosts_, wanted.request, fetch_within_ms, answer);
+    co_await send_rest_request(io_, tls_, hosts_, wanted.request, fetch_within_ms, answer);
     if (stopping_) co_return;
     guarded([&] { speaker_.fetched(wanted.id, answer, now_()); });
     perform();
   }
 
-  asio::awaitable<void> live(unsigned link, std::shared_ptr<WebSocket> stream) {
+  asio::awaitable<void> run_websocket(unsigned link, std::shared_ptr<WebSocket> stream) {
     const tls_client::Resource api{hosts_.api_host, hosts_.api_port, "/ws-api/v3", frame_bytes_max};
     WebSocket::Handlers on;
     on.opened = [this, link] {
@@ -159,7 +159,7 @@ struct Connection::Runner {
   ssl::context tls_;
   asio::steady_timer timer_;
   std::map<unsigned, std::shared_ptr<WebSocket>> streams_;
-  bool stopping_ = false;  // on the thread alone
+  bool stopping_ = false;  // accessed only on the I/O thread
   std::thread thread_;
 };
 
@@ -172,7 +172,7 @@ HttpAnswer fetch(const BinanceHosts& hosts, const HttpRequest& request, std::int
   asio::io_context io(1);
   ssl::context tls = make_tls(hosts.ca_file);
   HttpAnswer answer;
-  asio::co_spawn(io, ask(io, tls, hosts, request, within_ms, answer), asio::detached);
+  asio::co_spawn(io, send_rest_request(io, tls, hosts, request, within_ms, answer), asio::detached);
   io.run();
   return answer;
 }

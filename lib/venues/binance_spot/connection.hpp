@@ -1,5 +1,6 @@
-// The sockets under a Speaker: the WebSocket API and REST over TLS, certificate chain and host name checked. Hands over and does
-// as told; decides nothing. The speaker lives on the thread of its Connection alone.
+// Network transport for a Speaker, the protocol state machine. It runs the WebSocket API and REST over TLS, and verifies the
+// certificate chain and host name. It only delivers input and performs the Speaker's actions. The Speaker is called only on the
+// connection's I/O thread.
 #pragma once
 
 #include <functional>
@@ -12,11 +13,12 @@ namespace tally::binance_spot {
 
 class Connection {
  public:
-  // `speaker` and what `now` reads outlive it. Throws std::runtime_error where the certificates of `hosts` cannot be read.
+  // `speaker` and the clock behind `now` must outlive the connection. Throws std::runtime_error if the CA file of `hosts` cannot
+  // be read.
   Connection(Speaker& speaker, const BinanceHosts& hosts, std::function<Time()> now);
-  ~Connection();  // ends what is open, in order
+  ~Connection();  // closes open sockets gracefully
 
-  // Runs there, soon. Any thread; never waits.
+  // Queues `work` for the I/O thread. Thread-safe and non-blocking.
   void post(std::function<void(Time now)> work);
 
  private:
@@ -24,7 +26,7 @@ class Connection {
   std::unique_ptr<Runner> runner_;
 };
 
-// One request by itself. Waits for the answer.
+// Sends one REST request on its own connection and blocks until the response arrives.
 HttpAnswer fetch(const BinanceHosts& hosts, const HttpRequest& request, std::int64_t within_ms);
 
 }  // namespace tally::binance_spot

@@ -10,7 +10,7 @@ D bound(const boost::json::object& filter, const char* name) {
   return D::parse(filter.at(name).as_string());
 }
 
-// A step or bound of zero is none.
+// A step size or bound of zero means that there is no constraint.
 void take_filter(const boost::json::object& filter, Instrument& out) {
   const std::string_view kind = filter.at("filterType").as_string();
   if (kind == "PRICE_FILTER") {

@@ -1,4 +1,4 @@
-// A symbol as exchangeInfo has it: what it is made of, and what an order must keep to. Pure.
+// A symbol's assets and order constraints, parsed from Binance's exchangeInfo response. Pure.
 #pragma once
 
 #include "venues/binance_spot/protocol.hpp"
@@ -7,7 +7,7 @@ namespace tally::binance_spot {
 
 struct Instrument {
   std::string symbol, base, quote, status;
-  Quantity lot, quantity_min, quantity_max;  // the narrower of those of all orders and of market orders
+  Quantity lot, quantity_min, quantity_max;  // the stricter of LOT_SIZE and MARKET_LOT_SIZE
   Price tick;
   Money notional_min;
   Money notional_max{};
@@ -15,7 +15,7 @@ struct Instrument {
   bool trades() const { return status == "TRADING"; }
 };
 
-// Throws std::exception where the answer is not about `symbol`.
+// Throws std::exception if the response does not describe `symbol`.
 Instrument read_instrument(const boost::json::value& from, const std::string& symbol);
 
 InstrumentReported report_of(const Instrument& instrument, ProductId product, AccountId account, Time now);

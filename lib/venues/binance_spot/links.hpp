@@ -1,7 +1,8 @@
-// The connections to the WebSocket API: one that serves, and for a while the next one, which takes over once account events come
-// on it. Pure: what happened goes in with its time, what to do comes out.
+// Lifecycle of the WebSocket API connections ("links"). One connection is active. When it gets too old or the server announces a
+// shutdown, a replacement is opened, which takes over once it is subscribed to account events. Pure: timestamped events go in,
+// and socket commands come out.
 //
-//   opening ──opened──> greeting (clock, key, events) ──greeted──> serving ──age, serverShutdown, a successor──> leaving
+//   opening ──opened()──> handshake (clock sync, logon, subscription) ──greeted()──> ready ──replacement is ready──> draining
 #pragma once
 
 #include <map>
@@ -18,28 +19,28 @@ class Links {
  public:
   Links(const BinanceRules& rules, std::uint64_t seed) : rules_(rules), backoff_(rules.backoff_ms, rules.backoff_ms_max, seed) {}
 
-  // `paused`: the venue has told us to wait, so none is opened.
+  // No connection is opened while `paused` by the venue's rate limit.
   void tick(Time now, bool paused, std::vector<LinkOrder>& out);
   void opened(unsigned link, Time now);
-  void greeted(unsigned link, Time now);
-  void heard(unsigned link, Time now);
-  void ends_soon(unsigned link);
+  void greeted(unsigned link, Time now);  // the handshake is complete
+  void heard(unsigned link, Time now);    // a frame was received
+  void ends_soon(unsigned link);          // the server announced the end of the connection or its event stream
   void lost(unsigned link, Time now);
 
-  unsigned serving() const { return serving_; }  // 0: none
+  unsigned serving() const { return serving_; }  // the active connection, or 0 if there is none
 
  private:
-  enum class Stage : std::uint8_t { opening, greeting, ready, leaving };
+  enum class Stage : std::uint8_t { opening, handshake, ready, draining };
   struct Link {
     Stage stage = Stage::opening;
-    Time since;  // of the stage
-    Time heard_at;
+    Time since;  // start of the stage's timeout
+    Time received_at;
     bool pinged = false;
-    bool worn_out = false;  // the next one shall take over
+    bool needs_replacement = false;
     bool closing = false;
   };
 
-  void see_to(unsigned number, Link& link, Time now, std::vector<LinkOrder>& out);
+  void check_timeouts(unsigned number, Link& link, Time now, std::vector<LinkOrder>& out);
 
   BinanceRules rules_;
   binance::Backoff backoff_;

@@ -8,11 +8,12 @@
 namespace tally::binance_spot {
 namespace {
 
-constexpr std::int64_t events_come_within_ns = 500 * ns_per_ms;  // of what an answer has said already
-constexpr std::int64_t first_look_ns = 250 * ns_per_ms, seldom_look_ns = 30 * ns_per_s;
+// Wait for the trade events of a fill that a response has reported.
+constexpr std::int64_t trade_event_wait_ns = 500 * ns_per_ms;
+constexpr std::int64_t first_status_query_ns = 250 * ns_per_ms, status_query_interval_max_ns = 30 * ns_per_s;
 constexpr std::int64_t alarm_after_ns = 30 * ns_per_s;
-constexpr std::int64_t remember_ns = ns_per_day;
-constexpr char number_mark = '#';  // in a recorded name: the part's name, this mark, and the venue's number
+constexpr std::int64_t closed_order_retention_ns = ns_per_day;
+constexpr char number_mark = '#';  // separator in a recorded name: CLIENT_ID#VENUE_ORDER_ID
 
 std::int64_t order_number_in(std::string_view text) {
   std::int64_t number = 0;
@@ -20,7 +21,8 @@ std::int64_t order_number_in(std::string_view text) {
   return number;
 }
 
-// The desk's `venue_order` is that of any part, so it identifies a part only if there is no other.
+// Returns the part's recorded venue order ID, or 0. `venue_order` may belong to any part, so it is used only if there is just
+// one.
 std::int64_t recorded_number(const DeskOrder& order, const std::string& part, bool only_part) {
   const std::string prefix = part + number_mark;
   for (const std::string& name : order.names)
@@ -78,9 +80,9 @@ ExecutionReported Orders::report(const Order& order, ExecutionType type, Time no
   return out;
 }
 
-// ---- what the account wants ----
+// ---- commands from the account ----
 void Orders::place(const OrderCommanded& command, const std::string& symbol, Time now, Told& out) {
-  if (knows(command.order)) return;  // at most once
+  if (knows(command.order)) return;  // an order is sent at most once
   Order& order = orders_[command.order];
   order.command = command;
   order.symbol = symbol;
@@ -94,27 +96,27 @@ void Orders::add_part(Order& order, std::string name, Quantity quantity, Time no
   part.quantity = quantity;
   names_[part.name] = order.command.order;
   order.parts.push_back(std::move(part));
-  order.looks = 0;
+  order.query_attempts = 0;
   order.canceled_at = {};
-  order.look_at = now + first_look_ns;
+  order.next_query_at = now + first_status_query_ns;
   const Part& made = order.parts.back();
   out.steps.push_back(
       {Step::Kind::place, order.command.order, order.symbol, made.name, 0, order.parts.size() > 1, order.command, quantity});
 }
 
-// Its parts may all have been sent just before the end of the process that did it.
+// Every part starts in doubt, because the previous process may have sent it just before it stopped.
 void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now) {
   const auto is_known = [&](const std::string& name) {
     return name.find(number_mark) != std::string::npos || names_.contains(name);
   };
   if (knows(from.command.order) && std::ranges::all_of(from.names, is_known)) return;
-  forget(from.command.order);  // if another process has replaced it
+  forget(from.command.order);  // another process may have added a replacement part
   Order& order = orders_[from.command.order];
   order.command = from.command;
   order.symbol = symbol;
   order.accepted = !from.venue_order.empty();
   order.sent_elsewhere = from.sent_elsewhere;
-  order.look_at = now;
+  order.next_query_at = now;
   std::vector<std::string> names{std::string(from.command.order.text())};
   for (const std::string& name : from.names)
     if (name.find(number_mark) == std::string::npos && std::ranges::find(names, name) == names.end()) names.push_back(name);
@@ -122,7 +124,8 @@ void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now)
     Part part;
     part.name = name;
     part.state = Part::State::sent;
-    part.sent_at = std::max(now, from.deadline() + -rules_.recv_window_ms * ns_per_ms);  // its sender's window may be longer
+    // The process that sent it may have used a longer recvWindow.
+    part.sent_at = std::max(now, from.deadline() + -rules_.recv_window_ms * ns_per_ms);
     part.doubted = true;
     part.number = recorded_number(from, name, names.size() == 1);
     if (part.number != 0) numbers_[{symbol, part.number}] = from.command.order;
@@ -132,7 +135,7 @@ void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now)
 }
 
 void Orders::resume(const ClientOrderId& id, Time now) {
-  if (const auto found = orders_.find(id); found != orders_.end()) sooner(found->second, now);
+  if (const auto found = orders_.find(id); found != orders_.end()) query_by(found->second, now);
 }
 
 void Orders::cancel(const ClientOrderId& id, Time now, Told& out) {
@@ -145,12 +148,12 @@ void Orders::cancel(const ClientOrderId& id, Time now, Told& out) {
   }
   order.cancel_wanted = true;
   order.cancel_refusal.clear();
-  end_cancel(order, now, out);
+  cancel_newest_part(order, now, out);
   settle(order, now, out);
 }
 
-// Tells the venue to end the newest part; what was never sent ends at once.
-void Orders::end_cancel(Order& order, Time now, Told& out) {
+// Requests cancellation of the newest part. An unsent part is cancelled locally at once.
+void Orders::cancel_newest_part(Order& order, Time now, Told& out) {
   Part& part = order.parts.back();
   if (part.state == Part::State::ended) return;
   if (part.state == Part::State::unsent) {
@@ -159,7 +162,7 @@ void Orders::end_cancel(Order& order, Time now, Told& out) {
     return;
   }
   order.canceled_at = now;
-  sooner(order, now + rules_.answer_within_ms * ns_per_ms);
+  query_by(order, now + rules_.answer_within_ms * ns_per_ms);
   out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name, part.number});
 }
 
@@ -167,29 +170,30 @@ void Orders::change(const OrderChangeCommanded& change, Time now, Told& out) {
   const auto found = orders_.find(change.order);
   if (found == orders_.end()) return;
   Order& order = found->second;
-  if (order.answer && order.answer->number == change.number)
-    out.say.emplace_back(*order.answer);
+  if (order.change_report && order.change_report->number == change.number)
+    out.say.emplace_back(*order.change_report);
   else if (!order.change)
-    begin_change(order, change, now, out);  // one that differs from it is said again
+    begin_change(order, change, now, out);  // while an amendment is pending, others are ignored and will be sent again
 }
 
 void Orders::begin_change(Order& order, const OrderChangeCommanded& change, Time now, Told& out) {
   order.change = change;
   order.rest_placed = false;
-  if (order.closed_at) return answer_change(order, false, "the order is no longer open", now, out);
+  if (order.closed_at) return report_change(order, false, "the order is no longer open", now, out);
   if (order.command.type == change.type && order.command.limit == change.limit)
-    return answer_change(order, true, "the order already has these terms", now, out);
+    return report_change(order, true, "the order already has these terms", now, out);
   settle(order, now, out);
 }
 
-// ---- how steps ended ----
+// ---- request outcomes ----
 void Orders::written(const std::string& name, Time now) {
   Order* const order = order_of(name);
   if (!order) return;
   Part& part = part_of(*order, name);
   part.state = Part::State::sent;
   part.sent_at = now;
-  order->look_at = now + (rules_.answer_within_ms + 1'000) * ns_per_ms;  // the answer, or its absence, comes sooner
+  order->next_query_at =
+      now + (rules_.answer_within_ms + 1'000) * ns_per_ms;  // a fallback: the response or its timeout comes first
 }
 
 void Orders::forget(const ClientOrderId& id) {
@@ -206,7 +210,7 @@ void Orders::refused(const std::string& name, const std::string& text, Time now,
   Order* const order = order_of(name);
   if (!order) return;
   Part& part = part_of(*order, name);
-  if (part.state != Part::State::sent) return;  // events have said more
+  if (part.state != Part::State::sent) return;  // an account event has already updated the state
   part.state = Part::State::ended;
   part.end = Standing::rejected;
   part.reason = text;
@@ -217,7 +221,7 @@ void Orders::unanswered(const std::string& name, const std::string& why, Time no
   Order* const order = order_of(name);
   if (!order || order->closed_at) return;
   Part& part = part_of(*order, name);
-  sooner(*order, now + first_look_ns);
+  query_by(*order, now + first_status_query_ns);
   if (part.state != Part::State::sent || part.doubted) return;
   part.doubted = true;
   if (!order->accepted) out.say.emplace_back(OrderSendReported{order->command.order, SendOutcome::ambiguous, why});
@@ -226,8 +230,8 @@ void Orders::unanswered(const std::string& name, const std::string& why, Time no
 void Orders::cancel_refused(const std::string& name, const std::string& text, Time now) {
   Order* const order = order_of(name);
   if (!order || order->closed_at) return;
-  order->cancel_refusal = text;  // filled, ended or never known: a look says which
-  sooner(*order, now);
+  order->cancel_refusal = text;  // a status query will show whether it is filled, closed or unknown
+  query_by(*order, now);
 }
 
 void Orders::looked(const OrderSeen& found, Time now, Told& out) {
@@ -240,12 +244,12 @@ void Orders::looked(const OrderSeen& found, Time now, Told& out) {
   if (part.name != found.name || part.state != Part::State::works) return;
   const bool lost = now - order->canceled_at >= rules_.answer_within_ms * ns_per_ms;
   if (order->cancel_refusal.empty()) {
-    if (lost) end_cancel(*order, now, out);
+    if (lost) cancel_newest_part(*order, now, out);
     return;
   }
   const std::string why = std::exchange(order->cancel_refusal, {});
   order->canceled_at = {};
-  if (order->change) answer_change(*order, false, why, now, out);
+  if (order->change) report_change(*order, false, why, now, out);
   if (!std::exchange(order->cancel_wanted, false)) return;
   ExecutionReported kept = report(*order, ExecutionType::cancel_rejected, now);
   kept.text = why;
@@ -260,7 +264,7 @@ std::optional<OrderCommanded> Orders::note_absence(const std::string& name, Time
   if (part.state != Part::State::sent) return std::nullopt;
   part.absent = true;
   if (now < grace_end(part)) {
-    sooner(*order, grace_end(part));
+    query_by(*order, grace_end(part));
     return std::nullopt;
   }
   OrderCommanded overdue = order->command;
@@ -279,7 +283,7 @@ void Orders::not_found(const std::string& name, Time now, Told& out) {
   settle(*order, now, out);
 }
 
-// ---- what the venue says ----
+// ---- updates from the venue ----
 void Orders::seen(const OrderSeen& found, const std::string& reason, Time now, Told& out) {
   const std::string name = placed_as(found);
   Order* const order = order_of(name);
@@ -288,7 +292,7 @@ void Orders::seen(const OrderSeen& found, const std::string& reason, Time now, T
 }
 
 void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::string& reason, Time now, Told& out) {
-  part.told = std::max(part.told, found.executed);
+  part.executed_at_venue = std::max(part.executed_at_venue, found.executed);
   if (part.number == 0) {
     part.number = found.number;
     numbers_[{order.symbol, found.number}] = order.command.order;
@@ -313,20 +317,20 @@ void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::s
   settle(order, now, out);
 }
 
-bool Orders::traded(const TradeSeen& trade, const Message& said, Time now, Told& out) {
+bool Orders::traded(const TradeSeen& trade, const Message& fill_report, Time now, Told& out) {
   const auto id = owner(trade.symbol, trade.order);
   if (!id) return false;
   Order& order = orders_.at(*id);
   Part& part = *std::ranges::find(order.parts, trade.order, &Part::number);
   if (!part.trades.insert(trade.id).second) return true;
   part.traded += trade.quantity;
-  part.told = std::max(part.told, part.traded);
-  out.say.emplace_back(said);
+  part.executed_at_venue = std::max(part.executed_at_venue, part.traded);
+  out.say.emplace_back(fill_report);
   settle(order, now, out);
   return true;
 }
 
-// Says and does what follows from what is known now. Whatever led here, the outcome is the same.
+// Emits the reports and requests that follow from the order's current state, regardless of which event led to it.
 void Orders::settle(Order& order, Time now, Told& out) {
   if (order.closed_at) return;
   const auto is_known = [](const Part& part) {
@@ -338,30 +342,30 @@ void Orders::settle(Order& order, Time now, Told& out) {
     out.say.emplace_back(report(order, ExecutionType::accepted, now));
   }
   for (const Part& part : order.parts)
-    if (part.traded < part.told) return sooner(order, now + events_come_within_ns);
+    if (part.traded < part.executed_at_venue) return query_by(order, now + trade_event_wait_ns);
   const Part& last = order.parts.back();
   const bool ended = std::ranges::all_of(order.parts, [](const Part& part) { return part.state == Part::State::ended; });
-  if (order.change) return go_on_with_change(order, now, out);
+  if (order.change) return continue_change(order, now, out);
   if (ended) return close(order, now, out);
   if (last.state == Part::State::works) {
-    order.looks = 0;
-    if (order.canceled_at == Time{}) order.look_at = now + rules_.look_every_ms * ns_per_ms;
+    order.query_attempts = 0;
+    if (order.canceled_at == Time{}) order.next_query_at = now + rules_.look_every_ms * ns_per_ms;
   }
 }
 
-void Orders::go_on_with_change(Order& order, Time now, Told& out) {
+void Orders::continue_change(Order& order, Time now, Told& out) {
   const Part& last = order.parts.back();
   if (order.rest_placed) {
-    if (last.state == Part::State::works) return answer_change(order, true, {}, now, out);
+    if (last.state == Part::State::works) return report_change(order, true, {}, now, out);
     if (last.state != Part::State::ended) return;
-    answer_change(order, last.end != Standing::rejected, last.reason, now, out);
+    report_change(order, last.end != Standing::rejected, last.reason, now, out);
     return close(order, now, out);
   }
-  if (last.state == Part::State::works && order.canceled_at == Time{}) return end_cancel(order, now, out);
+  if (last.state == Part::State::works && order.canceled_at == Time{}) return cancel_newest_part(order, now, out);
   if (last.state != Part::State::ended) return;
   const Quantity left = order.command.quantity - order.traded();
   if (left <= Quantity{} || last.end != Standing::canceled || order.cancel_wanted) {
-    answer_change(order, false,
+    report_change(order, false,
                   left <= Quantity{} ? "the order was filled before the amendment" : "the order was closed before the amendment",
                   now, out);
     return close(order, now, out);
@@ -372,39 +376,41 @@ void Orders::go_on_with_change(Order& order, Time now, Told& out) {
   add_part(order, std::string(order.command.order.text()) + "_" + std::to_string(order.parts.size() + 1), left, now, out);
 }
 
-void Orders::answer_change(Order& order, bool changed, std::string text, Time now, Told& out) {
-  order.answer = OrderChangeReported{order.command.order, order.change->number, changed, std::move(text), now, account_};
+void Orders::report_change(Order& order, bool changed, std::string text, Time now, Told& out) {
+  order.change_report = OrderChangeReported{order.command.order, order.change->number, changed, std::move(text), now, account_};
   order.change.reset();
   order.rest_placed = false;
-  out.say.emplace_back(*order.answer);
+  out.say.emplace_back(*order.change_report);
 }
 
 void Orders::close(Order& order, Time now, Told& out) {
   order.closed_at = now;
-  if (order.traded() >= order.command.quantity) return;  // its trades have said so
+  if (order.traded() >= order.command.quantity) return;  // the fill reports already close the order
   const Part& last = order.parts.back();
   ExecutionType type = last.end == Standing::expired ? ExecutionType::expired : ExecutionType::canceled;
-  const bool withdrawn = last.absent && order.cancel_wanted;  // the owners of a cancelled order still get a late fill
+  // Reported as cancelled, so that a late fill is still allocated to its subscriptions.
+  const bool withdrawn = last.absent && order.cancel_wanted;
   if (last.end == Standing::rejected && !order.accepted && !withdrawn) type = ExecutionType::rejected;
   order.end = report(order, type, now);
   order.end->text = last.reason;
   out.say.emplace_back(*order.end);
 }
 
-// ---- time ----
+// ---- timers ----
 void Orders::due(Time now, Told& out) {
   std::vector<ClientOrderId> old;
   for (auto& [id, order] : orders_) {
-    if (order.closed_at && now - *order.closed_at > remember_ns) old.push_back(id);
-    if (order.closed_at || now < order.look_at) continue;
+    if (order.closed_at && now - *order.closed_at > closed_order_retention_ns) old.push_back(id);
+    if (order.closed_at || now < order.next_query_at) continue;
     bool in_doubt = false;
     for (const Part& part : order.parts) {
       if (part.state == Part::State::unsent)
         out.steps.push_back({Step::Kind::place, id, order.symbol, part.name, 0, true, order.command, part.quantity});
       else if (part.state != Part::State::ended)
         out.steps.push_back({Step::Kind::look, id, order.symbol, part.name, part.number});
-      if (part.traded < part.told) out.steps.push_back({Step::Kind::trades, id, order.symbol, part.name, part.number});
-      in_doubt |= part.state == Part::State::sent || part.traded < part.told;
+      if (part.traded < part.executed_at_venue)
+        out.steps.push_back({Step::Kind::trades, id, order.symbol, part.name, part.number});
+      in_doubt |= part.state == Part::State::sent || part.traded < part.executed_at_venue;
       if (part.state == Part::State::sent && !order.alarmed &&
           now - (part.absent ? grace_end(part) : part.sent_at) > alarm_after_ns) {
         order.alarmed = true;
@@ -413,10 +419,10 @@ void Orders::due(Time now, Told& out) {
                                 "rule out a fill. Check the order at the venue"});
       }
     }
-    const std::int64_t wait = std::min(seldom_look_ns, first_look_ns << std::min(order.looks, 8u));
+    const std::int64_t wait = std::min(status_query_interval_max_ns, first_status_query_ns << std::min(order.query_attempts, 8u));
     const bool again = in_doubt || order.canceled_at != Time{};
-    if (again) ++order.looks;
-    order.look_at = now + (again ? wait : rules_.look_every_ms * ns_per_ms);
+    if (again) ++order.query_attempts;
+    order.next_query_at = now + (again ? wait : rules_.look_every_ms * ns_per_ms);
   }
   for (const ClientOrderId& id : old) forget(id);
 }
@@ -424,8 +430,8 @@ void Orders::due(Time now, Told& out) {
 void Orders::look_at_all(Time now) {
   for (auto& [id, order] : orders_) {
     if (order.closed_at) continue;
-    order.look_at = now;
-    order.looks = 0;
+    order.next_query_at = now;
+    order.query_attempts = 0;
     order.unseen = true;
   }
 }
@@ -433,8 +439,8 @@ void Orders::look_at_all(Time now) {
 bool Orders::unsettled(Time now) const {
   constexpr std::int64_t usual_ns = 2 * ns_per_s, brief_ns = 15 * ns_per_s;
   return std::ranges::any_of(orders_, [&](const auto& one) {
-    // After a failover the strategies wait for the account's state, so another machine's order in doubt must not hold it back.
-    // Nor must an order that waits for its grace time.
+    // After a failover, strategies wait for the account state. It must not be delayed by an in-doubt order that another machine
+    // sent, or by an order in its grace period.
     const bool waits =
         one.second.sent_elsewhere || (one.second.parts.back().absent && now - one.second.parts.back().sent_at > brief_ns);
     const bool stays_in_doubt = waits && !one.second.accepted && !one.second.unseen;
@@ -442,7 +448,7 @@ bool Orders::unsettled(Time now) const {
     return !one.second.closed_at && (one.second.unseen || std::ranges::any_of(one.second.parts, [&](const Part& part) {
                                        const bool sent =
                                            part.state == Part::State::sent && (part.doubted || now - part.sent_at > usual_ns);
-                                       return sent || part.traded < part.told;
+                                       return sent || part.traded < part.executed_at_venue;
                                      }));
   });
 }

@@ -1,14 +1,17 @@
-// What became of each order of ours. What was written, answered, seen or found goes in with its time; what to say of it and what
-// to do next comes out. Pure.
+// State machine for this node's orders at Binance spot. Pure: timestamped commands, responses and account events go in, and
+// execution reports and further requests come out.
 //
-//   unsent ──written──> sent ──answer, event, look──> works ──> ended, and every trade of it is known: its end is said
-//                         └─ no answer: in doubt. The venue is asked, at first often, until it says what became of it.
+// An order consists of one or more parts, each a separate order at the venue. An amendment cancels the newest part, waits until
+// it is closed, and places the remainder as a new part. A part's `name` is its client order ID, and its `number` is the venue's
+// order ID. A cancel can replace the client order ID, so a part is identified by its number as soon as that is known.
 //
-// Laws: nothing is placed twice under one name. An end is said when all trades that the venue adds up were said. That the venue
-// does not know an order counts only when the order cannot arrive any more. A change cancels, waits for the end, and places what
-// that left as another part under another name; all parts are one order.
+//   unsent ──written()──> sent ──response, event or status query──> works (open) ──> ended
+//                           └─ no response: in doubt. The status is polled with backoff until it is known.
 //
-// A cancel can replace an order's client id, so a part is identified by the venue's number as soon as that is known.
+// Invariants
+// - A client order ID is never placed twice.
+// - An order is reported as closed only after its reported fills add up to the venue's executed quantity.
+// - "Order not found" is trusted only after a grace period, when the request can no longer arrive.
 #pragma once
 
 #include <map>
@@ -21,26 +24,28 @@
 
 namespace tally::binance_spot {
 
+// A request to send to the venue. `look` queries an order's status, and `trades` queries its fills.
 struct Step {
   enum class Kind : std::uint8_t { place, cancel, look, trades };
   Kind kind = Kind::look;
   ClientOrderId order{};
   std::string symbol{}, name{};
-  std::int64_t number = 0;  // of the venue's order; 0: not known yet
-  bool renamed = false;     // place: the desk has to know the name first
-  OrderCommanded terms{};   // place
+  std::int64_t number = 0;  // the venue's order ID, or 0 if not known yet
+  bool renamed = false;     // place only: BrokerDesk must record the client order ID first
+  OrderCommanded terms{};   // place only
   Quantity quantity{};
 };
-// For a person.
+// An alert for the operator.
 struct Trouble {
   ClientOrderId order;
   std::string text;
 };
+// The output of a call.
 struct Told {
-  std::vector<Message> say;
+  std::vector<Message> say;  // reports for the account
   std::vector<Step> steps;
   std::vector<Trouble> troubles;
-  std::vector<std::pair<ClientOrderId, std::string>> names;  // for the desk to record, before the steps
+  std::vector<std::pair<ClientOrderId, std::string>> names;  // IDs that BrokerDesk must record before the steps are sent
 };
 
 class Orders {
@@ -48,36 +53,36 @@ class Orders {
   Orders(AccountId account, const BinanceRules& rules) : account_(account), rules_(rules) {}
 
   bool knows(const ClientOrderId& order) const { return orders_.contains(order); }
-  // Of the order that the venue knows by this name or number; nothing: it is none of these.
+  // Looks up an order by a part's client order ID or venue order ID. Returns nullopt if it is not tracked here.
   std::optional<ClientOrderId> owner(const std::string& name) const;
   std::optional<ClientOrderId> owner(const std::string& symbol, std::int64_t number) const;
-  // The name under which the order was placed if it is one of these, and else its present one.
+  // Returns the original client order ID of a tracked order, or the current ID of any other order.
   std::string placed_as(const OrderSeen& order) const;
 
   void place(const OrderCommanded& command, const std::string& symbol, Time now, Told& out);
   void restore(const DeskOrder& order, const std::string& symbol, Time now);
-  void resume(const ClientOrderId& order, Time now);  // its unsent part is due now
+  void resume(const ClientOrderId& order, Time now);  // makes the order's unsent part due immediately
   void cancel(const ClientOrderId& order, Time now, Told& out);
   void change(const OrderChangeCommanded& change, Time now, Told& out);
 
-  // How a step ended. A place that is not written() stays unsent, and comes again.
+  // The outcomes of steps. A place step is repeated until written() confirms that it was sent.
   void written(const std::string& name, Time now);
   void refused(const std::string& name, const std::string& text, Time now, Told& out);
   void unanswered(const std::string& name, const std::string& why, Time now, Told& out);
   void cancel_refused(const std::string& name, const std::string& text, Time now);
-  void looked(const OrderSeen& seen, Time now, Told& out);
-  // The venue does not list the part. Returns its order, with the part's quantity, if the grace time is over.
+  void looked(const OrderSeen& seen, Time now, Told& out);  // the result of a status query
+  // Records that the venue does not list the part. Once the grace period is over, returns its order with the part's quantity.
   std::optional<OrderCommanded> note_absence(const std::string& name, Time now);
-  void not_found(const std::string& name, Time now, Told& out);  // neither do its trades and balances show it
+  void not_found(const std::string& name, Time now, Told& out);  // the venue's trades and balances also show no fill
 
   void seen(const OrderSeen& seen, const std::string& reason, Time now, Told& out);
-  // The message is `report`; false: not of an order here.
+  // Records a fill and emits `report` unless it is a duplicate. Returns false if the order is not tracked here.
   bool traded(const TradeSeen& trade, const Message& report, Time now, Told& out);
 
-  void due(Time now, Told& out);   // often
-  void look_at_all(Time now);      // events may have been lost
-  bool unsettled(Time now) const;  // of some order it is not known what became of it, and no alert says so yet
-  // Those that work, as `status` reports.
+  void due(Time now, Told& out);   // runs the timers, so call it frequently
+  void look_at_all(Time now);      // schedules a status query for every open order, after events may have been lost
+  bool unsettled(Time now) const;  // whether any order has an unknown status that no alert has reported yet
+  // Returns a `status` report for each open order.
   std::vector<ExecutionReported> open(Time now) const;
 
  private:
@@ -88,12 +93,12 @@ class Orders {
     State state = State::unsent;
     std::int64_t number = 0;
     Time sent_at;
-    Quantity told, traded;  // what the venue adds up, and the sum of the trades
+    Quantity executed_at_venue, traded;  // the venue's cumulative quantity, and the sum of the fills received
     std::set<std::int64_t> trades;
     Standing end = Standing::works;
     std::string reason;
     bool doubted = false;
-    bool absent = false;  // the venue has responded that it does not know it
+    bool absent = false;  // the venue responded with "order not found"
   };
   struct Order {
     OrderCommanded command;
@@ -102,17 +107,17 @@ class Orders {
     bool accepted = false;
     bool alarmed = false;
     bool sent_elsewhere = false;
-    bool unseen = false;  // events may have been lost since it was last looked at
+    bool unseen = false;  // events may have been lost since the last status query
     bool cancel_wanted = false;
     std::string cancel_refusal;
-    Time canceled_at;  // when the newest part was last told to end
+    Time canceled_at;  // time of the last cancel request for the newest part
     std::optional<OrderChangeCommanded> change;
-    bool rest_placed = false;  // of the change
-    std::optional<OrderChangeReported> answer;
+    bool rest_placed = false;  // the amendment's replacement part exists
+    std::optional<OrderChangeReported> change_report;
     std::optional<ExecutionReported> end;
     std::optional<Time> closed_at;
-    Time look_at;
-    unsigned looks = 0;  // that led nowhere
+    Time next_query_at;
+    unsigned query_attempts = 0;  // inconclusive status queries, for the backoff
 
     Quantity traded() const;
   };
@@ -124,18 +129,18 @@ class Orders {
   static void record_number(const Order& order, const Part& part, Told& out);
   void add_part(Order& order, std::string name, Quantity quantity, Time now, Told& out);
   void take(Order& order, Part& part, const OrderSeen& seen, const std::string& reason, Time now, Told& out);
-  void end_cancel(Order& order, Time now, Told& out);
+  void cancel_newest_part(Order& order, Time now, Told& out);
   void settle(Order& order, Time now, Told& out);
   void begin_change(Order& order, const OrderChangeCommanded& change, Time now, Told& out);
-  void go_on_with_change(Order& order, Time now, Told& out);
-  void answer_change(Order& order, bool changed, std::string text, Time now, Told& out);
+  void continue_change(Order& order, Time now, Told& out);
+  void report_change(Order& order, bool changed, std::string text, Time now, Told& out);
   void close(Order& order, Time now, Told& out);
-  void sooner(Order& order, Time at) const { order.look_at = std::min(order.look_at, at); }
+  void query_by(Order& order, Time at) const { order.next_query_at = std::min(order.next_query_at, at); }
   ExecutionReported report(const Order& order, ExecutionType type, Time now) const;
 
   AccountId account_;
   BinanceRules rules_;
-  std::map<ClientOrderId, Order> orders_;  // closed ones for a day
+  std::map<ClientOrderId, Order> orders_;  // closed orders are kept for a day
   std::map<std::string, ClientOrderId> names_;
   std::map<std::pair<std::string, std::int64_t>, ClientOrderId> numbers_;
 };

@@ -13,7 +13,7 @@
 namespace tally::binance_spot {
 
 enum class PlacementResult : std::uint8_t { refused, never_arrived, in_doubt };
-using Fate = PlacementResult;  // released name
+using Fate = PlacementResult;  // alias kept for compatibility with earlier releases
 
 constexpr std::int64_t out_of_window = -1021, against_filters = -1013, no_such_order = -2013, archived_order = -2026,
                        unknown_symbol = -1121, too_many_orders = -1015;
@@ -26,8 +26,8 @@ inline PlacementResult fate_of(const Reply& reply) {
     case out_of_window:
       return PlacementResult::never_arrived;
     case too_many_orders:
-    case -1022:  // signature
-    case -2014:  // key
+    case -1022:  // invalid signature
+    case -2014:  // invalid API key
     case -2015:
       return PlacementResult::refused;
     case -2010:  // a duplicate ID may mean that our order is already open

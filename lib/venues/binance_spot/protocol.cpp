@@ -9,13 +9,13 @@ namespace {
 namespace json = boost::json;
 
 std::string text_at(const json::object& object, const char* name) { return std::string(object.at(name).as_string()); }
-std::int64_t whole_at(const json::object& object, const char* name) { return object.at(name).to_number<std::int64_t>(); }
+std::int64_t int64_field_at(const json::object& object, const char* name) { return object.at(name).to_number<std::int64_t>(); }
 template <class D>
 D decimal_at(const json::object& object, const char* name) {
   return D::parse(object.at(name).as_string());
 }
 Time time_at(const json::object& object, const char* name) {
-  const std::int64_t ms = whole_at(object, name);
+  const std::int64_t ms = int64_field_at(object, name);
   if (ms < 0 || ms > INT64_MAX / ns_per_ms) throw std::runtime_error("timestamp out of range");
   return {ms * ns_per_ms};
 }
@@ -29,7 +29,7 @@ Standing standing_of(std::string_view status) {
   if (status == "FILLED") return Standing::filled;
   if (status == "CANCELED") return Standing::canceled;
   if (status == "REJECTED") return Standing::rejected;
-  if (status.starts_with("EXPIRED")) return Standing::expired;  // EXPIRED_IN_MATCH: it would have traded with the account itself
+  if (status.starts_with("EXPIRED")) return Standing::expired;  // includes EXPIRED_IN_MATCH (self-trade prevention)
   return Standing::works;                                       // NEW, PENDING_NEW, PARTIALLY_FILLED, PENDING_CANCEL
 }
 
@@ -42,9 +42,9 @@ OrderEvent read_order_event(const json::object& event) {
   OrderEvent out;
   OrderSeen& order = out.order;
   order.symbol = text_at(event, "s");
-  const std::string original = text_at(event, "C");  // a cancel has a name of its own in c
+  const std::string original = text_at(event, "C");  // in a cancel event, "c" is the ID of the cancel request
   order.name = original.empty() ? text_at(event, "c") : original;
-  order.number = whole_at(event, "i");
+  order.number = int64_field_at(event, "i");
   order.status = text_at(event, "X");
   order.standing = standing_of(order.status);
   order.side = side_of(text_at(event, "S"));
@@ -56,7 +56,7 @@ OrderEvent read_order_event(const json::object& event) {
   if (text_at(event, "x") != "TRADE") return out;
   TradeSeen& trade = out.trade.emplace();
   trade.symbol = order.symbol;
-  trade.id = whole_at(event, "t");
+  trade.id = int64_field_at(event, "t");
   trade.order = order.number;
   trade.side = order.side;
   trade.quantity = decimal_at<Quantity>(event, "l");
@@ -77,10 +77,10 @@ Word read_event(const json::object& event) {
 }
 
 void read_error(const json::object& error, Reply& reply) {
-  reply.code = whole_at(error, "code");
+  reply.code = int64_field_at(error, "code");
   reply.text = text_at(error, "msg");
   if (const json::value* data = error.if_contains("data"); data && data->is_object() && data->as_object().contains("retryAfter"))
-    reply.retry_at_ms = whole_at(data->as_object(), "retryAfter");
+    reply.retry_at_ms = int64_field_at(data->as_object(), "retryAfter");
 }
 
 std::optional<WeightUsed> read_weight(const json::object& frame) {
@@ -89,7 +89,7 @@ std::optional<WeightUsed> read_weight(const json::object& frame) {
   for (const json::value& one : limits->as_array()) {
     const json::object& limit = one.as_object();
     if (text_at(limit, "rateLimitType") == "REQUEST_WEIGHT" && text_at(limit, "interval") == "MINUTE")
-      return WeightUsed{whole_at(limit, "count"), whole_at(limit, "limit")};
+      return WeightUsed{int64_field_at(limit, "count"), int64_field_at(limit, "limit")};
   }
   return std::nullopt;
 }
@@ -97,7 +97,7 @@ std::optional<WeightUsed> read_weight(const json::object& frame) {
 Reply read_reply(json::object& frame) {
   Reply reply;
   if (const json::value& id = frame.at("id"); id.is_string()) reply.id = std::stoull(std::string(id.as_string()));
-  reply.status = static_cast<unsigned>(whole_at(frame, "status"));
+  reply.status = static_cast<unsigned>(int64_field_at(frame, "status"));
   if (const json::value* error = frame.if_contains("error")) read_error(error->as_object(), reply);
   reply.weight = read_weight(frame);
   if (json::value* result = frame.if_contains("result")) reply.result = std::move(*result);
@@ -124,7 +124,7 @@ Reply read_body(const HttpAnswer& answer, Time now) {
   constexpr std::int64_t longest_s = 1'000'000;
   if (answer.retry_after_s > 0) reply.retry_at_ms = now.ns / ns_per_ms + std::min(answer.retry_after_s, longest_s) * 1'000;
   if (answer.weight_used > 0) reply.weight = WeightUsed{answer.weight_used, 0};
-  boost::system::error_code unreadable;  // who stands in front of the venue answers with pages
+  boost::system::error_code unreadable;  // a proxy in front of the venue may respond with HTML
   json::value value = json::parse(answer.body, unreadable);
   if (answer.status == 200 && !unreadable) {
     reply.result = std::move(value);
@@ -142,7 +142,7 @@ OrderSeen read_order(const json::value& from) {
   OrderSeen order;
   order.symbol = text_at(row, "symbol");
   order.name = text_at(row, row.contains("origClientOrderId") ? "origClientOrderId" : "clientOrderId");
-  order.number = whole_at(row, "orderId");
+  order.number = int64_field_at(row, "orderId");
   order.status = text_at(row, "status");
   order.standing = standing_of(order.status);
   order.side = side_of(text_at(row, "side"));
@@ -165,8 +165,8 @@ std::vector<TradeSeen> read_trades(const json::value& from) {
     const json::object& row = value.as_object();
     TradeSeen& trade = trades.emplace_back();
     trade.symbol = text_at(row, "symbol");
-    trade.id = whole_at(row, "id");
-    trade.order = whole_at(row, "orderId");
+    trade.id = int64_field_at(row, "id");
+    trade.order = int64_field_at(row, "orderId");
     trade.side = row.at("isBuyer").as_bool() ? Side::buy : Side::sell;
     trade.quantity = decimal_at<Quantity>(row, "qty");
     trade.price = decimal_at<Price>(row, "price");

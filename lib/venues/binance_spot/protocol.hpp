@@ -31,6 +31,7 @@ struct Reply {
   bool good() const { return status == 200; }
 };
 
+// Order status. `works` means open.
 enum class Standing : std::uint8_t { works, filled, canceled, expired, rejected };
 
 struct OrderSeen {
@@ -69,12 +70,12 @@ struct TransferSeen {
   Time at;
 };
 enum class Notice : std::uint8_t { other, ends_soon, events_end };
-using Word = std::variant<Reply, OrderEvent, TransferSeen, Notice>;
+using Word = std::variant<Reply, OrderEvent, TransferSeen, Notice>;  // one parsed WebSocket message
 
 Word read_frame(std::string_view text);
 Reply read_body(const HttpAnswer& answer, Time now);
 
-OrderSeen read_order(const boost::json::value& from);  // of order.place, order.cancel, order.status
+OrderSeen read_order(const boost::json::value& from);  // parses the result of order.place, order.cancel or order.status
 std::vector<OrderSeen> read_orders(const boost::json::value& from);
 std::vector<TradeSeen> read_trades(const boost::json::value& from);
 struct Balance {
@@ -83,7 +84,8 @@ struct Balance {
 };
 std::vector<Balance> read_balances(const boost::json::value& from);
 
-// The taker rate, from a symbol's commissions or from the account. It ignores the BNB discount, which ends with the BNB.
+// The taker rate, from a symbol's commissions or from the account. It ignores the BNB discount, which stops when the BNB balance
+// runs out.
 std::optional<Ratio> read_fee_rate(const boost::json::value& from);
 
 }  // namespace tally::binance_spot

@@ -16,7 +16,7 @@ std::optional<Id> id_of(std::string_view text) {
   return std::nullopt;
 }
 
-// Rounded down to what a quantity can say; the venue's assets have eight decimals.
+// Truncates to the nine decimals of Quantity. Binance assets have only eight.
 Quantity quantity_of(Money amount) { return Quantity::from_units(amount.units() / 1'000'000'000); }
 
 }  // namespace
@@ -24,13 +24,13 @@ Quantity quantity_of(Money amount) { return Quantity::from_units(amount.units() 
 ExecutionId execution_of(const std::string& symbol, std::int64_t trade) {
   const std::string number = "-" + std::to_string(trade);
   if (const auto id = id_of<ExecutionId>(symbol + number)) return *id;
-  std::string bytes;  // a symbol may be written in any script
+  std::string bytes;  // a symbol may contain non-ASCII characters
   for (const char c : symbol) bytes += std::to_string(static_cast<unsigned char>(c) % 100);
   return ExecutionId(bytes.substr(0, ExecutionId::length_max - number.size()) + number);
 }
 
 ClientOrderId order_id_of(const std::string& name, std::int64_t number) {
-  if (const ClientOrderId own = own_order_id_in(name); !own.empty()) return own;  // also of a replacement
+  if (const ClientOrderId own = own_order_id_in(name); !own.empty()) return own;  // also matches the ID of a replacement order
   const auto id = id_of<ClientOrderId>(name);
   return id ? *id : ClientOrderId("binance-" + std::to_string(number));
 }
@@ -70,11 +70,11 @@ ProductId product_of_asset(const std::string& asset, const std::vector<Market>& 
 
 std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const std::string& currency, AccountId account) {
   if (!trade.symbol.ends_with(currency)) return std::nullopt;
-  const Money worth = notional(trade.price, trade.quantity);
+  const Money trade_value = notional(trade.price, trade.quantity);
   VenueFactReported fact;
   fact.execution = execution_of(trade.symbol, trade.id);
   fact.account = account;
-  fact.amount = trade.side == Side::buy ? -worth : worth;
+  fact.amount = trade.side == Side::buy ? -trade_value : trade_value;
   if (trade.fee_asset == currency) fact.amount -= trade.fee;
   fact.cause = "a trade in " + trade.symbol + ", which is not a product of this account";
   fact.at = trade.at;

@@ -150,7 +150,7 @@ std::string frame(std::uint64_t id, const Request& request, const Stamp& stamp) 
 }
 
 std::string logon_frame(std::uint64_t id, const ApiKey& key, const Stamp& stamp) {
-  std::vector<Field> fields{{"apiKey", key.name}};  // sorted by name: so it is signed
+  std::vector<Field> fields{{"apiKey", key.name}};  // the signature requires the fields in alphabetical order
   add_stamp(fields, stamp);
   fields.push_back({"signature", key.sign(query_of(fields))});
   return frame_of(id, row_of_call(Call::logon).method, fields);

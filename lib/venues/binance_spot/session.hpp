@@ -1,10 +1,12 @@
-// An account at Binance spot: what is said on which connection, what each answer and event leads to, and when the venue is asked.
-// No socket, no clock, no thread, no randomness of its own: what came goes in with its time, what to do comes out by
-// take_actions(). All calls come from one thread; it speaks to the desk from there and holds no lock.
+// Protocol state machine for one Binance spot account. It schedules requests and handles responses and account events. It has no
+// socket, clock, thread or random source: timestamped input goes in, and I/O commands come out through take_actions(). All calls
+// come from one thread, on which it also calls the BrokerDesk. It holds no lock.
 //
-//   connect: clock -> session.logon -> userDataStream.subscribe; then every open order is looked at, since events are not
-//   replayed a question about the account (VenueStateRequested):
-//     open orders, and trades since the last question -> balances -> trades again, until none fell between -> the answer
+// On connect, it synchronizes the clock and sends session.logon and userDataStream.subscribe. It then queries every open order,
+// because Binance does not replay missed events.
+//
+// A "survey" collects the account state for reconciliation (VenueStateRequested). It reads the open orders and new trades, then
+// the balances, then the trades again. The last two steps repeat until no trade has happened between them.
 #pragma once
 
 #include <deque>
@@ -23,23 +25,23 @@ class Session : public Speaker {
  public:
   Session(const BinanceSettings& settings, ApiKey key, BrokerDesk& desk, std::uint64_t seed);
 
-  // ---- what the account wants ----
+  // ---- commands from the account ----
   void start(Time now);
   void place(const OrderCommanded& order, Time now);
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order, Time now);
   void change(const OrderChangeCommanded& change, const DeskOrder& order, Time now);
   void proceed(const PlacementDecided& decided, Time now);
-  void restore(Time now);  // adopts what the desk has taken from an extract
-  void ask(const VenueStateRequested& question, Time now);
+  void restore(Time now);  // tracks the orders that the desk restored from the account's journal
+  void ask(const VenueStateRequested& query, Time now);
 
   // Receives each product's fee rate, or none if the venue does not report it. Set it before start().
   std::function<void(ProductId, std::optional<Ratio>)> on_fee_rate;
 
-  // ---- what the sockets say ----
+  // ---- socket events ----
   void tick(Time now) override;
   void opened(unsigned link, Time now) override;
   void heard(unsigned link, Time now) override { links_.heard(link, now); }
-  void text(unsigned link, std::string_view frame, Time now) override;
+  void text(unsigned link, std::string_view payload, Time now) override;
   void lost(unsigned link, const std::string& why, Time now) override;
   void fetched(std::uint64_t id, const HttpAnswer& answer, Time now) override;
   std::vector<Action> take_actions() override { return std::exchange(actions_, {}); }
@@ -47,7 +49,7 @@ class Session : public Speaker {
  private:
   enum class About : std::uint8_t {
     clock,
-    greeting_clock,
+    handshake_clock,
     logon,
     subscribe,
     instrument,
@@ -63,33 +65,34 @@ class Session : public Speaker {
     absence_trades,
     absence_balances
   };
-  struct Question {
+  struct Query {
     About about = About::clock;
     Request request{};
     std::size_t market = 0;
-    std::string name{};       // the order's
-    std::int64_t number = 0;  // the order's, the venue's word
+    std::string name{};       // client order ID
+    std::int64_t number = 0;  // the venue's order ID
     bool of_survey = false;
     unsigned tries = 0;
-    unsigned link = 0;  // 0: REST
-    Time from{};        // not before
-    Time asked_at{}, until{};
-    Time deadline{};  // of an order, if the journal has fixed one
+    unsigned link = 0;  // the WebSocket connection, or 0 for REST
+    Time from{};        // earliest time to send
+    Time sent_at{}, until{};
+    Time deadline{};  // latest time to send an order, if the journal specifies one
   };
-  struct Trades {  // of one market
-    std::set<std::int64_t> said;
-    std::optional<std::int64_t> from;                          // those before it are all said; none: nobody knows where to begin
-    std::map<std::int64_t, std::vector<TradeSeen>> ownerless;  // by the order's number
+  struct Trades {  // trade tracking for one market
+    std::set<std::int64_t> reported;
+    // Trade ID at which the next query starts. All earlier trades are reported. Empty until a starting point is known.
+    std::optional<std::int64_t> from;
+    std::map<std::int64_t, std::vector<TradeSeen>> ownerless;  // trades of unidentified orders, by venue order ID
   };
   enum class Stage : std::uint8_t { orders, balances, late_trades };
   struct Survey {
-    VenueStateRequested question;
+    VenueStateRequested query;
     Time until;
     Stage stage = Stage::orders;
-    std::size_t open = 0;  // questions without an answer
+    std::size_t open = 0;  // outstanding requests
     bool failed = false;
-    std::uint64_t news_before = 0;
-    std::vector<OrderSeen> strangers;
+    std::uint64_t trades_seen_before = 0;
+    std::vector<OrderSeen> external_orders;
     std::vector<Balance> balances;
   };
 
@@ -97,41 +100,41 @@ class Session : public Speaker {
   std::optional<std::size_t> market_of(const std::string& symbol) const;
   std::optional<std::size_t> market_of(ProductId product) const;
 
-  // Questions wait for their turn; greetings, orders and cancels do not.
-  void want(Question question);
-  void put(Question question, unsigned link, Time now);
-  void write(Question question, unsigned link, std::string text, std::uint64_t id, Time now);
+  // enqueue() is for queries, which wait for the rate limiter. Handshakes, orders and cancels are sent immediately.
+  void enqueue(Query query);
+  void send_now(Query query, unsigned link, Time now);
+  void write(Query query, unsigned link, std::string text, std::uint64_t id, Time now);
   void flush(Time now);
   void time_out(Time now);
 
-  void take(const Question& question, Reply reply, Time now);
-  void take_good(const Question& question, const Reply& reply, Time now);
-  void take_bad(const Question& question, const Reply& reply, Time now);
-  void greet(const Question& question, const Reply& reply, Time now);
-  void set_clock(const Question& question, const Reply& reply, Time now);
-  void take_instrument(const Question& question, const Reply& reply, Time now);
-  void take_refused_order(const Question& question, const Reply& reply, Time now);
+  void take(const Query& query, Reply reply, Time now);
+  void handle_success(const Query& query, const Reply& reply, Time now);
+  void handle_failure(const Query& query, const Reply& reply, Time now);
+  void continue_handshake(const Query& query, const Reply& reply, Time now);
+  void set_clock(const Query& query, const Reply& reply, Time now);
+  void take_instrument(const Query& query, const Reply& reply, Time now);
+  void take_refused_order(const Query& query, const Reply& reply, Time now);
 
   void event(const OrderEvent& event, Time now);
-  void stranger(const OrderEvent& event, std::size_t market, Time now);
-  void trade(const TradeSeen& trade, const std::string& name, Time now, Told& told);
-  void carry_out(Told told, Time now);
+  void report_external_order(const OrderEvent& event, std::size_t market, Time now);
+  void trade(const TradeSeen& trade, const std::string& name, Time now, Told& output);
+  void carry_out(Told output, Time now);
   void carry_out(const Step& step, Time now);
-  void send_order(const Step& step, Question question, Time now);
+  void send_order(const Step& step, Query query, Time now);
   std::optional<std::string> exit_refusal(const OrderCommanded& order, Time now);
   void say(std::vector<Message> reports);
-  void tell_connected(const std::string& why);
+  void report_connection(const std::string& why);
 
-  // The venue has said that there is no such symbol.
+  // Whether the venue has reported that the symbol does not exist.
   bool is_unknown(std::size_t market) const { return instruments_[market] && markets_[market].base.empty(); }
   void begin_survey(Time now);
-  void go_on_with_survey(Time now);
-  void ask_trades(std::size_t market, bool of_survey);
-  void take_trades(const Question& question, const Reply& reply, Time now);
-  void take_owner(const Question& question, const OrderSeen& order, Time now);
-  void take_absence_check(const Question& question, const Reply& reply, Time now);
+  void continue_survey(Time now);
+  void query_trades(std::size_t market, bool of_survey);
+  void take_trades(const Query& query, const Reply& reply, Time now);
+  void take_owner(const Query& query, const OrderSeen& order, Time now);
+  void take_absence_check(const Query& query, const Reply& reply, Time now);
   Quantity position_in(const std::vector<Balance>& balances, std::size_t market) const;
-  void answer_survey(bool complete, Time now);
+  void finish_survey(bool complete, Time now);
   void read_record(Time now);
 
   BinanceSettings settings_;
@@ -139,24 +142,24 @@ class Session : public Speaker {
   BrokerDesk& desk_;
   AccountId account_;
   Links links_;
-  WeightLimiter pace_;
+  WeightLimiter limiter_;
   Orders orders_;
   std::vector<Market> markets_;
   std::vector<std::optional<InstrumentReported>> instruments_;
   std::vector<Trades> trades_;
-  std::int64_t clock_ahead_ms_ = 0;  // the venue's
+  std::int64_t clock_ahead_ms_ = 0;  // the venue's clock minus ours
   std::int64_t clock_error_ms_ = 0;  // half the round trip of that measurement
   Time clock_at_, instruments_at_;
   std::uint64_t ids_ = 0;
-  std::map<std::uint64_t, Question> asked_;
-  std::deque<Question> waiting_;
-  std::deque<VenueStateRequested> questions_;
+  std::map<std::uint64_t, Query> in_flight_;
+  std::deque<Query> waiting_;
+  std::deque<VenueStateRequested> state_requests_;
   std::optional<Survey> survey_;
-  std::uint64_t news_ = 0;  // trades that were said and are not in the desk's record
+  std::uint64_t trades_seen_ = 0;  // counts newly seen trades, so that a survey can detect concurrent trading
   bool connected_ = false;
   bool may_lack_trades_ = true;  // from a gap in the account events until the next complete survey
   ManualTradeGuard manual_trades_;
-  std::string trouble_;  // the last one that was noted about the key
+  std::string key_error_;  // the last API key error, to avoid repeating its alert
   std::vector<Action> actions_;
 };
 

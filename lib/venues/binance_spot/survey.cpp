@@ -1,4 +1,4 @@
-// What a Session does to answer a question about the whole account.
+// The part of Session that collects the account state (a "survey") for reconciliation: open orders, trades and balances.
 #include <algorithm>
 
 #include "venues/binance_spot/session.hpp"
@@ -6,9 +6,9 @@
 namespace tally::binance_spot {
 namespace {
 
-constexpr std::int64_t look_back_ns = 2 * ns_per_day;  // at the record, for where to begin to ask for trades
+constexpr std::int64_t look_back_ns = 2 * ns_per_day;  // recorded fills of this period determine where trade queries start
 
-// Of an id that execution_of made.
+// The inverse of execution_of(): extracts Binance's trade ID.
 std::optional<std::int64_t> trade_of(const ExecutionId& execution, const std::string& symbol) {
   const std::string_view text = execution.text();
   const auto dash = text.rfind('-');
@@ -28,7 +28,8 @@ Money balance_in(const std::vector<Balance>& balances, const std::string& asset)
 
 }  // namespace
 
-// Which trades the desk has: the newest of them is where to go on.
+// Loads the IDs of the trades that the desk has recorded recently, or of all if none is recent. Trade queries resume at the
+// oldest.
 void Session::read_record(Time now) {
   for (const Time from : {now + -look_back_ns, Time{}}) {
     bool found = false;
@@ -36,98 +37,98 @@ void Session::read_record(Time now) {
       const auto market = market_of(one.product);
       const auto trade = market ? trade_of(one.execution, markets_[*market].symbol) : std::nullopt;
       if (!trade) continue;
-      trades_[*market].said.insert(*trade);
+      trades_[*market].reported.insert(*trade);
       found = true;
     }
     if (found) break;
   }
   for (Trades& trades : trades_)
-    if (!trades.said.empty()) trades.from = *trades.said.begin();
+    if (!trades.reported.empty()) trades.from = *trades.reported.begin();
 }
 
-void Session::ask(const VenueStateRequested& question, Time now) {
-  constexpr std::size_t questions_max = 64;
-  if (questions_.size() >= questions_max) questions_.pop_front();
-  questions_.push_back(question);
-  go_on_with_survey(now);
+void Session::ask(const VenueStateRequested& query, Time now) {
+  constexpr std::size_t state_requests_max = 64;
+  if (state_requests_.size() >= state_requests_max) state_requests_.pop_front();
+  state_requests_.push_back(query);
+  continue_survey(now);
   flush(now);
 }
 
 void Session::begin_survey(Time now) {
   survey_ = Survey{};
-  survey_->question = questions_.front();
+  survey_->query = state_requests_.front();
   survey_->until = now + settings_.rules.ask_within_ms * ns_per_ms;
-  questions_.pop_front();
+  state_requests_.pop_front();
   orders_.look_at_all(now);
   for (std::size_t i = 0; i < markets_.size(); ++i) {
     if (is_unknown(i)) continue;
     ++survey_->open;
-    want({About::open_orders, open_orders(markets_[i].symbol), i, {}, 0, true});
-    ask_trades(i, true);
+    enqueue({About::open_orders, open_orders(markets_[i].symbol), i, {}, 0, true});
+    query_trades(i, true);
   }
 }
 
-void Session::ask_trades(std::size_t market, bool of_survey) {
+void Session::query_trades(std::size_t market, bool of_survey) {
   const std::string& symbol = markets_[market].symbol;
   const auto& from = trades_[market].from;
   if (of_survey) ++survey_->open;
-  want({About::trades, from ? trades_from(symbol, *from) : newest_trade(symbol), market, {}, 0, of_survey});
+  enqueue({About::trades, from ? trades_from(symbol, *from) : newest_trade(symbol), market, {}, 0, of_survey});
 }
 
-void Session::go_on_with_survey(Time now) {
-  if (!survey_ && !questions_.empty()) begin_survey(now);
+void Session::continue_survey(Time now) {
+  if (!survey_ && !state_requests_.empty()) begin_survey(now);
   if (!survey_) return;
-  if (survey_->failed || now >= survey_->until) return answer_survey(false, now);
+  if (survey_->failed || now >= survey_->until) return finish_survey(false, now);
   const bool known = std::ranges::all_of(instruments_, [](const auto& one) { return one.has_value(); });
   if (survey_->open > 0 || !known || orders_.unsettled(now)) return;
-  if (survey_->stage == Stage::balances) {  // trades that the balances have in them, and nobody has told of yet
+  if (survey_->stage == Stage::balances) {  // the balances may include trades that have not been reported yet
     survey_->stage = Stage::late_trades;
     for (std::size_t i = 0; i < markets_.size(); ++i)
-      if (!is_unknown(i)) ask_trades(i, true);
+      if (!is_unknown(i)) query_trades(i, true);
     return;
   }
-  if (survey_->stage == Stage::late_trades && news_ == survey_->news_before) return answer_survey(true, now);
+  if (survey_->stage == Stage::late_trades && trades_seen_ == survey_->trades_seen_before) return finish_survey(true, now);
   survey_->stage = Stage::balances;
-  survey_->news_before = news_;
+  survey_->trades_seen_before = trades_seen_;
   ++survey_->open;
-  want({About::balances, {Call::account, {}}, 0, {}, 0, true});
+  enqueue({About::balances, {Call::account, {}}, 0, {}, 0, true});
 }
 
-void Session::take_trades(const Question& question, const Reply& reply, Time now) {
+void Session::take_trades(const Query& query, const Reply& reply, Time now) {
   const std::vector<TradeSeen> page = read_trades(reply.result);
-  Trades& trades = trades_[question.market];
-  if (question.about == About::trades && !trades.from) {  // what was before this account began is in its opening balances
+  Trades& trades = trades_[query.market];
+  if (query.about == About::trades && !trades.from) {  // earlier trades are already part of the opening balances
     trades.from = page.empty() ? 0 : page.back().id + 1;
     return;
   }
-  Told told;  // all in one entry of the record
+  Told output;  // collects the page, so that it is recorded as one journal entry
   for (const TradeSeen& one : page) {
     const auto own = orders_.owner(one.symbol, one.order);
     if (own) {
-      trade(one, std::string(own->text()), now, told);
-    } else if (!trades.said.contains(one.id)) {
+      trade(one, std::string(own->text()), now, output);
+    } else if (!trades.reported.contains(one.id)) {
       std::vector<TradeSeen>& waiting = trades.ownerless[one.order];
       if (waiting.empty()) {
-        if (question.of_survey && survey_) ++survey_->open;
-        want({About::owner, order_numbered(one.symbol, one.order), question.market, {}, one.order, question.of_survey});
+        if (query.of_survey && survey_) ++survey_->open;
+        enqueue({About::owner, order_numbered(one.symbol, one.order), query.market, {}, one.order, query.of_survey});
       }
       if (std::ranges::find(waiting, one.id, &TradeSeen::id) == waiting.end()) waiting.push_back(one);
     }
   }
-  carry_out(std::move(told), now);
-  if (question.about != About::trades || page.empty()) return;
+  carry_out(std::move(output), now);
+  if (query.about != About::trades || page.empty()) return;
   trades.from = page.back().id;
-  std::erase_if(trades.said, [&](std::int64_t id) { return id < page.front().id; });
-  if (page.size() >= trades_max) ask_trades(question.market, question.of_survey && survey_.has_value());
+  std::erase_if(trades.reported, [&](std::int64_t id) { return id < page.front().id; });
+  if (page.size() >= trades_max) query_trades(query.market, query.of_survey && survey_.has_value());
 }
 
-void Session::take_owner(const Question& question, const OrderSeen& order, Time now) {
-  auto waiting = trades_[question.market].ownerless.extract(question.number);
+void Session::take_owner(const Query& query, const OrderSeen& order, Time now) {
+  auto waiting = trades_[query.market].ownerless.extract(query.number);
   if (!waiting) return;
-  Told told;
-  orders_.seen(order, {}, now, told);  // it may be one in doubt
-  for (const TradeSeen& one : waiting.mapped()) trade(one, orders_.placed_as(order), now, told);
-  carry_out(std::move(told), now);
+  Told output;
+  orders_.seen(order, {}, now, output);  // it may be one of our in-doubt orders
+  for (const TradeSeen& one : waiting.mapped()) trade(one, orders_.placed_as(order), now, output);
+  carry_out(std::move(output), now);
 }
 
 // The account still holds the coins of a symbol that the venue no longer lists.
@@ -137,33 +138,33 @@ Quantity Session::position_in(const std::vector<Balance>& balances, std::size_t 
   return Quantity::from_units(balance_in(balances, asset).units() / 1'000'000'000);
 }
 
-// The venue's order list may lag. An order ends as absent only if neither the trades nor the balance show a fill of it.
-void Session::take_absence_check(const Question& question, const Reply& reply, Time now) {
-  if (question.about == About::absence_trades) {
-    if (trades_[question.market].from) take_trades(question, reply, now);
-    return want({About::absence_balances, {Call::account, {}}, question.market, question.name});
+// The venue's order list may lag. An order is closed as never received only if neither the trades nor the balance show a fill.
+void Session::take_absence_check(const Query& query, const Reply& reply, Time now) {
+  if (query.about == About::absence_trades) {
+    if (trades_[query.market].from) take_trades(query, reply, now);
+    return enqueue({About::absence_balances, {Call::account, {}}, query.market, query.name});
   }
-  const std::optional<OrderCommanded> order = orders_.note_absence(question.name, now);
-  if (!order || !trades_[question.market].ownerless.empty()) return;
-  const Quantity held = position_in(read_balances(reply.result), question.market);
+  const std::optional<OrderCommanded> order = orders_.note_absence(query.name, now);
+  if (!order || !trades_[query.market].ownerless.empty()) return;
+  const Quantity held = position_in(read_balances(reply.result), query.market);
   if (possible_fill(desk_, *order, order->quantity, held) != Quantity{}) return;
-  Told told;
-  orders_.not_found(question.name, now, told);
-  carry_out(std::move(told), now);
+  Told output;
+  orders_.not_found(query.name, now, output);
+  carry_out(std::move(output), now);
 }
 
-void Session::answer_survey(bool complete, Time now) {
+void Session::finish_survey(bool complete, Time now) {
   const Survey done = *std::exchange(survey_, std::nullopt);
-  std::erase_if(waiting_, [](const Question& question) { return question.of_survey; });
-  for (auto& [id, question] : asked_) question.of_survey = false;
+  std::erase_if(waiting_, [](const Query& query) { return query.of_survey; });
+  for (auto& [id, query] : in_flight_) query.of_survey = false;
   VenueStateReported report;
-  report.request = done.question.request;
+  report.request = done.query.request;
   report.account = account_;
   report.at = now;
   if (!complete) return say({report});
   report.complete = true;
   may_lack_trades_ = false;
-  report.executions = desk_.executions(done.question.executions_from);
+  report.executions = desk_.executions(done.query.executions_from);
   report.open_orders = orders_.open(now);
   std::vector<DeskOrder> unlisted;
   for (const DeskOrder& order : desk_.open_orders()) {
@@ -172,7 +173,7 @@ void Session::answer_survey(bool complete, Time now) {
     if (!listed && (order.sent_elsewhere || now - order.command.commanded_at >= order_in_flight_ns))
       leave_in_doubt(report, order.command);
   }
-  for (const OrderSeen& order : done.strangers) {
+  for (const OrderSeen& order : done.external_orders) {
     ExecutionReported& open = report.open_orders.emplace_back();
     open.order = order_id_of(order.name, order.number);
     open.venue_order = VenueOrderId(std::to_string(order.number));

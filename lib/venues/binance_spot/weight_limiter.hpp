@@ -18,7 +18,7 @@ class WeightLimiter {
 
   // Returns true and counts the weight if the request may be sent now.
   bool take(std::int64_t weight, Time now) {
-    turn(now);
+    roll_window(now);
     if (paused(now) || (used_ > 0 && used_ + weight > share_)) return false;
     used_ += weight;
     return true;
@@ -26,7 +26,7 @@ class WeightLimiter {
 
   // Updates the limiter from a response. Returns true if the response pauses all requests (HTTP 429 or 418).
   bool heard(const Reply& reply, Time now) {
-    turn(now);
+    roll_window(now);
     if (reply.weight) {
       used_ = reply.weight->used;
       if (reply.weight->limit > 0) share_ = std::min(share_, reply.weight->limit);
@@ -34,16 +34,16 @@ class WeightLimiter {
     if (reply.status != 429 && reply.status != 418) return false;
     constexpr std::int64_t too_many_orders = -1015, longest_ns = 4 * ns_per_day;  // the longest ban is three days
     const bool orders_only = reply.status == 429 && reply.code == too_many_orders;
-    const std::int64_t without_a_word_ns = (orders_only ? 10 : 60) * ns_per_s;  // the limit's shortest interval
-    const Time said = reply.retry_at_ms > 0 && reply.retry_at_ms < INT64_MAX / ns_per_ms ? Time{reply.retry_at_ms * ns_per_ms}
-                                                                                         : now + without_a_word_ns;
+    const std::int64_t default_pause_ns = (orders_only ? 10 : 60) * ns_per_s;  // the limit's shortest interval
+    const Time retry_at = reply.retry_at_ms > 0 && reply.retry_at_ms < INT64_MAX / ns_per_ms ? Time{reply.retry_at_ms * ns_per_ms}
+                                                                                             : now + default_pause_ns;
     Time& until = orders_only ? orders_paused_until_ : paused_until_;
-    until = std::max(until, std::clamp(said, now + ns_per_s, now + longest_ns));
+    until = std::max(until, std::clamp(retry_at, now + ns_per_s, now + longest_ns));
     return !orders_only;
   }
 
  private:
-  void turn(Time now) {  // the venue counts by whole minutes
+  void roll_window(Time now) {  // the venue resets the weight at each full minute
     const std::int64_t minute = now.ns / (60 * ns_per_s);
     if (minute != minute_) used_ = 0;
     minute_ = minute;
@@ -54,6 +54,6 @@ class WeightLimiter {
   Time paused_until_{INT64_MIN};
   Time orders_paused_until_{INT64_MIN};
 };
-using Pace = WeightLimiter;  // released name
+using Pace = WeightLimiter;  // alias kept for compatibility with earlier releases
 
 }  // namespace tally::binance_spot

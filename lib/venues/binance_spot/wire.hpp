@@ -1,5 +1,5 @@
-// What the sockets and who speaks through them say to each other. Small, so that what has Boost.Beast in it is seldom compiled
-// anew.
+// The interface between the network transport (Connection) and the protocol logic (Speaker). It is kept small so that the slow
+// Boost.Beast sources rarely need recompiling.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace tally::binance_spot {
 
-// ---- what the sockets are to do ----
+// ---- commands for the transport. A `link` is the number of a WebSocket connection. ----
 struct LinkOrder {
   enum class Kind : std::uint8_t { open, close, ping };
   Kind kind = Kind::open;
@@ -24,28 +24,28 @@ struct WriteText {
 };
 struct HttpRequest {
   std::string verb, target;
-  std::string key_name;  // the header X-MBX-APIKEY; empty: none
+  std::string key_name;  // value of the X-MBX-APIKEY header, or empty to omit it
 };
 struct Fetch {
-  std::uint64_t id = 0;  // handed back with the answer
+  std::uint64_t id = 0;  // passed back to Speaker::fetched()
   HttpRequest request;
 };
 using Action = std::variant<LinkOrder, WriteText, Fetch>;
 
 struct HttpAnswer {
-  unsigned status = 0;  // 0: none came, and `body` says why
+  unsigned status = 0;  // HTTP status. If 0, there was no response and `body` holds the error
   std::string body;
-  std::int64_t retry_after_s = 0;  // headers; 0 without one
+  std::int64_t retry_after_s = 0;  // this and weight_used come from headers, and are 0 if absent
   std::int64_t weight_used = 0;
 };
 
-// Who speaks. All calls come from the sockets' thread; after each, what there is to do is taken and done.
+// The protocol handler. All calls come from the I/O thread, which then performs the commands from take_actions().
 class Speaker {
  public:
   virtual ~Speaker() = default;
   virtual void tick(Time now) = 0;  // every 20 ms or so
   virtual void opened(unsigned link, Time now) = 0;
-  virtual void heard(unsigned link, Time now) = 0;  // a ping or pong
+  virtual void heard(unsigned link, Time now) = 0;  // a ping or pong was received
   virtual void text(unsigned link, std::string_view frame, Time now) = 0;
   virtual void lost(unsigned link, const std::string& why, Time now) = 0;
   virtual void fetched(std::uint64_t id, const HttpAnswer& answer, Time now) = 0;
