@@ -12,27 +12,29 @@ namespace tally {
 namespace {
 
 constexpr const char* not_connected = "NOT_CONNECTED: the FIX session is not logged on, so nothing was sent";
-constexpr auto look_again = std::chrono::milliseconds(20);
+constexpr auto fix_worker_interval = std::chrono::milliseconds(20);
 constexpr std::int64_t silent_order_wait_ns = 30 * ns_per_s;
 constexpr std::int64_t unlisted_order_pause_ns = 15 * ns_per_s;
 constexpr std::int64_t closed_orders_listed_ns = 3'600 * ns_per_s;  // a broker may drop them at the end of its session
 
-std::optional<std::string> refusal_unless(bool left) { return left ? std::nullopt : std::optional<std::string>(not_connected); }
+std::optional<std::string> refusal_unless(bool was_sent) {
+  return was_sent ? std::nullopt : std::optional<std::string>(not_connected);
+}
 
 }  // namespace
 
-struct FixAdapter::Found {
-  std::vector<DeskOrder> missing;   // executions of them
-  std::vector<DeskOrder> doubtful;  // nobody can say what became of them
-  std::vector<DeskOrder> unproven;  // their absence cannot be established
-  std::vector<DeskOrder> absent;    // the broker does not know them after their grace time
-  bool silent = false;              // an order was not spoken of
+struct FixAdapter::Discrepancies {
+  std::vector<DeskOrder> missing;   // the broker's CumQty exceeds the fills that we received
+  std::vector<DeskOrder> doubtful;  // accepted earlier, but now unknown to the broker
+  std::vector<DeskOrder> unproven;  // not reported by the broker, but may still have been sent
+  std::vector<DeskOrder> absent;    // still unknown to the broker after the grace period
+  bool silent = false;              // a status request got no response
 };
 
 FixAdapter::FixAdapter(FixSettings settings, std::vector<FixSymbol> symbols, std::filesystem::path directory)
     : settings_(std::move(settings)),
       symbols_(std::move(symbols)),
-      words_(settings_, symbols_),
+      encoder_(settings_, symbols_),
       directory_(std::move(directory)) {}
 
 FixAdapter::~FixAdapter() { stop(); }
@@ -47,15 +49,16 @@ const FixLineSettings& FixAdapter::line_settings(bool drop_copy) const {
 
 void FixAdapter::start(BrokerDesk& desk) {
   desk_ = &desk;
-  hearing_ = std::make_unique<FixReportHandler>(settings_, words_, desk);
-  orders_ = std::make_unique<FixLine>(settings_.orders, directory_of(false), [this](const FixMessage& one) { hear(one, false); });
+  handler_ = std::make_unique<FixReportHandler>(settings_, encoder_, desk);
+  orders_ =
+      std::make_unique<FixLine>(settings_.orders, directory_of(false), [this](const FixMessage& one) { on_message(one, false); });
   if (settings_.drop_copy)
-    copy_ =
-        std::make_unique<FixLine>(*settings_.drop_copy, directory_of(true), [this](const FixMessage& one) { hear(one, true); });
+    copy_ = std::make_unique<FixLine>(*settings_.drop_copy, directory_of(true),
+                                      [this](const FixMessage& one) { on_message(one, true); });
   market_.emplace(settings_, symbols_);
   if (settings_.market_data)
     prices_ = std::make_unique<FixLine>(*settings_.market_data, directory_ / "prices",
-                                        [this](const FixMessage& one) { hear_prices(one); });
+                                        [this](const FixMessage& one) { on_market_data(one); });
   prices_logon_ = 0;
   stopping_ = false;
   worker_ = std::thread([this] { work(); });
@@ -79,38 +82,39 @@ void FixAdapter::stop() {
   desk_->connected(false, "stopped");
 }
 
-// ---- what is sent ----
+// ---- outgoing requests ----
 bool FixAdapter::is_short_sale(const OrderCommanded& order) const {
   const ProductId product = order.batch.product;
-  if (!desk_ || order.side != Side::sell || !words_.marks_short_sales(product)) return false;
+  if (!desk_ || order.side != Side::sell || !encoder_.marks_short_sales(product)) return false;
   const auto is_contract = [&](const ProductDefined& one) { return one.product == product && multiplier_of(one) != 1; };
   return std::ranges::none_of(desk_->products(), is_contract) && desk_->flags(order).short_sale;
 }
 
 std::string FixAdapter::preview(const OrderCommanded& order) const {
-  return readable(is_short_sale(order) ? words_.sell_short(order, order.commanded_at) : words_.place(order, order.commanded_at));
+  return readable(is_short_sale(order) ? encoder_.sell_short(order, order.commanded_at)
+                                       : encoder_.place(order, order.commanded_at));
 }
 
 std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
-  if (!words_.trades(order.batch.product)) return "this product is not in the broker settings";
+  if (!encoder_.trades(order.batch.product)) return "this product is not in the broker settings";
   const std::optional<DeskOrder> known = desk_->find(std::string(order.order.text()));
-  if (known && (!known->venue_order.empty() || known->filled > Quantity{})) return std::nullopt;  // it has it
+  if (known && (!known->venue_order.empty() || known->filled > Quantity{})) return std::nullopt;  // the broker already has it
   const bool sends = ready();
   if (const std::optional<bool> before = remember(order.order, sends)) return refusal_unless(*before);
   if (!sends) return not_connected;
   const bool short_sale = is_short_sale(order);
   if (short_sale) desk_->name(order.order, short_sale_name(order.order));
-  if (orders_->session().send(short_sale ? words_.sell_short(order, desk_->now()) : words_.place(order, desk_->now())))
+  if (orders_->session().send(short_sale ? encoder_.sell_short(order, desk_->now()) : encoder_.place(order, desk_->now())))
     return std::nullopt;
   const std::lock_guard lock(mutex_);
   placed_[order.order] = false;
   return not_connected;
 }
 
-// What was remembered before; nothing: it is new.
-std::optional<bool> FixAdapter::remember(const ClientOrderId& order, bool left) {
+// Records whether the order may have been sent. Returns the earlier value for a known order, or nullopt for a new one.
+std::optional<bool> FixAdapter::remember(const ClientOrderId& order, bool was_sent) {
   const std::lock_guard lock(mutex_);
-  const auto [before, fresh] = placed_.emplace(order, left);
+  const auto [before, fresh] = placed_.emplace(order, was_sent);
   if (!fresh) return before->second;
   placed_in_order_.push_back(order);
   if (placed_in_order_.size() > remembered_orders_max) {
@@ -120,31 +124,32 @@ std::optional<bool> FixAdapter::remember(const ClientOrderId& order, bool left) 
   return std::nullopt;
 }
 
-// A cancel that does not leave is wanted all the same: the account's node says it again once it knows that the order is there.
+// It is safe to drop a cancel while disconnected. The account repeats it once it learns that the order is still open.
 void FixAdapter::cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) {
   if (!ready()) return;
   const DeskOrder now = desk_->find(std::string(cancel.order.text())).value_or(order);
   const std::string name = next_cancel_name(now);
   desk_->name(cancel.order, name);
-  orders_->session().send(words_.cancel(now, name, hearing_->current_name(now), desk_->now()));
+  orders_->session().send(encoder_.cancel(now, name, handler_->current_name(now), desk_->now()));
 }
 
 void FixAdapter::change(const OrderChangeCommanded& change, const DeskOrder& order) {
-  if (hearing_->repeat_answer(change.order, change.number)) return;
+  if (handler_->repeat_answer(change.order, change.number)) return;
   const DeskOrder now = desk_->find(std::string(change.order.text())).value_or(order);
   const std::string name = change_name(change.order, change.number);
-  if (std::ranges::find(now.names, name) != now.names.end()) {  // sent already: the order's name at the broker tells
-    hearing_->expect_change(change.order, change.number, 0);
-    return hearing_->doubt();
+  // Already sent. The ClOrdID in the order's status will show whether it succeeded.
+  if (std::ranges::find(now.names, name) != now.names.end()) {
+    handler_->expect_change(change.order, change.number, 0);
+    return handler_->doubt();
   }
   const bool sends = ready();
   if (sends) desk_->name(change.order, name);
-  hearing_->expect_change(change.order, change.number, orders_->logons());
-  if (!sends || !orders_->session().send(words_.change(now, change, hearing_->current_name(now), desk_->now())))
-    hearing_->changed(change.order, change.number, false, not_connected, desk_->now());
+  handler_->expect_change(change.order, change.number, orders_->logons());
+  if (!sends || !orders_->session().send(encoder_.change(now, change, handler_->current_name(now), desk_->now())))
+    handler_->changed(change.order, change.number, false, not_connected, desk_->now());
 }
 
-// The names of an order's amendments follow from their numbers. The next inquiry looks it up under each.
+// Rebuilds the ClOrdIDs of restored orders from their amendment counts, so that the next status inquiry tries each ID.
 void FixAdapter::restore(const JournalExtracted&) {
   for (const DeskOrder& order : desk_->open_orders()) {
     if (!order.restored || !order.names.empty()) continue;
@@ -154,14 +159,14 @@ void FixAdapter::restore(const JournalExtracted&) {
   }
 }
 
-void FixAdapter::ask(const VenueStateRequested& question) {
+void FixAdapter::ask(const VenueStateRequested& query) {
   const std::lock_guard lock(mutex_);
-  questions_.push_back(question);
+  state_requests_.push_back(query);
   wake_.notify_all();
 }
 
-// ---- what is heard, on the sessions' threads ----
-void FixAdapter::hear(const FixMessage& message, bool copied) {
+// ---- incoming messages, on the sessions' threads ----
+void FixAdapter::on_message(const FixMessage& message, bool copied) {
   if (message.type == "0") {
     const std::lock_guard lock(mutex_);
     if (!copied && !fence_.empty() && message.text(112) == fence_) fence_passed_ = true;
@@ -170,36 +175,36 @@ void FixAdapter::hear(const FixMessage& message, bool copied) {
   if ((message.type == "AO" || message.type == "AP") && !copied) {
     const std::lock_guard lock(mutex_);
     if (message.find(710)) position_support_ = PositionSupport::responds;
-    if (position_request_) position_request_->take(message, words_, desk_->now());
+    if (position_request_) position_request_->take(message, encoder_, desk_->now());
     return wake_.notify_all();
   }
   std::vector<FixReport> reports;
   try {
     if (message.type == "8") reports.push_back(read_fix_report(message, settings_));
     if (message.type == "AE") reports = read_captured_trade(message, settings_);
-  } catch (const std::runtime_error& error) {  // it would be no clearer the next time
+  } catch (const std::runtime_error& error) {  // not rethrown, because a resend would fail in the same way
     desk_->note(Code::REPORT_UNREADABLE, Severity::critical, message.text(11),
                 std::string(error.what()) + ": " + readable(message));
-    return hearing_->doubt();
+    return handler_->doubt();
   }
-  for (const FixReport& report : reports) hear_report(report, copied);
-  if (message.type == "9" && !copied) hearing_->cancel_refused(message);
-  if ((message.type == "3" || message.type == "j") && !copied) hear_refusal(message);
+  for (const FixReport& report : reports) on_report(report, copied);
+  if (message.type == "9" && !copied) handler_->cancel_refused(message);
+  if ((message.type == "3" || message.type == "j") && !copied) on_reject(message);
 }
 
-void FixAdapter::hear_report(const FixReport& report, bool copied) {
-  const bool answers = report.type == 'I' || !report.request.empty();
-  if (!answers) return hearing_->report(report, copied);
-  const std::optional<DeskOrder> order = hearing_->find(report);
-  if (!order && report.status != '8' && !report.venue_order.empty()) hearing_->stranger(report);
-  if (order && report.status != '8') hearing_->now_goes_by(order->command.order, report.id);
+void FixAdapter::on_report(const FixReport& report, bool copied) {
+  const bool is_status = report.type == 'I' || !report.request.empty();
+  if (!is_status) return handler_->report(report, copied);
+  const std::optional<DeskOrder> order = handler_->find(report);
+  if (!order && report.status != '8' && !report.venue_order.empty()) handler_->stranger(report);
+  if (order && report.status != '8') handler_->now_goes_by(order->command.order, report.id);
   const std::lock_guard lock(mutex_);
   if (inquiry_) inquiry_->heard(order ? order->command.order : ClientOrderId{}, report, desk_->now());
   wake_.notify_all();
 }
 
-// A Reject or BusinessMessageReject: the broker did not process one of our messages. A Reject may name it by its number alone.
-void FixAdapter::hear_refusal(const FixMessage& message) {
+// Handles a Reject or BusinessMessageReject of one of our messages. A Reject may identify it only by its sequence number.
+void FixAdapter::on_reject(const FixMessage& message) {
   const std::string type = message.text(372);
   FixMessage request = orders_->session().sent(std::atoi(message.text(45).c_str()));
   if (request.type.empty() || (!type.empty() && type != request.type)) request = {type, {{11, message.text(379)}}};
@@ -208,14 +213,14 @@ void FixAdapter::hear_refusal(const FixMessage& message) {
   if (message.find(58)) reason += ": " + message.text(58);
   if (request.type == "H" || request.type == "AF" || request.type == "AD" || request.type == "AN") {
     const std::lock_guard lock(mutex_);
-    const bool unsupported = message.text(380) == "3" || message.text(373) == "11";  // then every such request is
+    const bool unsupported = message.text(380) == "3" || message.text(373) == "11";  // applies to all requests of this type
     if (inquiry_) inquiry_->refused(request.type, unsupported ? std::string() : request.text(11));
     if (position_request_ && request.type == "AN") position_request_->refuse(reason);
     return wake_.notify_all();
   }
   desk_->note(Code::MESSAGE_REFUSED, Severity::critical, request.text(11), reason);
   const bool about_order = request.type == "D" || request.type == "F" || request.type == "G";
-  if (!about_order || !hearing_->request_refused(request, reason)) hearing_->doubt();
+  if (!about_order || !handler_->request_refused(request, reason)) handler_->doubt();
 }
 
 // ---- the worker ----
@@ -226,33 +231,33 @@ void FixAdapter::work() {
     lock.unlock();
     try {
       step();
-    } catch (const std::exception& error) {  // of the desk: its disk is full, say. What was not said is asked again
-      hearing_->doubt();
+    } catch (const std::exception& error) {  // the desk failed, e.g. on a full disk. A new inquiry recovers the lost reports
+      handler_->doubt();
       std::this_thread::sleep_for(std::chrono::seconds(1));
     }
     lock.lock();
-    if (!stopping_) wake_.wait_for(lock, look_again);
+    if (!stopping_) wake_.wait_for(lock, fix_worker_interval);
   }
 }
 
 void FixAdapter::step() {
-  for (const FixMessage& message : orders_->session().take_refused()) hear(message, false);
-  tell_complaints(*orders_, "orders");
+  for (const FixMessage& message : orders_->session().take_refused()) on_message(message, false);
+  report_session_errors(*orders_, "orders");
   if (copy_) {
-    for (const FixMessage& message : copy_->session().take_refused()) hear(message, true);
-    tell_complaints(*copy_, "drop copy");
+    for (const FixMessage& message : copy_->session().take_refused()) on_message(message, true);
+    report_session_errors(*copy_, "drop copy");
   }
   if (prices_) follow_prices();
   const std::uint64_t logons = orders_->logons();
-  const bool there = orders_->session().logged_on() && logons > 0;
-  if (phase_ != Phase::down && (!there || logons != logon_)) go_down(orders_->why());
-  if (!there) {
-    std::vector<VenueStateRequested> questions;
+  const bool is_up = orders_->session().logged_on() && logons > 0;
+  if (phase_ != Phase::down && (!is_up || logons != logon_)) go_down(orders_->why());
+  if (!is_up) {
+    std::vector<VenueStateRequested> queries;
     {
       const std::lock_guard lock(mutex_);
-      questions.swap(questions_);
+      queries.swap(state_requests_);
     }
-    for (const VenueStateRequested& question : questions) answer(question, false);
+    for (const VenueStateRequested& query : queries) report_state(query, false);
     return;
   }
   if (phase_ == Phase::down) return recover();
@@ -260,7 +265,7 @@ void FixAdapter::step() {
     const std::unique_lock lock(mutex_);
     if (!fence_passed_) return;
   }
-  if (orders_->take_withheld()) hearing_->doubt();
+  if (orders_->take_withheld()) handler_->doubt();
   drive_inquiry();
 }
 
@@ -271,9 +276,9 @@ void FixAdapter::go_down(const std::string& why) {
     inquiry_.reset();
     position_request_.reset();
     fence_.clear();
-    questions_.insert(questions_.end(), asked_.begin(), asked_.end());
+    state_requests_.insert(state_requests_.end(), active_requests_.begin(), active_requests_.end());
   }
-  asked_.clear();
+  active_requests_.clear();
   desk_->connected(false, why);
 }
 
@@ -290,8 +295,8 @@ void FixAdapter::recover() {
 }
 
 void FixAdapter::begin_inquiry() {
-  if (phase_ == Phase::recovering) phase_ = Phase::asking;
-  hearing_->take_doubt();
+  if (phase_ == Phase::recovering) phase_ = Phase::querying;
+  handler_->take_doubt();
   const std::string request = "S" + std::to_string(desk_->now().ns / ns_per_ms) + "N" + std::to_string(++inquiries_);
   FixInquiry inquiry(request, desk_->open_orders(), settings_.answer_ms * ns_per_ms, desk_->now());
   const bool checks_absence =
@@ -299,70 +304,72 @@ void FixAdapter::begin_inquiry() {
   inquired_at_ = desk_->now();
   inquiry_due_.reset();
   unlisted_.clear();
-  heal_until_ = {};
-  traded_asked_ = false;
+  await_fills_until_ = {};
+  trades_requested_ = false;
   {
     const std::lock_guard lock(mutex_);
-    asked_.swap(questions_);
+    active_requests_.swap(state_requests_);
     inquiry_ = std::move(inquiry);
-    if ((asked_.empty() && !checks_absence) || !settings_.position_reports) return;
+    if ((active_requests_.empty() && !checks_absence) || !settings_.position_reports) return;
     position_request_.emplace("P" + request, settings_.answer_ms * ns_per_ms, desk_->now());
   }
-  orders_->session().send(words_.positions("P" + request, desk_->now()));
+  orders_->session().send(encoder_.positions("P" + request, desk_->now()));
 }
 
 void FixAdapter::drive_inquiry() {
-  std::vector<FixMessage> questions;
+  std::vector<FixMessage> queries;
   std::optional<FixInquiry> over;
   const Time now = desk_->now();
   {
     std::unique_lock lock(mutex_);
     if (!inquiry_) {
-      const bool wanted = phase_ == Phase::recovering || !questions_.empty() || (inquiry_due_ && *inquiry_due_ <= now);
+      const bool wanted = phase_ == Phase::recovering || !state_requests_.empty() || (inquiry_due_ && *inquiry_due_ <= now);
       lock.unlock();
-      if (wanted || hearing_->take_doubt()) begin_inquiry();
+      if (wanted || handler_->take_doubt()) begin_inquiry();
       return;
     }
-    questions = inquiry_->next(words_, now);
+    queries = inquiry_->next(encoder_, now);
     if (inquiry_->over() && !awaits_positions(now)) over = inquiry_;
   }
-  for (const FixMessage& question : questions) orders_->session().send(question);
+  for (const FixMessage& query : queries) orders_->session().send(query);
   if (!over) return;
-  const Found found = look_through(*over);
-  const bool can_heal = copy_ || settings_.trade_capture;
-  if (!found.missing.empty() && can_heal) {
-    if (heal_until_ == Time{}) heal_until_ = desk_->now() + settings_.answer_ms * ns_per_ms;
-    if (settings_.trade_capture && !traded_asked_)
+  const Discrepancies found = reconcile_orders(*over);
+  const bool can_recover_fills = copy_ || settings_.trade_capture;
+  if (!found.missing.empty() && can_recover_fills) {
+    if (await_fills_until_ == Time{}) await_fills_until_ = desk_->now() + settings_.answer_ms * ns_per_ms;
+    if (settings_.trade_capture && !trades_requested_)
       for (const DeskOrder& order : found.missing)
         orders_->session().send(
-            words_.trades_of(order, "T" + std::string(order.command.order.text()) + "N" + std::to_string(inquiries_)));
-    traded_asked_ = true;
-    if (desk_->now() < heal_until_) return;
+            encoder_.trades_of(order, "T" + std::string(order.command.order.text()) + "N" + std::to_string(inquiries_)));
+    trades_requested_ = true;
+    if (desk_->now() < await_fills_until_) return;
   }
   conclude(found);
 }
 
-FixAdapter::Found FixAdapter::look_through(const FixInquiry& inquiry) {
-  Found found;
-  for (const FixInquiry::Asked& asked : inquiry.orders()) judge(asked, found);
+FixAdapter::Discrepancies FixAdapter::reconcile_orders(const FixInquiry& inquiry) {
+  Discrepancies found;
+  for (const FixInquiry::Asked& queried : inquiry.orders()) reconcile_order(queried, found);
   return found;
 }
 
-// Repeatable: what it says ends the order, or is said of an order that was not known to be accepted.
-void FixAdapter::judge(const FixInquiry::Asked& asked, Found& found) {
-  const std::optional<DeskOrder> order = desk_->find(std::string(asked.order.command.order.text()));
+// Compares the broker's status of one order with the desk's record. Idempotent: it only reports the closing of an order that is
+// still open, or the acceptance of one that is not yet acknowledged.
+void FixAdapter::reconcile_order(const FixInquiry::Asked& queried, Discrepancies& found) {
+  const std::optional<DeskOrder> order = desk_->find(std::string(queried.order.command.order.text()));
   if (!order || order->closed) return;
   const ClientOrderId& id = order->command.order;
-  const FixReport& report = asked.report;
-  if (asked.word == FixInquiry::Word::silent) {
+  const FixReport& report = queried.report;
+  if (queried.word == FixInquiry::Word::silent) {
     if (desk_->now() - order->command.commanded_at > silent_order_wait_ns && order->venue_order.empty())
       return found.unproven.push_back(*order);
     found.silent = true;
     return;
   }
-  if (asked.word == FixInquiry::Word::unknown) {
+  if (queried.word == FixInquiry::Word::unknown) {
     if (!order->venue_order.empty() || order->filled > Quantity{}) return found.doubtful.push_back(*order);
-    // FIX has no deadline, and the reports that went to a lost record are not sent again.
+    // FIX orders have no send deadline, so another machine may still send this one. And if the desk's record was lost, the broker
+    // does not resend the reports that it held.
     const Time commanded_at = order->command.commanded_at;
     const bool may_be_forgotten = commanded_at < desk_->coverage().began && desk_->now() - commanded_at > closed_orders_listed_ns;
     if (order->sent_elsewhere || (order->restored && may_be_forgotten)) return found.unproven.push_back(*order);
@@ -371,11 +378,11 @@ void FixAdapter::judge(const FixInquiry::Asked& asked, Found& found) {
     if (inquired_at_ < grace_end) return keep_in_doubt(*order, std::min(grace_end, inquired_at_ + unlisted_order_pause_ns));
     return found.absent.push_back(*order);
   }
-  if (const std::uint32_t number = hearing_->open_change(id, logon_); number != 0 && report.status != 'E')
-    hearing_->changed(id, number, report.id == change_name(id, number), "determined by an order status request", report.at);
+  if (const std::uint32_t number = handler_->open_change(id, logon_); number != 0 && report.status != 'E')
+    handler_->changed(id, number, report.id == change_name(id, number), "determined by an order status request", report.at);
   if (report.cumulative.value_or(Quantity{}) > order->filled) return found.missing.push_back(*order);
   if (report.ended() && !(report.status == '3' && order->command.time_in_force != TimeInForce::day))
-    return hearing_->ended(report, *order);
+    return handler_->ended(report, *order);
   if (order->venue_order.empty() && report.status != 'A')
     desk_->say({Message(say_report(report, ExecutionType::accepted, *order))});
 }
@@ -385,7 +392,7 @@ void FixAdapter::keep_in_doubt(const DeskOrder& order, Time until) {
   inquiry_due_ = std::min(inquiry_due_.value_or(until), until);
 }
 
-void FixAdapter::end_absent_orders(Found& found, const std::optional<std::vector<VenuePosition>>& positions) {
+void FixAdapter::end_absent_orders(Discrepancies& found, const std::optional<std::vector<VenuePosition>>& positions) {
   for (const DeskOrder& order : found.absent) {
     const OrderCommanded& command = order.command;
     if (positions &&
@@ -403,39 +410,39 @@ void FixAdapter::end_absent_orders(Found& found, const std::optional<std::vector
   }
 }
 
-void FixAdapter::conclude(Found found) {
+void FixAdapter::conclude(Discrepancies found) {
   std::optional<std::vector<VenuePosition>> positions;
-  const bool settled = (asked_.empty() && found.absent.empty()) || settle_positions(positions);
+  const bool settled = (active_requests_.empty() && found.absent.empty()) || settle_positions(positions);
   for (const DeskOrder& order : found.absent) keep_in_doubt(order, desk_->now() + unlisted_order_pause_ns);
   if (settled) end_absent_orders(found, positions);
-  const auto tell = [&](const std::vector<DeskOrder>& orders, Code rule, const std::string& text) {
+  const auto alert = [&](const std::vector<DeskOrder>& orders, Code rule, const std::string& text) {
     for (const DeskOrder& order : orders)
-      if (told_missing_.insert(order.command.order).second)
+      if (alerted_orders_.insert(order.command.order).second)
         desk_->note(rule, Severity::critical, std::string(order.command.order.text()), text);
   };
-  tell(found.missing, Code::EXECUTIONS_MISSING,
-       "the broker's filled quantity for this order exceeds the fills it reported, and it does not resend them. Get the missing "
-       "fills from the broker and enter them manually");
-  tell(found.doubtful, Code::ORDER_FORGOTTEN,
-       "the broker accepted this order but no longer has a record of it. Ask the broker for its final status and any fills");
-  tell(found.unproven, Code::ORDER_UNKNOWN,
-       "the broker does not report this order, but it may have been sent. Make sure that no earlier broker process is running. "
-       "Check the order at the broker, then run `tally broker resolve`");
-  if (found.missing.empty() && found.doubtful.empty() && found.unproven.empty()) told_missing_.clear();
+  alert(found.missing, Code::EXECUTIONS_MISSING,
+        "the broker's filled quantity for this order exceeds the fills it reported, and it does not resend them. Get the missing "
+        "fills from the broker and enter them manually");
+  alert(found.doubtful, Code::ORDER_FORGOTTEN,
+        "the broker accepted this order but no longer has a record of it. Ask the broker for its final status and any fills");
+  alert(found.unproven, Code::ORDER_UNKNOWN,
+        "the broker does not report this order, but it may have been sent. Make sure that no earlier broker process is running. "
+        "Check the order at the broker, then run `tally broker resolve`");
+  if (found.missing.empty() && found.doubtful.empty() && found.unproven.empty()) alerted_orders_.clear();
   {
     const std::lock_guard lock(mutex_);
     position_request_.reset();
     inquiry_.reset();
   }
-  if (phase_ == Phase::asking) {
+  if (phase_ == Phase::querying) {
     phase_ = Phase::ready;
     desk_->connected(true, "");
   }
   const bool complete = found.missing.empty() && !found.silent && settled;
-  for (const VenueStateRequested& question : std::exchange(asked_, {})) answer(question, complete, positions);
+  for (const VenueStateRequested& query : std::exchange(active_requests_, {})) report_state(query, complete, positions);
 }
 
-// A broker that has only ever ignored the request still gets it, but does not delay every reconciliation.
+// If the broker has never responded to a position request, we keep sending it but no longer delay reconciliation for it.
 bool FixAdapter::awaits_positions(Time now) const {
   return position_request_ && position_support_ != PositionSupport::ignores &&
          position_request_->state(now) == FixPositionRequest::State::waiting;
@@ -465,21 +472,22 @@ bool FixAdapter::settle_positions(std::optional<std::vector<VenuePosition>>& pos
   return true;
 }
 
-void FixAdapter::answer(const VenueStateRequested& question, bool complete,
-                        const std::optional<std::vector<VenuePosition>>& positions) {
+void FixAdapter::report_state(const VenueStateRequested& query, bool complete,
+                              const std::optional<std::vector<VenuePosition>>& positions) {
   VenueStateReported state;
-  state.request = question.request;
+  state.request = query.request;
   state.complete = complete;
   state.at = desk_->now();
   state.account = desk_->account();
   if (complete) {
-    state.executions = desk_->executions(question.executions_from);
+    state.executions = desk_->executions(query.executions_from);
     state.unverified = !positions;
-    state.positions = positions ? *positions : question.booked.value_or(adjusted_positions(desk_->positions(), question));
+    state.positions = positions ? *positions : query.booked.value_or(adjusted_positions(desk_->positions(), query));
     FixReport open;
     open.at = state.at;
     for (const DeskOrder& order : desk_->open_orders()) {
-      if (order.venue_order.empty() && (told_missing_.contains(order.command.order) || unlisted_.contains(order.command.order))) {
+      if (order.venue_order.empty() &&
+          (alerted_orders_.contains(order.command.order) || unlisted_.contains(order.command.order))) {
         leave_in_doubt(state, order.command);
         if (positions) omit_possible_fill(state, *desk_, order);
         continue;
@@ -493,19 +501,19 @@ void FixAdapter::answer(const VenueStateRequested& question, bool complete,
 }
 
 // ---- prices ----
-void FixAdapter::hear_prices(const FixMessage& message) {
+void FixAdapter::on_market_data(const FixMessage& message) {
   if (message.type == "Y" || message.type == "j" || message.type == "3")
     return desk_->note(Code::MARKET_DATA_REFUSED, Severity::warning, message.text(262), message.text(58));
   if (message.type != "W" && message.type != "X") return;
   const std::lock_guard lock(mutex_);
   try {
     market_->take(message, desk_->now());
-  } catch (const std::runtime_error&) {  // a price less: the next one comes at once
+  } catch (const std::runtime_error&) {  // skip an unreadable price, because the next update follows soon
   }
 }
 
 void FixAdapter::follow_prices() {
-  tell_complaints(*prices_, "prices");
+  report_session_errors(*prices_, "prices");
   std::vector<FixMessage> wanted;
   std::vector<BarObserved> bars;
   {
@@ -518,7 +526,7 @@ void FixAdapter::follow_prices() {
   if (!bars.empty()) desk_->show(std::move(bars));
 }
 
-void FixAdapter::tell_complaints(FixLine& line, const std::string& session) {
+void FixAdapter::report_session_errors(FixLine& line, const std::string& session) {
   const std::string complaint = line.take_complaint();
   if (complaint.empty()) return;
   const bool numbers = complaint.find("too low") != std::string::npos || complaint.find("SeqNum") != std::string::npos;
@@ -529,7 +537,7 @@ void FixAdapter::tell_complaints(FixLine& line, const std::string& session) {
     desk_->note(Code::SESSION_ENDED, Severity::warning, session, complaint);
 }
 
-// ---- numbers ----
+// ---- sequence numbers ----
 FixNumbers FixAdapter::numbers(bool drop_copy) {
   FixLine* running = drop_copy ? copy_.get() : orders_.get();
   if (running) return running->session().numbers();

@@ -1,14 +1,15 @@
-// The adapter for brokers that speak FIX 4.4.
+// Broker adapter for FIX 4.4.
 //
-// After each logon it waits until everything that was missed has come (an answer to a test request is in line behind it), asks
-// what the orders are, and only then takes orders. What it asked is compared with the desk's record: an order that the broker
-// never got is rejected, one that ended meanwhile ends, and executions that are missing are waited for where a drop copy or a
-// trade capture can bring them. What is missing then is for a person: the venue's state is not complete, and the operator is told
-// which order. An order whose state the broker does not report stays in doubt, and holds back only its own product.
+// After each logon, it recovers before it accepts orders. It sends a TestRequest, whose Heartbeat arrives after all resent
+// messages. It then queries the status of all orders (an "inquiry") and compares the result with the BrokerDesk's record:
+// - An order that closed in the meantime is reported as closed.
+// - An order that the broker does not know is rejected, but only after the grace period and only if the position has not moved.
+// - If fills are missing, it waits for a drop copy or trade capture to supply them, if one is configured. If they stay missing,
+//   the account state is reported as incomplete and an alert names the order.
+// - An order whose status the broker does not report stays in doubt, and blocks only its own product.
 //
-// An order that the broker does not know is rejected only after the grace time, and only if the position has not moved.
-//
-// Positions come from the broker (AN, AP). If it reports none, the state is marked as unverified.
+// Positions come from RequestForPositions (AN) and PositionReport (AP). If the broker reports none, the state is marked as
+// unverified.
 #pragma once
 
 #include <deque>
@@ -23,11 +24,11 @@
 
 namespace tally {
 
-// An operator's word about the numbers of a session that the other side refuses.
+// An operator's request to set a session's sequence numbers after a mismatch.
 struct SequenceRepair {
-  std::optional<int> in;   // the broker's next number, as it is expected here; none: stays
-  std::optional<int> out;  // our next number
-  bool drop_copy = false;  // of that session
+  std::optional<int> in;   // next expected incoming number, or empty to keep it
+  std::optional<int> out;  // next outgoing number, or empty to keep it
+  bool drop_copy = false;  // applies to the drop copy session instead of the order session
   std::string by;
   std::string why;
 };
@@ -36,7 +37,8 @@ class FixAdapter final : public BrokerAdapter {
  public:
   static constexpr std::size_t remembered_orders_max = 100'000;
 
-  // `directory` is this broker's own: numbers of the sessions lie there. Throws NameError where a setting cannot be.
+  // `directory` stores the sessions' sequence numbers and must not be shared with another broker. Throws NameError if a setting
+  // is invalid.
   FixAdapter(FixSettings settings, std::vector<FixSymbol> symbols, std::filesystem::path directory);
   ~FixAdapter() override;
 
@@ -47,86 +49,87 @@ class FixAdapter final : public BrokerAdapter {
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) override;
   void change(const OrderChangeCommanded& change, const DeskOrder& order) override;
   void restore(const JournalExtracted& extract) override;
-  void ask(const VenueStateRequested& question) override;
+  void ask(const VenueStateRequested& query) override;
   std::vector<BrokerCheck> check() override;
 
-  // While the session is not logged on, before start() or after. Noted with its author. Nothing: done; else why not.
+  // Sets the sequence numbers and records who did it. It works before or after start(), but only while the session is logged out.
+  // Returns an error, or nullopt on success.
   std::optional<std::string> repair(const SequenceRepair& repair, BrokerDesk& desk);
   FixNumbers numbers(bool drop_copy = false);
 
  private:
-  enum class Phase : std::uint8_t { down, recovering, asking, ready };
-  struct Found;  // what an inquiry has brought out
+  enum class Phase : std::uint8_t { down, recovering, querying, ready };
+  struct Discrepancies;  // the discrepancies found by an inquiry
 
   std::filesystem::path directory_of(bool drop_copy) const;
   const FixLineSettings& line_settings(bool drop_copy) const;
-  std::optional<bool> remember(const ClientOrderId& order, bool left);
+  std::optional<bool> remember(const ClientOrderId& order, bool was_sent);
   bool is_short_sale(const OrderCommanded& order) const;
-  void hear(const FixMessage& message, bool copied);
-  void hear_report(const FixReport& report, bool copied);
-  void hear_refusal(const FixMessage& message);
+  void on_message(const FixMessage& message, bool copied);
+  void on_report(const FixReport& report, bool copied);
+  void on_reject(const FixMessage& message);
 
-  // The worker's: it alone asks, and moves from phase to phase.
+  // The worker thread runs all inquiries and phase transitions.
   void work();
   void step();
   void go_down(const std::string& why);
   void recover();
   void begin_inquiry();
   void drive_inquiry();
-  Found look_through(const FixInquiry& inquiry);
-  void judge(const FixInquiry::Asked& asked, Found& found);
-  void conclude(Found found);
-  void end_absent_orders(Found& found, const std::optional<std::vector<VenuePosition>>& positions);
+  Discrepancies reconcile_orders(const FixInquiry& inquiry);
+  void reconcile_order(const FixInquiry::Asked& queried, Discrepancies& found);
+  void conclude(Discrepancies found);
+  void end_absent_orders(Discrepancies& found, const std::optional<std::vector<VenuePosition>>& positions);
   void keep_in_doubt(const DeskOrder& order, Time until);
   bool awaits_positions(Time now) const;  // under mutex_
   // Returns false if the request must be repeated. `positions` stays empty if the broker cannot report them.
   bool settle_positions(std::optional<std::vector<VenuePosition>>& positions);
-  void answer(const VenueStateRequested& question, bool complete,
-              const std::optional<std::vector<VenuePosition>>& positions = {});
-  void tell_complaints(FixLine& line, const std::string& session);
-  void hear_prices(const FixMessage& message);
+  void report_state(const VenueStateRequested& query, bool complete,
+                    const std::optional<std::vector<VenuePosition>>& positions = {});
+  void report_session_errors(FixLine& line, const std::string& session);
+  void on_market_data(const FixMessage& message);
   void follow_prices();
 
   bool ready() const { return phase_ == Phase::ready && orders_->logons() == logon_; }
 
   const FixSettings settings_;
   const std::vector<FixSymbol> symbols_;
-  const FixOrders words_;
+  const FixOrders encoder_;
   const std::filesystem::path directory_;
   BrokerDesk* desk_ = nullptr;
-  std::unique_ptr<FixReportHandler> hearing_;
+  std::unique_ptr<FixReportHandler> handler_;
   std::unique_ptr<FixLine> orders_;
   std::unique_ptr<FixLine> copy_;
   std::unique_ptr<FixLine> prices_;
   std::atomic<Phase> phase_{Phase::down};
-  std::atomic<std::uint64_t> logon_{0};  // that the phase is about
+  std::atomic<std::uint64_t> logon_{0};  // the logon count to which phase_ applies
   std::thread worker_;
 
-  std::mutex mutex_;  // of what follows; never held while the desk or a session is called
+  std::mutex mutex_;  // guards the members below. Never held during calls to the desk or a session
   std::condition_variable wake_;
   bool stopping_ = false;
-  std::string fence_;  // of the test request that stands behind all that was missed
+  std::string fence_;  // TestReqID whose Heartbeat marks the end of the resent messages
   bool fence_passed_ = false;
   std::optional<FixInquiry> inquiry_;
   std::optional<FixPositionRequest> position_request_;
   enum class PositionSupport : std::uint8_t { unknown, responds, ignores };
   PositionSupport position_support_ = PositionSupport::unknown;
   std::optional<FixMarket> market_;
-  std::vector<VenueStateRequested> questions_;
-  std::map<ClientOrderId, bool> placed_;  // whether it may have left
+  std::vector<VenueStateRequested> state_requests_;
+  std::map<ClientOrderId, bool> placed_;  // whether the order may have been sent
   std::deque<ClientOrderId> placed_in_order_;
 
-  // The worker's own
+  // Used only by the worker thread.
   std::uint64_t inquiries_ = 0;
-  std::uint64_t prices_logon_ = 0;          // that was subscribed on
-  std::vector<VenueStateRequested> asked_;  // answered when the inquiry is over
-  bool traded_asked_ = false;               // AD was sent for what is missing
-  Time heal_until_;
-  std::set<ClientOrderId> told_missing_;
-  std::string unverified_reason_;  // the last one that was noted
+  std::uint64_t prices_logon_ = 0;                    // logon count at the last market data subscription
+  std::vector<VenueStateRequested> active_requests_;  // requests that the running inquiry will serve
+  bool trades_requested_ = false;                     // TradeCaptureReportRequest (AD) was sent for the missing fills
+  Time await_fills_until_;
+  std::set<ClientOrderId> alerted_orders_;
+  std::string unverified_reason_;  // the last reason alerted, to avoid repeating it
   Time inquired_at_;
-  std::set<ClientOrderId> unlisted_;  // in the last inquiry, and still in doubt
-  std::optional<Time> inquiry_due_;   // for them
+  std::set<ClientOrderId> unlisted_;  // in-doubt orders that the last inquiry did not find
+  std::optional<Time> inquiry_due_;   // when to query the unlisted orders again
 };
 
 }  // namespace tally

@@ -4,69 +4,69 @@
 
 namespace tally {
 
-FixInquiry::FixInquiry(std::string request, std::vector<DeskOrder> open, std::int64_t answer_ns, Time now)
-    : request_(std::move(request)), answer_ns_(answer_ns), newest_(now) {
+FixInquiry::FixInquiry(std::string request, std::vector<DeskOrder> open, std::int64_t timeout_ns, Time now)
+    : request_(std::move(request)), timeout_ns_(timeout_ns), newest_(now) {
   for (DeskOrder& order : open) {
     std::vector<std::string> names = order_names(order);
     orders_.push_back({std::move(order), std::move(names), Word::none, {}, {}, {}});
   }
 }
 
-std::vector<FixMessage> FixInquiry::next(const FixOrders& words, Time now) {
+std::vector<FixMessage> FixInquiry::next(const FixOrders& encoder, Time now) {
   if (!begun_) {
     begun_ = true;
     newest_ = now;
-    return {words.all_statuses(request_)};
+    return {encoder.all_statuses(request_)};
   }
-  if (all_at_once_ && now - newest_ >= std::min(answer_ns_, quiet_ns)) all_at_once_ = false;
-  if (all_at_once_) return {};
-  std::vector<FixMessage> questions;
+  if (awaits_mass_status_ && now - newest_ >= std::min(timeout_ns_, quiet_ns)) awaits_mass_status_ = false;
+  if (awaits_mass_status_) return {};
+  std::vector<FixMessage> requests;
   std::size_t open = 0;
-  for (Asked& asked : orders_) {
-    if (asked.word != Word::none) continue;
-    if (!answers_one_ || (!asked.under.empty() && now - asked.asked_at >= answer_ns_))
-      asked.word = Word::silent;
+  for (Asked& query : orders_) {
+    if (query.word != Word::none) continue;
+    if (!supports_status_request_ || (!query.under.empty() && now - query.asked_at >= timeout_ns_))
+      query.word = Word::silent;
     else if (++open > open_questions_max)
       break;
-    else if (asked.under.empty()) {
-      asked.under = asked.names.front();
-      asked.names.erase(asked.names.begin());
-      asked.asked_at = now;
-      questions.push_back(words.status(asked.order, asked.under));
+    else if (query.under.empty()) {
+      query.under = query.names.front();
+      query.names.erase(query.names.begin());
+      query.asked_at = now;
+      requests.push_back(encoder.status(query.order, query.under));
     }
   }
-  return questions;
+  return requests;
 }
 
 void FixInquiry::heard(const ClientOrderId& order, const FixReport& report, Time now) {
   newest_ = now;
   if (report.request == request_) {
-    ++answers_;
-    if (report.last || (report.total >= 0 && answers_ >= report.total)) all_at_once_ = false;
+    ++mass_reports_;
+    if (report.last || (report.total >= 0 && mass_reports_ >= report.total)) awaits_mass_status_ = false;
   }
-  const auto asked = std::ranges::find(orders_, order, [](const Asked& one) { return one.order.command.order; });
-  if (order.empty() || asked == orders_.end() || asked->word == Word::told) return;
-  asked->report = report;
+  const auto query = std::ranges::find(orders_, order, [](const Asked& one) { return one.order.command.order; });
+  if (order.empty() || query == orders_.end() || query->word == Word::told) return;
+  query->report = report;
   if (report.status != '8')
-    asked->word = Word::told;
-  else if (!asked->under.empty() && asked->names.empty())
-    asked->word = Word::unknown;
+    query->word = Word::told;
+  else if (!query->under.empty() && query->names.empty())
+    query->word = Word::unknown;
   else
-    asked->under.clear();  // perhaps by another name
+    query->under.clear();  // try the order's next ClOrdID
 }
 
 void FixInquiry::refused(const std::string& type, const std::string& name) {
-  if (type == "AF") all_at_once_ = false;
+  if (type == "AF") awaits_mass_status_ = false;
   if (type != "H") return;
-  const auto asked = std::ranges::find(orders_, name, &Asked::under);
-  if (!name.empty() && asked != orders_.end())
-    asked->word = Word::silent;
+  const auto query = std::ranges::find(orders_, name, &Asked::under);
+  if (!name.empty() && query != orders_.end())
+    query->word = Word::silent;
   else
-    answers_one_ = false;
+    supports_status_request_ = false;
 }
 
 bool FixInquiry::over() const {
-  return begun_ && !all_at_once_ && std::ranges::none_of(orders_, [](const Asked& one) { return one.word == Word::none; });
+  return begun_ && !awaits_mass_status_ && std::ranges::none_of(orders_, [](const Asked& one) { return one.word == Word::none; });
 }
 
 }  // namespace tally

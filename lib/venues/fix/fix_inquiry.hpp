@@ -1,5 +1,5 @@
-// Asking the broker what its orders are: all of them at once (AF), then each that was not spoken of (H), by each name that it may
-// go by. Pure: time comes with each call.
+// One round of order status queries. It sends an OrderMassStatusRequest (AF), then an OrderStatusRequest (H) for each order that
+// was not reported, trying each ClOrdID that the order may have. Pure: the time is an input.
 #pragma once
 
 #include <string>
@@ -12,35 +12,38 @@ namespace tally {
 
 class FixInquiry {
  public:
-  // `silent`: no answer came, or it answers no such question.
+  // The result for one order. none: pending. told: status received. unknown: the broker does not know the order. silent: the
+  // request timed out or was rejected.
   enum class Word : std::uint8_t { none, told, unknown, silent };
+  // The progress of the query for one order.
   struct Asked {
-    DeskOrder order;                 // as it was when the asking began
-    std::vector<std::string> names;  // not yet tried
+    DeskOrder order;                 // as of the start of the inquiry
+    std::vector<std::string> names;  // ClOrdIDs not yet tried
     Word word = Word::none;
-    FixReport report;   // where it was told, or is unknown
-    std::string under;  // the name that the question now open has; empty: none is open
+    FixReport report;   // set if `word` is told or unknown
+    std::string under;  // ClOrdID of the outstanding request, or empty
     Time asked_at;
   };
   static constexpr std::size_t open_questions_max = 10;
-  static constexpr std::int64_t quiet_ns = ns_per_s;  // after which no more answers to AF are waited for
+  static constexpr std::int64_t quiet_ns = ns_per_s;  // the mass status is considered complete after this much silence
 
-  FixInquiry(std::string request, std::vector<DeskOrder> open, std::int64_t answer_ns, Time now);
+  FixInquiry(std::string request, std::vector<DeskOrder> open, std::int64_t timeout_ns, Time now);
 
-  std::vector<FixMessage> next(const FixOrders& words, Time now);
-  void heard(const ClientOrderId& order, const FixReport& report, Time now);  // `order` is empty: none of ours
-  void refused(const std::string& type, const std::string& name);             // a question was no message that it takes
+  std::vector<FixMessage> next(const FixOrders& encoder, Time now);  // the requests to send now
+  // Handles a status report. `order` is empty for an external order.
+  void heard(const ClientOrderId& order, const FixReport& report, Time now);
+  void refused(const std::string& type, const std::string& name);  // the broker rejected a request of this MsgType
   bool over() const;
   const std::vector<Asked>& orders() const { return orders_; }
 
  private:
   std::string request_;
-  std::int64_t answer_ns_;
+  std::int64_t timeout_ns_;
   std::vector<Asked> orders_;
   bool begun_ = false;
-  bool all_at_once_ = true;  // answers to AF may still come
-  bool answers_one_ = true;  // it takes H
-  int answers_ = 0;
+  bool awaits_mass_status_ = true;       // more responses to AF may arrive
+  bool supports_status_request_ = true;  // false once the broker has rejected H as a message type
+  int mass_reports_ = 0;
   Time newest_;
 };
 

@@ -45,8 +45,8 @@ FixSessionTerms fix_terms(const FixLineSettings& settings, const fs::path& direc
   return terms;
 }
 
-FixLine::FixLine(const FixLineSettings& settings, const fs::path& directory, Heard heard)
-    : heard_(std::move(heard)),
+FixLine::FixLine(const FixLineSettings& settings, const fs::path& directory, Heard on_message)
+    : on_message_(std::move(on_message)),
       session_(std::make_unique<FixSession>(fix_terms(settings, directory), static_cast<FixSessionEvents&>(*this))) {}
 
 FixLine::~FixLine() { session_->stop(); }
@@ -69,10 +69,10 @@ void FixLine::complain(const std::string& text) {
 
 void FixLine::received(const FixMessage& message) {
   if (message.type == "5" && !message.text(58).empty()) complain("the broker logged out: " + message.text(58));
-  if (message.type != "5" && message.type != "A") heard_(message);
+  if (message.type != "5" && message.type != "A") on_message_(message);
 }
 
-// What of the library's events says why a session is not there.
+// Keeps those QuickFIX log messages that explain why the session is down.
 void FixLine::event(const std::string& text) {
   if (text.starts_with("MsgSeqNum too low")) return complain("sequence number error from the broker: " + text);
   for (const char* word : {"Timed out", "Connection failed", "Socket Error", "Received logout", "rejected as malformed"}) {

@@ -1,5 +1,5 @@
-// One session with the broker and what is known of it. Words of the library and of the broker about a session that does not come
-// about are kept for whoever asks why.
+// One FIX session ("line") and its connection status. It keeps the latest error from QuickFIX or the broker, to explain a failed
+// logon or a disconnect.
 #pragma once
 
 #include <atomic>
@@ -14,21 +14,22 @@
 
 namespace tally {
 
-// Throws NameError or std::runtime_error, saying which setting cannot be. Makes the directory, for its owner alone.
+// Converts the settings and creates `directory` with owner-only access. Throws NameError or std::runtime_error, naming the
+// invalid setting.
 FixSessionTerms fix_terms(const FixLineSettings& settings, const std::filesystem::path& directory);
 
 class FixLine final : private FixSessionEvents {
  public:
-  // `heard` is called on the session's threads; where it throws, the message comes again.
+  // Message handler, called on the session's threads. If it throws, the broker resends the message.
   using Heard = std::function<void(const FixMessage&)>;
-  FixLine(const FixLineSettings& settings, const std::filesystem::path& directory, Heard heard);
+  FixLine(const FixLineSettings& settings, const std::filesystem::path& directory, Heard on_message);
   ~FixLine() override;
 
   FixSession& session() { return *session_; }
   std::uint64_t logons() const { return logons_; }
   bool take_withheld() { return withheld_.exchange(false); }
-  std::string why() const;       // the newest word about its end
-  std::string take_complaint();  // the broker's own reason for a logout, or ours: once
+  std::string why() const;       // the latest reason for being disconnected
+  std::string take_complaint();  // returns and clears the broker's logout text or a sequence number error
 
  private:
   void logged_on() override { ++logons_; }
@@ -38,13 +39,13 @@ class FixLine final : private FixSessionEvents {
   void event(const std::string& text) override;
   void complain(const std::string& text);
 
-  Heard heard_;
+  Heard on_message_;
   std::atomic<std::uint64_t> logons_{0};
   std::atomic<bool> withheld_{false};
-  mutable std::mutex mutex_;  // of the two texts, and held for a line alone: events come under the session's lock
+  mutable std::mutex mutex_;  // guards the two strings. Held only briefly, because events arrive under the session's lock
   std::string why_ = "not logged on yet";
   std::string complaint_;
-  std::unique_ptr<FixSession> session_;  // the last, since it calls the others
+  std::unique_ptr<FixSession> session_;  // declared last, because its callbacks use the other members
 };
 
 }  // namespace tally

@@ -13,7 +13,7 @@ std::vector<FixMessage> FixMarket::subscribe(std::uint64_t logon) {
   for (const FixSymbol& one : symbols_) {
     const std::string request = "M" + std::to_string(logon) + "N" + std::to_string(messages.size() + 1);
     requests_[request] = one.symbol;
-    FixMessage message{"V", {{262, request}, {263, "1"}, {264, "1"}, {265, "1"}}};  // from now on, the best prices, changes alone
+    FixMessage message{"V", {{262, request}, {263, "1"}, {264, "1"}, {265, "1"}}};  // subscribe, top of book, incremental
     FixGroup types{267, {{{269, "2"}}}};
     if (from_ == FixBarsFrom::quotes) types.entries = {{{269, "0"}}, {{269, "1"}}};
     message.groups = {types, {146, {{{55, one.symbol}}}}};
@@ -26,7 +26,8 @@ std::vector<FixMarket::Entry> FixMarket::entries_of(const FixMessage& message) c
   const int first = message.type == "X" ? 279 : 269;
   Entry common;
   common.symbol = message.text(55);
-  if (const auto asked = requests_.find(message.text(262)); asked != requests_.end()) common.symbol = asked->second;
+  if (const auto subscription = requests_.find(message.text(262)); subscription != requests_.end())
+    common.symbol = subscription->second;
   common.at = read_fix_time(message.text(52));
   std::vector<Entry> entries;
   std::string day;
@@ -55,7 +56,7 @@ void FixMarket::take(const FixMessage& message, Time now) {
     Book& book = books_[known->product];
     if (entry.type == '0' || entry.type == '1') take_quote(known->product, entry, now);
     if (entry.type != '2' || from_ != FixBarsFrom::trades || entry.action != '0' || !entry.price) continue;
-    // A snapshot repeats the newest trade, and the first one has a trade of before.
+    // Each snapshot repeats the latest trade, and the first snapshot's trade predates the subscription.
     const bool fresh = message.type == "X" || (book.newest_trade && entry.at > *book.newest_trade);
     book.newest_trade = std::max(book.newest_trade.value_or(entry.at), entry.at);
     if (fresh) add(known->product, *entry.price, entry.size, entry.at, now);
@@ -72,7 +73,8 @@ void FixMarket::take_quote(const ProductId& product, const Entry& entry, Time no
 
 void FixMarket::add(const ProductId& product, Price price, Quantity size, Time at, Time now) {
   const std::int64_t begin = at.ns - at.ns % bar_ns_;
-  if (begin + bar_ns_ + lateness_ns <= now.ns || begin > now.ns + bar_ns_) return;  // given out already, or of a wrong clock
+  // The bar is already closed, or the timestamp is in the future.
+  if (begin + bar_ns_ + lateness_ns <= now.ns || begin > now.ns + bar_ns_) return;
   const BarObserved fresh{product, price, price, price, price, {}, {begin}, {begin + bar_ns_}};
   BarObserved& bar = books_[product].bars.try_emplace(begin, fresh).first->second;
   bar.high = std::max(bar.high, price);

@@ -1,7 +1,7 @@
-// Bars of a broker's prices (W, X). Pure: time comes with each call.
+// Builds bars from FIX market data snapshots (W) and incremental refreshes (X). Pure: the time is an input.
 //
-// A bar is of the trades, or of the middles between bid and offer, in one stretch of the day, and is given out when that is over.
-// One in which the connection was lost is left out, and so is one in which nothing happened.
+// A bar aggregates the trades or mid prices of one interval, and is published when the interval ends. An interval is skipped if
+// it had no updates or the connection was lost during it.
 #pragma once
 
 #include <map>
@@ -16,21 +16,21 @@ namespace tally {
 
 class FixMarket {
  public:
-  static constexpr std::int64_t lateness_ns = ns_per_s;  // what comes later belongs to no bar
+  static constexpr std::int64_t lateness_ns = ns_per_s;  // updates that arrive this long after a bar's close are dropped
 
   FixMarket(const FixSettings& settings, std::vector<FixSymbol> symbols)
       : bar_ns_(settings.bar_s * ns_per_s), from_(settings.bars_from), symbols_(std::move(symbols)) {}
 
-  // Of a new connection: what it is asked for. What was being built is forgotten.
+  // Returns the MarketDataRequests for a new connection, and discards the unfinished bars.
   std::vector<FixMessage> subscribe(std::uint64_t logon);
-  // Throws DecimalError and NameError where a price cannot be read.
+  // Throws DecimalError or NameError if an update cannot be parsed.
   void take(const FixMessage& message, Time now);
   std::vector<BarObserved> closed(Time now);
 
  private:
   struct Entry {
-    char action = '0';  // 279
-    char type = '?';    // 269
+    char action = '0';  // MDUpdateAction (279)
+    char type = '?';    // MDEntryType (269)
     std::string symbol;
     std::optional<Price> price;
     Quantity size;
@@ -40,7 +40,7 @@ class FixMarket {
     std::optional<Price> bid;
     std::optional<Price> offer;
     std::optional<Time> newest_trade;
-    std::map<std::int64_t, BarObserved> bars;  // by their beginning: at most two are open
+    std::map<std::int64_t, BarObserved> bars;  // by open time. At most two are open
   };
   std::vector<Entry> entries_of(const FixMessage& message) const;
   void take_quote(const ProductId& product, const Entry& entry, Time now);
@@ -49,7 +49,7 @@ class FixMarket {
   std::int64_t bar_ns_;
   FixBarsFrom from_;
   std::vector<FixSymbol> symbols_;
-  std::map<std::string, std::string> requests_;  // 262: the symbol
+  std::map<std::string, std::string> requests_;  // MDReqID (262) -> symbol
   std::map<ProductId, Book> books_;
 };
 

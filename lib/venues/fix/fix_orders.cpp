@@ -55,7 +55,7 @@ const char* time_in_force_of(TimeInForce time) {
   return "1";
 }
 
-// A shortened id is none that the broker knows.
+// Adds OrderID (37), unless fix_id() has shortened it (marked by '~'), because the broker would not recognize it.
 void name_venue_order(const DeskOrder& order, FixMessage& message) {
   if (!order.venue_order.empty() && order.venue_order.text().find('~') == std::string_view::npos)
     message.fields.push_back({37, std::string(order.venue_order.text())});
@@ -147,7 +147,7 @@ bool FixOrders::marks_short_sales(const ProductId& product) const {
          });
 }
 
-void FixOrders::name_instrument(const ProductId& product, FixMessage& message) const {
+void FixOrders::add_instrument(const ProductId& product, FixMessage& message) const {
   for (const Instrument& one : instruments_) {
     if (one.name.product != product) continue;
     message.fields.push_back({55, one.name.symbol});
@@ -155,11 +155,11 @@ void FixOrders::name_instrument(const ProductId& product, FixMessage& message) c
   }
 }
 
-void FixOrders::name_account(FixMessage& message) const {
+void FixOrders::add_account(FixMessage& message) const {
   if (!account_.empty()) message.fields.push_back({1, account_});
 }
 
-void FixOrders::say_terms(OrderType type, Price limit, Price stop, TimeInForce time_in_force, FixMessage& message) const {
+void FixOrders::add_terms(OrderType type, Price limit, Price stop, TimeInForce time_in_force, FixMessage& message) const {
   message.fields.push_back({40, type_of(type)});
   if (has_limit(type)) message.fields.push_back({44, limit.text()});
   if (has_stop(type)) message.fields.push_back({99, stop.text()});
@@ -169,12 +169,12 @@ void FixOrders::say_terms(OrderType type, Price limit, Price stop, TimeInForce t
 
 FixMessage FixOrders::place(const OrderCommanded& order, Time now) const {
   FixMessage message{"D", {{11, std::string(order.order.text())}}};
-  name_account(message);
-  name_instrument(order.batch.product, message);
+  add_account(message);
+  add_instrument(order.batch.product, message);
   message.fields.push_back({54, side_of(order.side)});
   message.fields.push_back({60, fix_time(now)});
   message.fields.push_back({38, order.quantity.text()});
-  say_terms(order.type, order.limit, order.stop, order.time_in_force, message);
+  add_terms(order.type, order.limit, order.stop, order.time_in_force, message);
   return message;
 }
 
@@ -186,17 +186,17 @@ FixMessage FixOrders::sell_short(const OrderCommanded& order, Time now) const {
 
 FixMessage FixOrders::positions(const std::string& request, Time now) const {
   const std::string time = fix_time(now);
-  const std::string& account = account_.empty() ? sender_ : account_;  // this message requires one
+  const std::string& account = account_.empty() ? sender_ : account_;  // Account (1) is required in this message
   FixMessage message{"AN", {{710, request}, {724, "0"}, {1, account}, {581, "1"}, {715, time.substr(0, 8)}, {60, time}}};
-  message.groups.push_back({453, {{{448, account}, {447, "D"}, {452, "24"}}}});  // a customer account, by its own id
+  message.groups.push_back({453, {{{448, account}, {447, "D"}, {452, "24"}}}});  // party: customer account, proprietary ID
   return message;
 }
 
 FixMessage FixOrders::cancel(const DeskOrder& order, const std::string& name, const std::string& current, Time now) const {
   FixMessage message{"F", {{41, current}, {11, name}}};
   name_venue_order(order, message);
-  name_account(message);
-  name_instrument(order.command.batch.product, message);
+  add_account(message);
+  add_instrument(order.command.batch.product, message);
   message.fields.push_back({54, side_of(order)});
   message.fields.push_back({60, fix_time(now)});
   message.fields.push_back({38, order.command.quantity.text()});
@@ -207,27 +207,27 @@ FixMessage FixOrders::change(const DeskOrder& order, const OrderChangeCommanded&
                              Time now) const {
   FixMessage message{"G", {{41, current}, {11, change_name(change.order, change.number)}}};
   name_venue_order(order, message);
-  name_account(message);
-  name_instrument(change.product, message);
+  add_account(message);
+  add_instrument(change.product, message);
   message.fields.push_back({54, side_of(order)});
   message.fields.push_back({60, fix_time(now)});
   message.fields.push_back({38, change.quantity.text()});
-  say_terms(change.type, change.limit, order.command.stop, order.command.time_in_force, message);
+  add_terms(change.type, change.limit, order.command.stop, order.command.time_in_force, message);
   return message;
 }
 
 FixMessage FixOrders::status(const DeskOrder& order, const std::string& name) const {
   FixMessage message{"H", {{11, name}}};
   name_venue_order(order, message);
-  name_account(message);
-  name_instrument(order.command.batch.product, message);
+  add_account(message);
+  add_instrument(order.command.batch.product, message);
   message.fields.push_back({54, side_of(order)});
   return message;
 }
 
 FixMessage FixOrders::all_statuses(const std::string& request) const {
   FixMessage message{"AF", {{584, request}, {585, "7"}}};
-  name_account(message);
+  add_account(message);
   return message;
 }
 

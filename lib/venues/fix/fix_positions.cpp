@@ -29,7 +29,7 @@ void FixPositionRequest::take(const FixMessage& message, const FixOrders& orders
   last_ = now;
   const std::string result = message.text(728);
   if (result == "2") {  // no positions found
-    whole_ = true;
+    complete_ = true;
     return;
   }
   if ((!result.empty() && result != "0") || message.text(729) == "2")
@@ -39,7 +39,7 @@ void FixPositionRequest::take(const FixMessage& message, const FixOrders& orders
     ++received_;
     add(message, orders);
   }
-  whole_ = whole_ || message.text(912) == "Y" || (total_ >= 0 && received_ >= total_);
+  complete_ = complete_ || message.text(912) == "Y" || (total_ >= 0 && received_ >= total_);
 }
 
 void FixPositionRequest::add(const FixMessage& report, const FixOrders& orders) {
@@ -57,7 +57,7 @@ void FixPositionRequest::add(const FixMessage& report, const FixOrders& orders) 
 
 FixPositionRequest::State FixPositionRequest::state(Time now) const {
   if (!refusal_.empty()) return State::refused;
-  if (whole_ || (total_ < 0 && received_ > 0 && now - last_ >= std::min(timeout_ns_, ns_per_s))) return State::reported;
+  if (complete_ || (total_ < 0 && received_ > 0 && now - last_ >= std::min(timeout_ns_, ns_per_s))) return State::reported;
   return now - last_ >= timeout_ns_ ? State::timed_out : State::waiting;
 }
 

@@ -1,7 +1,7 @@
-// One request for the broker's positions (AN), with its acknowledgement (AO) and reports (AP). Pure: time comes with each call.
+// One RequestForPositions (AN), with its acknowledgement (AO) and position reports (AP). Pure: the time is an input.
 //
-// The positions count only when the broker has marked the list as whole, by a total (727), a last report (912) or the result "no
-// positions" (728). A list without such a mark is whole when the broker has been quiet for a second.
+// The positions are used only once the list is complete. The broker signals that by a total (727), a last-report flag (912) or
+// the result "no positions" (728). Without any of these, the list is complete after a second of silence.
 #pragma once
 
 #include <map>
@@ -33,11 +33,11 @@ class FixPositionRequest {
 
   std::string id_;
   std::int64_t timeout_ns_;
-  Time last_;  // of the request or the newest response
+  Time last_;  // time of the request or the latest response
   std::string refusal_;
   int total_ = -1;  // -1: not announced
   int received_ = 0;
-  bool whole_ = false;
+  bool complete_ = false;
   std::map<ProductId, Quantity> positions_;
 };
 

@@ -25,13 +25,13 @@ Time time_of(const FixMessage& message) {
   return read_fix_time(at && !at->empty() ? *at : message.text(52));
 }
 
-// A broker whose ids begin anew each day says the same one again tomorrow, of another trade.
+// Prefixes the date if the broker's ExecIDs restart daily, to keep them unique.
 std::string execution_of(const std::string& id, Time at, const FixSettings& settings) {
   if (id.empty() || !settings.daily_execution_ids) return id;
   return fix_time(at).substr(0, 8) + ":" + id;
 }
 
-Money fraction_of(Money amount, Price fraction) {  // towards zero, at 1e-18
+Money fraction_of(Money amount, Price fraction) {  // rounds toward zero, at 1e-18
   const Int128 one = Price::whole(1).units();
   return Money::from_units(amount.units() / one * fraction.units() + amount.units() % one * fraction.units() / one);
 }
@@ -48,7 +48,7 @@ Money amount_of(const FixFeeTerm& term, const FixReport& fill, Multiplier multip
   return fraction_of(abs(notional(fill.last_price, fill.last_quantity, multiplier)), rate);
 }
 
-// CommType and MiscFeeBasis use the same codes for these two.
+// CommType and MiscFeeBasis use the same codes for per-unit and percentage fees.
 FixFeeTerm::Basis fee_basis_of(const std::string& code) {
   if (code == "1") return FixFeeTerm::Basis::per_unit;
   return code == "2" ? FixFeeTerm::Basis::fraction : FixFeeTerm::Basis::absolute;
@@ -140,7 +140,7 @@ std::vector<FixReport> read_captured_trade(const FixMessage& message, const FixS
   for (const FixMessage& side : sides) {
     reports.push_back(read_fix_report(side, settings));
     FixReport& report = reports.back();
-    report.type = side.text(487) == "1" ? 'H' : 'F';  // cancelled since
+    report.type = side.text(487) == "1" ? 'H' : 'F';  // TradeReportTransType 1 means that the trade was cancelled
     if (report.type == 'H') report.reference = side.text(17);
     read_trade(side, settings, report);
   }
@@ -176,19 +176,19 @@ bool derive_fill(FixReport& report, const std::vector<ExecutionReported>& earlie
 }
 
 ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order) {
-  ExecutionReported said;
-  said.order = order.command.order;
-  said.venue_order = report.venue_order.empty() ? order.venue_order : fix_id<VenueOrderId>(report.venue_order);
-  said.execution = fix_id<ExecutionId>(report.execution);
-  said.type = type;
-  said.product = order.command.batch.product;
-  said.side = order.command.side;
-  said.cumulative_quantity = report.cumulative.value_or(Quantity{});
-  said.leaves_quantity = report.leaves.value_or(Quantity{});
-  said.text = report.text;
-  said.at = report.at;
-  said.account = order.command.account;
-  return said;
+  ExecutionReported converted;
+  converted.order = order.command.order;
+  converted.venue_order = report.venue_order.empty() ? order.venue_order : fix_id<VenueOrderId>(report.venue_order);
+  converted.execution = fix_id<ExecutionId>(report.execution);
+  converted.type = type;
+  converted.product = order.command.batch.product;
+  converted.side = order.command.side;
+  converted.cumulative_quantity = report.cumulative.value_or(Quantity{});
+  converted.leaves_quantity = report.leaves.value_or(Quantity{});
+  converted.text = report.text;
+  converted.at = report.at;
+  converted.account = order.command.account;
+  return converted;
 }
 
 std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order) {
@@ -202,34 +202,34 @@ std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order) 
     else
       foreign.push_back(fee);
   }
-  std::vector<Message> said;
+  std::vector<Message> converted;
   if (foreign.empty())
-    said.emplace_back(trade);
+    converted.emplace_back(trade);
   else
-    said.emplace_back(TradeReported{trade.execution, trade, {}, foreign.front().currency, foreign.front().amount});
-  for (std::size_t i = 1; i < foreign.size(); ++i)  // a trade has room for one
-    said.emplace_back(VenueFactReported{fix_id<ExecutionId>(report.execution + ":" + foreign[i].currency),
-                                        trade.account,
-                                        {},
-                                        {},
-                                        {},
-                                        -foreign[i].amount,
-                                        foreign[i].currency,
-                                        "fee",
-                                        trade.at});
-  return said;
+    converted.emplace_back(TradeReported{trade.execution, trade, {}, foreign.front().currency, foreign.front().amount});
+  for (std::size_t i = 1; i < foreign.size(); ++i)  // TradeReported holds only one foreign-currency fee
+    converted.emplace_back(VenueFactReported{fix_id<ExecutionId>(report.execution + ":" + foreign[i].currency),
+                                             trade.account,
+                                             {},
+                                             {},
+                                             {},
+                                             -foreign[i].amount,
+                                             foreign[i].currency,
+                                             "fee",
+                                             trade.at});
+  return converted;
 }
 
-VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool taken_back) {
+VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool busted) {
   VenueFactReported fact;
   fact.execution = fix_id<ExecutionId>(report.execution);
   fact.account = account;
   fact.product = product;
-  fact.quantity = (report.side == Side::buy) != taken_back ? report.last_quantity : -report.last_quantity;
+  fact.quantity = (report.side == Side::buy) != busted ? report.last_quantity : -report.last_quantity;
   fact.price = report.last_price;
   for (const FixFee& fee : report.fees)
-    if (fee.currency.empty()) fact.amount += taken_back ? fee.amount : -fee.amount;
-  fact.cause = "order " + report.venue_order + " placed outside this node" + (taken_back ? ", busted" : "");
+    if (fee.currency.empty()) fact.amount += busted ? fee.amount : -fee.amount;
+  fact.cause = "order " + report.venue_order + " placed outside this node" + (busted ? ", busted" : "");
   fact.at = report.at;
   return fact;
 }

@@ -1,4 +1,4 @@
-// An execution report (8) or a captured trade (AE) as far as it is understood, and what is said of it to the desk. Pure.
+// Parsing of an ExecutionReport (8) or TradeCaptureReport (AE), and its conversion to our messages (the say_* functions). Pure.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@
 namespace tally {
 
 struct FixFee {
-  std::string currency;  // empty: the account's
+  std::string currency;  // empty for the account currency
   Money amount;
 };
 
@@ -21,31 +21,31 @@ struct FixFeeTerm {
   enum class Basis : std::uint8_t { absolute, per_unit, fraction };  // FIX writes 5 % as 0.05
   Basis basis = Basis::absolute;
   Money value;
-  std::string currency;  // empty: the account's
+  std::string currency;  // empty for the account currency
 };
 
 struct FixReport {
-  char type = '?';                     // 150
-  char status = '?';                   // 39
-  std::string id;                      // 11
-  std::string original;                // 41
-  std::string venue_order;             // 37
-  std::string execution;               // 17
-  std::string reference;               // 19
-  std::string symbol;                  // 55
-  std::string text;                    // 58, or the reason's number where there is none
-  int reason = 0;                      // 103, of a rejection
-  Side side = Side::buy;               // 54
-  Quantity last_quantity;              // 32
-  Price last_price;                    // 31
-  std::optional<Quantity> cumulative;  // 14
-  std::optional<Quantity> leaves;      // 151
+  char type = '?';                     // ExecType (150)
+  char status = '?';                   // OrdStatus (39)
+  std::string id;                      // ClOrdID (11)
+  std::string original;                // OrigClOrdID (41)
+  std::string venue_order;             // OrderID (37)
+  std::string execution;               // ExecID (17)
+  std::string reference;               // ExecRefID (19)
+  std::string symbol;                  // Symbol (55)
+  std::string text;                    // Text (58), or the reason code of a rejection without text
+  int reason = 0;                      // OrdRejReason (103)
+  Side side = Side::buy;               // Side (54)
+  Quantity last_quantity;              // LastQty (32)
+  Price last_price;                    // LastPx (31)
+  std::optional<Quantity> cumulative;  // CumQty (14)
+  std::optional<Quantity> leaves;      // LeavesQty (151)
   std::vector<FixFee> fees;
-  Time at;                             // 60, else when it was sent
-  std::string request;                 // 584: of the mass status request that it answers
-  int total = -1;                      // 911: how many answer it
-  bool last = false;                   // 912
-  std::optional<Price> average_price;  // 6
+  Time at;                             // TransactTime (60), or else SendingTime (52)
+  std::string request;                 // MassStatusReqID (584)
+  int total = -1;                      // TotNumReports (911)
+  bool last = false;                   // LastRptRequested (912)
+  std::optional<Price> average_price;  // AvgPx (6)
   bool needs_totals = false;           // a fill without LastQty or LastPx: see derive_fill
   std::vector<FixFeeTerm> fee_terms;
 
@@ -53,9 +53,9 @@ struct FixReport {
   bool ended() const { return status == '2' || status == '4' || status == '8' || status == 'C' || status == '3'; }
 };
 
-// Throw DecimalError and NameError where a value that is needed cannot be read.
+// Both parsers throw DecimalError or NameError if a required value is invalid.
 FixReport read_fix_report(const FixMessage& message, const FixSettings& settings);
-// One for each side that a captured trade has.
+// Returns one report for each side of the trade.
 std::vector<FixReport> read_captured_trade(const FixMessage& message, const FixSettings& settings);
 
 // Computes `fees` for the fill's quantity and price. read_fix_report does so for a multiplier of 1.
@@ -65,9 +65,9 @@ void compute_fees(FixReport& report, Multiplier multiplier);
 bool derive_fill(FixReport& report, const std::vector<ExecutionReported>& earlier);
 
 ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order);
-// A trade, with the fee where it belongs.
+// Converts a fill. Fees in foreign currencies are reported apart from the fee in the account currency.
 std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order);
-// A trade of somebody else's order on this account. `taken_back` where it never was.
-VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool taken_back);
+// Converts a fill of an external order on this account. If `busted`, the result reverses the fill.
+VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool busted);
 
 }  // namespace tally

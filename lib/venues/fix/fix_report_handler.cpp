@@ -21,9 +21,10 @@ std::optional<DeskOrder> FixReportHandler::find(const FixReport& report) const {
 void FixReportHandler::report(const FixReport& report, bool copied) {
   const std::optional<DeskOrder> order = find(report);
   if (!order) {
-    DeskOrder unrecorded;  // the broker resends fills after a logon, which may be before the account has completed a new record
+    // Fills resent after a logon may arrive before a new desk record has been restored from the account's journal.
+    DeskOrder unrecorded;
     unrecorded.command.order = own_order_id_in(report.id);
-    unrecorded.command.batch.product = words_.product_of(report.symbol);
+    unrecorded.command.batch.product = encoder_.product_of(report.symbol);
     if (unrecorded.command.order.empty() || unrecorded.command.batch.product.empty() || !report.trade()) return stranger(report);
     unrecorded.command.side = report.side;
     unrecorded.command.account = desk_.account();
@@ -46,7 +47,7 @@ void FixReportHandler::report(const FixReport& report, bool copied) {
     case '4':
     case 'C':
       return ended(report, *order);
-    case '3':  // an order that works until it is cancelled goes on tomorrow
+    case '3':  // done for day: a GTC order stays open
       if (order->command.time_in_force == TimeInForce::day) ended(report, *order);
       return;
     case '8':
@@ -54,7 +55,7 @@ void FixReportHandler::report(const FixReport& report, bool copied) {
     case 'D':
       return restated(report, *order);
     default:
-      return;  // pending, stopped, suspended, calculated: what comes of it is said
+      return;  // pending, stopped, suspended or calculated: a later report has the outcome
   }
 }
 
@@ -78,7 +79,7 @@ void FixReportHandler::book_fill(FixReport report, const DeskOrder& order) {
 void FixReportHandler::traded(const FixReport& report, const DeskOrder& order) {
   book_fill(report, order);
   if (report.status != '2') return;
-  // Whole at the broker, which has made the order smaller than it was: nothing more will come.
+  // If the broker reports Filled below our quantity, it has reduced the order. No more fills will come, so close it.
   const std::optional<DeskOrder> now = desk_.find(std::string(order.command.order.text()));
   if (now && !now->closed && now->leaves() > Quantity{} && report.cumulative == now->filled) ended(report, *now);
   if (!now || now->closed) forget(order.command.order);
@@ -94,7 +95,7 @@ void FixReportHandler::rejected(const FixReport& report, const DeskOrder& order)
   const ClientOrderId& id = order.command.order;
   if (const auto number = change_number(id, report.id)) return changed(id, *number, false, report.text, report.at);
   if (report.id != id.text()) return say(say_report(report, ExecutionType::cancel_rejected, order));
-  constexpr int duplicate = 6;  // it has one of this id: this one, sent once
+  constexpr int duplicate = 6;  // the broker already has this ClOrdID, so our order may be open
   if (report.reason == duplicate) return doubt();
   say(say_report(report, ExecutionType::rejected, order));
   forget(id);
@@ -138,7 +139,7 @@ bool FixReportHandler::request_refused(const FixMessage& request, const std::str
   return true;
 }
 
-// ---- trades that were corrected or never were ----
+// ---- trade corrections and busts ----
 std::optional<ExecutionReported> FixReportHandler::trade_of(const FixReport& revision, const DeskOrder& order) const {
   std::string wanted(fix_id<ExecutionId>(revision.reference).text());
   {
@@ -163,7 +164,8 @@ void FixReportHandler::revised(const FixReport& report, const DeskOrder& order) 
   revision.at = report.at;
   revision.account = order.command.account;
   if (report.type == 'H') return desk_.say({Message(revision)});
-  if (!trade) {  // it was missed: this is all of it. Should it still come, it is known by then
+  // The original fill was missed. Book the correction under its ID, so that a late original is dropped as a duplicate.
+  if (!trade) {
     FixReport missed = report;
     missed.execution = report.reference;
     return desk_.say(say_trade(missed, order));
@@ -176,12 +178,12 @@ void FixReportHandler::revised(const FixReport& report, const DeskOrder& order) 
     revision.price = report.last_price;
     return desk_.say({Message(revision)});
   }
-  std::vector<Message> said{Message(revision)};  // another quantity: the old one never was, and this one is
-  for (Message& one : say_trade(report, order)) said.push_back(std::move(one));
-  desk_.say(std::move(said));
+  std::vector<Message> messages{Message(revision)};  // the quantity changed: bust the original and book a new fill
+  for (Message& one : say_trade(report, order)) messages.push_back(std::move(one));
+  desk_.say(std::move(messages));
 }
 
-// ---- changes ----
+// ---- amendments ----
 std::string FixReportHandler::current_name(const DeskOrder& order) const {
   const std::lock_guard lock(mutex_);
   const auto found = current_.find(order.command.order);
@@ -189,7 +191,7 @@ std::string FixReportHandler::current_name(const DeskOrder& order) const {
 }
 
 void FixReportHandler::now_goes_by(const ClientOrderId& order, const std::string& name) {
-  if (name != order.text() && !change_number(order, name)) return;  // a cancel's
+  if (name != order.text() && !change_number(order, name)) return;  // ignore the ClOrdID of a cancel
   const std::lock_guard lock(mutex_);
   current_[order] = name;
 }
@@ -201,28 +203,28 @@ void FixReportHandler::expect_change(const ClientOrderId& order, std::uint32_t n
 }
 
 bool FixReportHandler::repeat_answer(const ClientOrderId& order, std::uint32_t number) {
-  std::optional<OrderChangeReported> answer;
+  std::optional<OrderChangeReported> response;
   {
     const std::lock_guard lock(mutex_);
     const auto found = changes_.find(order);
-    if (found != changes_.end() && found->second.number == number) answer = found->second.answer;
+    if (found != changes_.end() && found->second.number == number) response = found->second.response;
   }
-  if (answer) desk_.say({Message(*answer)});
-  return answer.has_value();
+  if (response) desk_.say({Message(*response)});
+  return response.has_value();
 }
 
 void FixReportHandler::changed(const ClientOrderId& order, std::uint32_t number, bool yes, const std::string& text, Time at) {
-  const OrderChangeReported answer{order, number, yes, text, at, desk_.account()};
-  desk_.say({Message(answer)});
+  const OrderChangeReported response{order, number, yes, text, at, desk_.account()};
+  desk_.say({Message(response)});
   const std::lock_guard lock(mutex_);
   const auto found = changes_.find(order);
-  if (found != changes_.end() && found->second.number == number) found->second.answer = answer;
+  if (found != changes_.end() && found->second.number == number) found->second.response = response;
 }
 
 std::uint32_t FixReportHandler::open_change(const ClientOrderId& order, std::uint64_t logon) const {
   const std::lock_guard lock(mutex_);
   const auto found = changes_.find(order);
-  return found == changes_.end() || found->second.answer || found->second.logon >= logon ? 0 : found->second.number;
+  return found == changes_.end() || found->second.response || found->second.logon >= logon ? 0 : found->second.number;
 }
 
 void FixReportHandler::forget(const ClientOrderId& order) {
@@ -231,20 +233,20 @@ void FixReportHandler::forget(const ClientOrderId& order) {
   changes_.erase(order);
 }
 
-// ---- what is not ours ----
+// ---- external orders ----
 void FixReportHandler::stranger(const FixReport& report) {
-  const ProductId product = words_.product_of(report.symbol);
-  const bool taken_back = report.type == 'H';
+  const ProductId product = encoder_.product_of(report.symbol);
+  const bool busted = report.type == 'H';
   FixReport fill = report;  // the earlier fills of an external order are not known, so only its first can be derived
   const bool priced = !fill.needs_totals || (fill.last_quantity == fill.cumulative && derive_fill(fill, {}));
   const bool bookable = priced && !product.empty();
-  if ((report.trade() || taken_back) && bookable)
-    desk_.say({Message(say_stranger(with_fees(std::move(fill), product), product, desk_.account(), taken_back))});
-  const bool unclear = report.type == 'G' || ((report.trade() || taken_back) && !bookable);
+  if ((report.trade() || busted) && bookable)
+    desk_.say({Message(say_stranger(with_fees(std::move(fill), product), product, desk_.account(), busted))});
+  const bool unclear = report.type == 'G' || ((report.trade() || busted) && !bookable);
   {
     const std::lock_guard lock(mutex_);
-    if (strangers_.size() >= remembered_max) strangers_.clear();
-    if (!strangers_.insert(report.venue_order).second && !unclear) return;
+    if (external_orders_.size() >= remembered_max) external_orders_.clear();
+    if (!external_orders_.insert(report.venue_order).second && !unclear) return;
   }
   if (unclear)
     return desk_.note(

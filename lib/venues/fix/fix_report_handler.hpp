@@ -18,13 +18,13 @@ class FixReportHandler {
  public:
   static constexpr std::size_t remembered_max = 10'000;  // limit on tracked external orders and corrections
 
-  FixReportHandler(const FixSettings& settings, const FixOrders& words, BrokerDesk& desk)
-      : settings_(settings), words_(words), desk_(desk) {}
+  FixReportHandler(const FixSettings& settings, const FixOrders& encoder, BrokerDesk& desk)
+      : settings_(settings), encoder_(encoder), desk_(desk) {}
 
   // `copied` marks a report from the drop copy. Its order status is used only if the order session did not report one.
   void report(const FixReport& report, bool copied);
   void cancel_refused(const FixMessage& message);  // OrderCancelReject (35=9)
-  // The broker did not process `request`, an order, a cancel or an amendment (35=3 or j). Returns false if that ends nothing.
+  // Handles a reject (35=3 or j) of an order, cancel or amendment. Returns false if it cannot be applied to an open order.
   bool request_refused(const FixMessage& request, const std::string& reason);
   std::optional<DeskOrder> find(const FixReport& report) const;
 
@@ -43,13 +43,13 @@ class FixReportHandler {
 
   // Reports a final order status that was learned from a status request.
   void ended(const FixReport& report, const DeskOrder& order);
-  void stranger(const FixReport& report);
+  void stranger(const FixReport& report);  // handles a report for an external order
 
  private:
   struct Change {
     std::uint32_t number = 0;
     std::uint64_t logon = 0;
-    std::optional<OrderChangeReported> answer;
+    std::optional<OrderChangeReported> response;
   };
   void say(ExecutionReported report) { desk_.say({Message(std::move(report))}); }
   FixReport with_fees(FixReport report, const ProductId& product) const;
@@ -62,16 +62,16 @@ class FixReportHandler {
   void forget(const ClientOrderId& order);
 
   const FixSettings& settings_;
-  const FixOrders& words_;
+  const FixOrders& encoder_;
   BrokerDesk& desk_;
   std::atomic<bool> doubt_{false};
-  std::mutex booking_;        // the order session and the drop copy must not derive a fill from the same earlier ones
+  std::mutex booking_;        // keeps the order session and the drop copy from deriving the same fill twice
   mutable std::mutex mutex_;  // guards the members below; never held during outgoing calls
   std::map<ClientOrderId, std::string> current_;
   std::map<ClientOrderId, Change> changes_;
   std::map<std::string, ExecutionId> corrected_;  // correction ID -> ID of the original trade
-  std::set<std::string> strangers_;
+  std::set<std::string> external_orders_;
 };
-using FixHearing = FixReportHandler;  // released name
+using FixHearing = FixReportHandler;  // alias kept for compatibility with earlier releases
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// Values as FIX writes them.
+// Parsing and formatting of FIX field values.
 #pragma once
 
 #include <string>
@@ -10,11 +10,12 @@
 
 namespace tally {
 
-// "20261223-21:05:00.125" and with more or fewer digits. Throws NameError.
+// Parses a UTCTimestamp such as "20261223-21:05:00.125", with any number of fractional digits. Throws NameError.
 Time read_fix_time(std::string_view text);
 std::string fix_time(Time at);
 
-// "100.50000000000": zeros at the end say nothing, and may be more than a decimal has room for. Throws DecimalError.
+// Parses a decimal such as "100.50000000000". Trailing zeros are dropped first, because they may exceed the precision of D.
+// Throws DecimalError.
 template <class D>
 D read_fix_decimal(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
@@ -27,12 +28,11 @@ D read_fix_decimal(std::string_view text) {
   return D::parse(whole);
 }
 
-// An id as it is, or, where it is too long or has other characters than an id may have, its beginning, '~' and a hash of all of
-// it.
+// Converts a broker's ID. If it is too long or has invalid characters, the result is its prefix, '~' and a hash of the full ID.
 template <class Id>
 Id fix_id(const std::string& text);
 
-// "167=FUT". Throws NameError.
+// Parses "TAG=VALUE", such as "167=FUT". Throws NameError.
 FixField read_fix_field(std::string_view text);
 
 }  // namespace tally

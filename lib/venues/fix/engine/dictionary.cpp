@@ -6,7 +6,7 @@
 namespace tally {
 namespace {
 
-// A group's number field, the fields of one entry, and the groups in it. The first field begins an entry.
+// A repeating group: its NumInGroup tag, the tags of one entry, and its nested groups. The first tag delimits the entries.
 struct Group {
   int count;
   std::vector<int> fields;
@@ -24,24 +24,24 @@ const std::vector<int> trailer = {93, 89, 10};
 
 const std::vector<Layout>& layouts() {
   static const Group parties{453, {448, 447, 452}, {{802, {523, 803}, {}}}};
-  static const std::vector<Group> of_a_report = {parties,
-                                                 {382, {375, 337, 437, 438, 655}, {}},  // contra brokers
-                                                 {454, {455, 456}, {}},                 // the instrument's other names
-                                                 {864, {865, 866, 867, 868}, {}},       // and its events
-                                                 {232, {233, 234}, {}},                 // stipulations
-                                                 {518, {519, 520, 521}, {}},            // amounts of a contract
-                                                 {136, {137, 138, 139, 891}, {}},       // fees
-                                                 {768, {769, 770, 771}, {}}};           // times by regulation
+  static const std::vector<Group> report_groups = {parties,
+                                                   {382, {375, 337, 437, 438, 655}, {}},  // contra brokers
+                                                   {454, {455, 456}, {}},                 // alternative security IDs
+                                                   {864, {865, 866, 867, 868}, {}},       // instrument events
+                                                   {232, {233, 234}, {}},                 // stipulations
+                                                   {518, {519, 520, 521}, {}},            // contract amounts
+                                                   {136, {137, 138, 139, 891}, {}},       // fees
+                                                   {768, {769, 770, 771}, {}}};           // regulatory timestamps
   static const Group sides{552,
                            {54,  37,  198, 11,  526, 66,  1,   660, 581, 81,  578, 579, 821, 15,  376, 377, 528, 529,
                             582, 40,  18,  483, 336, 625, 943, 12,  13,  479, 497, 381, 157, 230, 158, 159, 738, 920,
                             921, 922, 238, 237, 118, 119, 155, 156, 77,  58,  354, 355, 752, 825, 826, 591, 70},
                            {parties, {136, {137, 138, 139, 891}, {}}, {518, {519, 520, 521}, {}}, {232, {233, 234}, {}}}};
-  static const std::vector<int> of_a_price = {15,  270, 271, 272, 273, 274, 275, 336, 625,  276, 277, 282,
-                                              283, 284, 286, 59,  432, 126, 110, 18,  287,  37,  299, 288,
-                                              289, 346, 290, 546, 811, 58,  354, 355, 1023, 1020};
+  static const std::vector<int> price_fields = {15,  270, 271, 272, 273, 274, 275, 336, 625,  276, 277, 282,
+                                                283, 284, 286, 59,  432, 126, 110, 18,  287,  37,  299, 288,
+                                                289, 346, 290, 546, 811, 58,  354, 355, 1023, 1020};
   static const auto price_after = [](std::vector<int> first) {
-    first.insert(first.end(), of_a_price.begin(), of_a_price.end());
+    first.insert(first.end(), price_fields.begin(), price_fields.end());
     return Group{268, std::move(first), {}};
   };
   static const std::vector<Layout> all = {
@@ -52,7 +52,7 @@ const std::vector<Layout>& layouts() {
       {"4", {123, 36}, {}},
       {"5", {58}, {}},
       {"A", {98, 108, 141, 553, 554}, {{384, {372, 385}, {}}}},
-      {"8", {37, 11, 17, 150, 39}, of_a_report},
+      {"8", {37, 11, 17, 150, 39}, report_groups},
       {"9", {37, 11, 41, 39, 434, 102, 58}, {}},
       {"D", {11, 55, 54, 60, 38, 40}, {parties}},
       {"F", {41, 11, 55, 54, 60, 38}, {parties}},

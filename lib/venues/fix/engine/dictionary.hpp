@@ -1,5 +1,5 @@
-// What the library wants to know of FIX 4.4: the messages that are used, and the groups that stand in them. All fields are text:
-// whoever reads a value judges it, and no fill is refused for the form of another field.
+// A minimal FIX 4.4 data dictionary for QuickFIX, with only the messages that we use and their repeating groups. Every field is a
+// string and is validated where it is read, so a fill is never rejected because an unrelated field is malformed.
 #pragma once
 
 #include <string>

@@ -15,10 +15,11 @@
 namespace tally {
 namespace {
 
-// Whether what this thread sends just now was handed over: the session says so from within its call.
+// Whether QuickFIX accepted the message that this thread is sending. toApp() and toAdmin() set it during the send call.
 thread_local bool handed_over = false;
 
-// The library's files, without passwords, and with a way not to count a message that could not be kept.
+// QuickFIX's file store, with two changes. It masks passwords. It also does not advance the incoming sequence number for a
+// message that we failed to process, so that the broker resends it.
 class Store : public FIX::FileStore {
  public:
   Store(const std::string& path, const FIX::SessionID& id, std::atomic<bool>& uncounted)
@@ -46,7 +47,7 @@ class Stores : public FIX::MessageStoreFactory {
   std::atomic<bool>& uncounted_;
 };
 
-// Its events, and the newest message that came.
+// A QuickFIX log that forwards session events and keeps the latest incoming message.
 class Listener : public FIX::Log, public FIX::LogFactory {
  public:
   explicit Listener(FixSessionEvents& events) : events_(events) {}
@@ -70,7 +71,7 @@ class Listener : public FIX::Log, public FIX::LogFactory {
 
  private:
   FixSessionEvents& events_;
-  std::mutex mutex_;  // held for these lines alone
+  std::mutex mutex_;  // guards newest_ only
   std::string newest_;
 };
 
@@ -86,7 +87,7 @@ FIX::Dictionary dictionary_of(const FixSessionTerms& terms, const std::string& d
   if (!terms.start_day.empty()) all.setString(FIX::START_DAY, terms.start_day);
   if (!terms.end_day.empty()) all.setString(FIX::END_DAY, terms.end_day);
   all.setString(FIX::DATA_DICTIONARY, data_dictionary);
-  // A fill is not refused for what stands beside it.
+  // Validation is lenient, so that a fill is not rejected because of an unrelated field.
   all.setBool(FIX::USE_DATA_DICTIONARY, true);
   all.setBool(FIX::ALLOW_UNKNOWN_MSG_FIELDS, true);
   all.setBool(FIX::VALIDATE_USER_DEFINED_FIELDS, false);
@@ -111,26 +112,26 @@ std::string write_dictionary(const std::string& directory) {
   return path;
 }
 
-void put(FIX::Message& message, const FixField& field, bool header_alone) {
+void put(FIX::Message& message, const FixField& field, bool header_only) {
   if (FIX::Message::isHeaderField(field.tag))
     message.getHeader().setField(field.tag, field.value);
-  else if (!header_alone)
+  else if (!header_only)
     message.setField(field.tag, field.value);
 }
 
 }  // namespace
 
 struct FixSession::Engine : FIX::Application {
-  Engine(const FixSessionTerms& wanted, FixSessionEvents& heard)
-      : terms(wanted),
-        events(heard),
-        id("FIX.4.4", wanted.sender, wanted.target),
-        stores(wanted.directory, uncounted),
-        listener(heard) {
+  Engine(const FixSessionTerms& session_terms, FixSessionEvents& handler)
+      : terms(session_terms),
+        events(handler),
+        id("FIX.4.4", session_terms.sender, session_terms.target),
+        stores(session_terms.directory, uncounted),
+        listener(handler) {
     try {
       FIX::SessionSettings settings;
       const FIX::Dictionary all = dictionary_of(terms, write_dictionary(terms.directory));
-      settings.set(all);  // how often it connects is read here alone
+      settings.set(all);  // QuickFIX reads the reconnect interval only from the defaults
       settings.set(id, all);
       if (FIX::Session::doesSessionExist(id))
         throw std::runtime_error("this FIX session already exists in this process. Give each session its own pair of CompIDs");
@@ -161,7 +162,7 @@ struct FixSession::Engine : FIX::Application {
       events.withheld();
       throw FIX::DoNotSend();
     }
-    if (!session->isLoggedOn()) throw FIX::DoNotSend();  // the library would send it at the next logon, however old
+    if (!session->isLoggedOn()) throw FIX::DoNotSend();  // otherwise QuickFIX would send it at the next logon, however stale
     handed_over = true;
     for (const FixField& field : terms.fields) put(message, field, true);
     if (message.getHeader().getField(35) == "j") keep_refused(message);
@@ -169,16 +170,16 @@ struct FixSession::Engine : FIX::Application {
 
   void fromAdmin(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
                                                                            FIX::IncorrectTagValue, FIX::RejectLogon) override {
-    hand_on(message);
+    deliver(message);
   }
   void fromApp(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
                                                                          FIX::IncorrectTagValue,
                                                                          FIX::UnsupportedMessageType) override {
-    hand_on(message);
+    deliver(message);
   }
 
-  // Another exception than the library's own would end the process.
-  void hand_on(const FIX::Message& message) {
+  // Catches everything, because an exception outside QuickFIX's exception specifications would terminate the process.
+  void deliver(const FIX::Message& message) {
     try {
       events.received(read_fix_text(message.toString()));
     } catch (...) {
@@ -187,7 +188,7 @@ struct FixSession::Engine : FIX::Application {
     }
   }
 
-  // The library says that it refuses a message: the one that came last.
+  // QuickFIX is rejecting the latest incoming message. Saves that message for take_refused().
   void keep_refused(const FIX::Message& refusal) {
     if (!refusal.isSetField(45)) return;
     FixMessage message = read_fix_text(listener.newest());
@@ -205,7 +206,7 @@ struct FixSession::Engine : FIX::Application {
   Listener listener;
   std::unique_ptr<FIX::SocketInitiator> initiator;
   FIX::Session* session = nullptr;
-  std::mutex refused_mutex;  // held for a line alone
+  std::mutex refused_mutex;  // guards `refused` only
   std::vector<FixMessage> refused;
   bool started = false;
 };
@@ -227,7 +228,7 @@ void FixSession::stop() {
   if (!engine_->started) return;
   engine_->started = false;
   engine_->initiator->stop();
-  engine_->session->disconnect();  // the library leaves a connection open on which nobody had logged on yet
+  engine_->session->disconnect();  // QuickFIX does not close a connection that has not logged on yet
 }
 
 bool FixSession::logged_on() const { return engine_->session->isLoggedOn(); }

@@ -1,12 +1,11 @@
-// A FIX 4.4 session as its initiator, in plain types. The library behind it refuses C++17 and later, so this header is C++14 and
-// all that the two sides share.
+// A FIX 4.4 initiator session that wraps QuickFIX behind plain types. QuickFIX does not compile as C++17 or later, so this header
+// is C++14 and is the only interface between it and the C++20 code.
 //
-// Laws
-//  - What send() refused never leaves. What was sent once is never sent again: a broker that asks for it is answered by a
-//    gap fill.
-//  - A message counts as received when FixSessionEvents::received returns. Where that throws, the session ends and the message
-//    comes again at the next logon.
-//  - A message that the library refuses for its form is no message lost: take_refused() has it.
+// Invariants
+// - If send() returns false, the message is never sent. No message is sent twice: a ResendRequest gets a gap fill.
+// - A message counts as received when FixSessionEvents::received returns. If that throws, the session disconnects and the broker
+//   resends the message after the next logon.
+// - A message that QuickFIX rejects as malformed is not lost. take_refused() returns it.
 #pragma once
 
 #include <memory>
@@ -20,17 +19,17 @@ struct FixField {
   std::string value;
 };
 
-// Entries of a repeating group, for a message that is sent: their first fields are of one tag.
+// A repeating group of an outgoing message. All entries start with the same tag.
 struct FixGroup {
-  int count;  // the field that says how many there are
+  int count;  // the NumInGroup tag
   std::vector<std::vector<FixField>> entries;
 };
 
 struct FixMessage {
-  std::string type;                // 35
-  std::vector<FixField> fields;    // in their order, those of groups among them; of one that came also the header's
-  bool repeated = false;           // it says that it may have come before
-  std::vector<FixGroup> groups{};  // of one that is sent
+  std::string type;                // MsgType (35)
+  std::vector<FixField> fields;    // in wire order. An incoming message includes its header and group fields
+  bool repeated = false;           // PossDupFlag (43) or PossResend (97) is set
+  std::vector<FixGroup> groups{};  // outgoing messages only
 
   const std::string* find(int tag) const {
     for (const FixField& field : fields)
@@ -48,58 +47,59 @@ struct FixSessionTerms {
   int port = 0;
   std::string sender;
   std::string target;
-  std::string username;  // empty: none
+  std::string username;  // optional
   std::string password;
-  std::vector<FixField> fields;  // more of them: those of the header in every message, the others in the logon
+  std::vector<FixField> fields;  // extra fields. Header fields go in every message, others in the Logon
   int heartbeat_s = 30;
   int reconnect_s = 5;
-  std::string start_time;  // UTC, "21:05:00": numbers begin anew between the end and this
+  std::string start_time;  // UTC, such as "21:05:00". Sequence numbers reset between end_time and start_time
   std::string end_time;
   std::string start_day;  // empty: every day
   std::string end_day;
-  std::string directory;        // of the numbers and of what was sent
+  std::string directory;        // stores the sequence numbers and sent messages
   bool reset_on_logon = false;  // request a sequence reset until the first message has arrived
 };
 
+// The next incoming and outgoing sequence numbers.
 struct FixNumbers {
-  int in = 1;  // expected next
+  int in = 1;
   int out = 1;
 };
 
-// Called on threads of the session.
+// Callbacks, which run on the session's threads.
 class FixSessionEvents {
  public:
   virtual ~FixSessionEvents() = default;
-  // These three under its lock: they take none, and call nothing of it.
+  // These three run under the session's lock. They must not take a lock or call the session.
   virtual void logged_on() = 0;
   virtual void logged_out() = 0;
-  virtual void withheld() = 0;  // the broker asked again for something that is not sent twice
+  virtual void withheld() = 0;  // the broker requested a resend of a message that is never sent twice
 
-  // Every message of an application, and of the session's own: heartbeats that answer, rejects, logons and logouts.
+  // Receives all application messages, and admin messages such as heartbeats, rejects, logons and logouts.
   virtual void received(const FixMessage& message) = 0;
-  virtual void event(const std::string& text) = 0;  // the library's words
+  virtual void event(const std::string& text) = 0;  // a QuickFIX log message
 };
 
 class FixSession {
  public:
-  // Makes what lies in the directory ready. Throws std::runtime_error where a term cannot be.
+  // Prepares the files in terms.directory. Throws std::runtime_error if a setting is invalid.
   FixSession(const FixSessionTerms& terms, FixSessionEvents& events);
   ~FixSession();
   FixSession(const FixSession&) = delete;
   FixSession& operator=(const FixSession&) = delete;
 
-  void start();  // connects and goes on trying
+  void start();  // connects and keeps reconnecting
   void stop();   // logs out and waits for its threads
   bool logged_on() const;
 
-  // False: it did not leave, and never will. True: it left, or may have.
+  // Returns true if the message was or may have been sent, and false if it will never be sent.
   bool send(const FixMessage& message);
   std::vector<FixMessage> take_refused();
   // The message that was sent under this sequence number, also before a restart. Its type is empty if there is none.
   FixMessage sent(int number) const;
 
   FixNumbers numbers() const;
-  void set_numbers(FixNumbers numbers);  // while it is not logged on
+  void set_numbers(FixNumbers numbers);  // only while logged out
 
  private:
   struct Engine;

@@ -1,4 +1,4 @@
-// A FIX message as it stands on the wire, and its fields. C++14, as the engine.
+// Functions on the wire format of FIX messages. C++14, like the rest of the QuickFIX wrapper.
 #pragma once
 
 #include <string>
@@ -7,10 +7,10 @@
 
 namespace tally {
 
-// What is no "tag=value" is left out.
+// Parses a message, skipping anything that is not "tag=value".
 FixMessage read_fix_text(const std::string& text);
 
-// The same with the password (554) blanked, of the same length and with the right checksum.
+// Masks the Password (554), keeping the message's length and updating its checksum.
 std::string without_password(std::string text);
 
 }  // namespace tally
