@@ -1,12 +1,14 @@
-// A broker, as its adapter and the desk see each other. The desk (node/broker/) keeps the record, speaks to accounts by the venue
-// protocol and judges what is said twice; an adapter turns messages into the broker's own words and back.
+// The interfaces between a broker adapter and the desk. The desk (node/broker/) is the broker-independent part of the broker
+// process. It keeps a durable record of orders and fills, talks to the account over the venue protocol, and drops duplicates. An
+// adapter translates between our messages and the broker's API. A placement is the account's permission to send an order under
+// one client order ID until a deadline.
 //
-// Laws of an adapter
-//  - An order is sent at most once under its id. What became of one that may have left is asked, never tried.
-//  - Nothing leaves after the deadline of its placement, and each further placement needs a PlacementRequested.
-//  - place() says no only where it is certain that the order did not leave, and never will.
-//  - What the broker says is handed to the desk in its order, each thing as often as it comes.
-//  - No call of the desk comes back into a lock of the adapter's.
+// Invariants of an adapter
+// - An order is sent at most once under its ID. If it may have been sent, its status is queried. It is never resent.
+// - Nothing is sent after the deadline of its placement, and each further placement needs a PlacementRequested.
+// - place() returns an error only if the order was certainly not sent and never will be.
+// - The broker's reports are passed to the desk in order, including duplicates.
+// - A call to the desk never re-enters a lock of the adapter.
 #pragma once
 
 #include <algorithm>
@@ -22,21 +24,21 @@
 
 namespace tally {
 
-// An order as the desk's record has it.
+// An order as recorded by the desk.
 struct DeskOrder {
-  OrderCommanded command;  // type and limit as they are after the newest change that was made
+  OrderCommanded command;  // its type and limit reflect the latest successful amendment
   VenueOrderId venue_order;
-  std::vector<std::string> names;  // by which the broker knows it, if by others than command.order: the newest last
-  std::uint32_t changes = 0;       // that were asked for
+  std::vector<std::string> names;  // client order IDs used at the broker besides command.order, newest last
+  std::uint32_t changes = 0;       // number of amendments requested
   Quantity filled;                 // the sum of its executions
   bool closed = false;
-  std::vector<Placement> placements{};  // empty if the account's journal fixes none, as with a node of an earlier release
-  bool restored = false;                // it is known from the account's journal, and did not pass through this record
+  std::vector<Placement> placements{};  // empty if the account's journal has none, as with a node of an earlier release
+  bool restored = false;                // restored from the account's journal, rather than sent through this desk
   bool sent_elsewhere = false;          // its newest client id may still be sent by a process on another machine
 
   Quantity leaves() const { return command.quantity - filled; }
 
-  // No placement so far may leave later. ns 0 if there are none.
+  // The latest deadline of all placements, or zero if there are none.
   Time deadline() const { return placements.empty() ? Time{} : std::ranges::max(placements, {}, &Placement::deadline).deadline; }
 
   PlacementRequested next_placement(std::string client_id) const {
@@ -45,7 +47,8 @@ struct DeskOrder {
 };
 BOOST_DESCRIBE_STRUCT(DeskOrder, (), (command, venue_order, names, changes, filled, closed, placements, restored, sent_elsewhere))
 
-// The order id with which `name` starts; empty if it has another form. The account may know an order that the record lacks.
+// Extracts our order ID from the start of a client order ID, or returns an empty ID. It checks only the format, because the
+// account may know an order that the desk has not recorded.
 inline ClientOrderId own_order_id_in(std::string_view name) {
   const std::string_view id = name.substr(0, order_id_length);
   const bool is_own = id.size() == order_id_length && id.front() == 'T' &&
@@ -95,45 +98,46 @@ struct OrderFlags {
   Quantity closing;          // the part of it that reduces the position
 };
 
-// The period of which a desk's record is complete.
+// The period for which a desk's record is complete.
 struct RecordCoverage {
   Time began;       // when the record was created
   Time reconciled;  // when the last complete state was recorded; ns 0: never
 };
 BOOST_DESCRIBE_STRUCT(RecordCoverage, (), (began, reconciled))
 
-// What an adapter says. Any thread may call; no call waits for the adapter.
+// The services that an adapter calls. They are thread-safe and never wait for the adapter.
 class BrokerDesk {
  public:
   virtual ~BrokerDesk() = default;
 
-  // Messages of Speaker::venue, in one entry of the record. Durable when it returns. A trade whose execution id is known changes
-  // nothing. cumulative_quantity and leaves_quantity of reports are filled in where they are zero.
+  // Records venue messages (Speaker::venue) as one entry, which is durable on return. A trade with a known execution ID is
+  // ignored. A report's cumulative_quantity and leaves_quantity are filled in if they are zero.
   virtual void say(std::vector<Message> reports) = 0;
 
-  // The account's order by its own id, or by another of its names. Nothing: it is none of ours.
+  // Finds an order by its ID or any of its other client order IDs. Returns nullopt for an external order.
   virtual std::optional<DeskOrder> find(const std::string& name) const = 0;
   virtual std::vector<DeskOrder> open_orders() const = 0;
-  // The broker will know the order by this name, too: kept before anything is sent under it.
+  // Records another client order ID for the order. Call it before sending anything under that ID.
   virtual void name(const ClientOrderId& order, const std::string& name) = 0;
 
-  // What it holds as the sum of the recorded executions, for brokers that do not say it themselves, and the executions.
+  // Positions summed from the recorded executions, for brokers that do not report positions.
   virtual std::vector<VenuePosition> positions() const = 0;
   virtual std::vector<ExecutionReported> executions(Time from) const = 0;
   // The flags for the unfilled part of `order`. The position is the last one reported in a complete state, plus later fills.
   virtual OrderFlags flags(const OrderCommanded& /*order*/) const { return {}; }
 
-  // Whether the broker answers. While it does not, orders are refused as NOT_CONNECTED; what was open is asked about afterwards.
+  // Reports the connection status. While disconnected, orders are refused as NOT_CONNECTED. Open orders are queried after
+  // reconnecting.
   virtual void connected(bool yes, const std::string& why) = 0;
 
-  // For an operator: into the record and the log.
+  // Writes an operator alert to the record and the log.
   virtual void note(std::string_view rule, Severity severity, std::string subject, std::string text) = 0;
   void note(Code code, Severity severity, std::string subject, std::string text) {
     note(text_of(code), severity, std::move(subject), std::move(text));
   }
 
-  virtual void show(std::vector<BarObserved> bars) = 0;  // closed ones
-  virtual void report_bars(const BarProgress&) {}        // covers the bars shown so far
+  virtual void show(std::vector<BarObserved> bars) = 0;  // publishes closed bars
+  virtual void report_bars(const BarProgress&) {}        // progress up to the last call of show()
 
   virtual Time now() const = 0;
   virtual AccountId account() const = 0;
@@ -154,28 +158,29 @@ struct BrokerCheck {
   enum class Verdict : std::uint8_t { good, warning, missing };
   std::string what;  // "clock", "key", "BTC-USDT"
   Verdict verdict = Verdict::good;
-  std::string text;  // what was found and, where it is not good, what to do
+  std::string text;  // the finding and, for a problem, its remedy
 };
 
 class BrokerAdapter {
  public:
   virtual ~BrokerAdapter() = default;
 
-  // Connects, on threads of its own, and goes on trying until stop(). `desk` outlives that.
+  // Connects on the adapter's own threads and keeps reconnecting until stop(). `desk` must stay valid until then.
   virtual void start(BrokerDesk& desk) = 0;
   virtual void stop() = 0;
 
-  // What would be sent, in the broker's words and without secrets: for a dry run.
+  // For a dry run: the request that would be sent, in the broker's format and without secrets.
   virtual std::string preview(const OrderCommanded& order) const = 0;
 
-  // Nothing: it left, or may have. Else why it never will.
+  // Returns nullopt if the order was or may have been sent. Otherwise returns why it will never be sent.
   virtual std::optional<std::string> place(const OrderCommanded& order) = 0;
   virtual void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) = 0;
-  // Answers with OrderChangeReported. Where the broker cannot do it in one step: cancels, waits for the order's end, and places
-  // what that left under another name(); a change whose number was answered before is answered again.
+  // Amends an order and responds with OrderChangeReported. If the broker cannot amend atomically, the adapter cancels, waits
+  // until the order is closed, and places the remainder under a new client order ID. A repeated change number gets the same
+  // response again.
   virtual void change(const OrderChangeCommanded& change, const DeskOrder& order) = 0;
-  // Answers with VenueStateReported of the same request, once; what it found missing is said before. complete = false where the
-  // broker could not be asked for all of it.
+  // Queries the account state and responds with one VenueStateReported for this request. Any missed reports are sent first.
+  // `complete` is false if part of the state could not be read.
   virtual void ask(const VenueStateRequested& question) = 0;
 
   // Any thread may call these three, and they may wait for the broker.
@@ -183,21 +188,23 @@ class BrokerAdapter {
   virtual QuoteReply quote(ProductId) { return {}; }
   virtual HoursReply hours() { return {}; }
 
-  // Connects by itself, looks, and leaves nothing behind. Before start() only.
+  // Runs the pre-flight checks on a temporary connection, without side effects. Call it only before start().
   virtual std::vector<BrokerCheck> check() = 0;
 
   // Whether the money is real, and whether shorts and credit exist. Constant, and known without a connection.
   virtual VenueTraits traits() const { return {}; }
   virtual AdapterTerms terms() const { return {}; }  // constant after start()
 
-  // The desk has taken the last page of an extract, and may now have orders and names that the adapter has not seen. They must be
-  // looked up before the next complete state. The same holds for fills and facts since `reconciled_at`.
+  // Called when the desk has loaded the last page of an extract of the account's journal. The desk may now have orders and client
+  // order IDs that the adapter has not seen. The adapter must query them, and the fills and corporate actions since
+  // `reconciled_at`, before it reports the next complete state.
   virtual void restore(const JournalExtracted&) {}
-  // The desk has recorded the response to a PlacementRequested. The deadline is ns 0 unless this process may send it.
+  // Called when the desk has recorded the response to a PlacementRequested. The deadline is zero unless this process may send the
+  // order.
   virtual void proceed(const PlacementDecided&) {}
   // For how long all queries have failed, or 0. Any thread may call it after start(), and it does not wait.
   virtual std::int64_t failing_ms() const { return 0; }
-  // Whether reports are late because a query has no response yet. The same rules apply.
+  // Whether reports are late because a query has no response yet. Thread-safe and non-blocking, like failing_ms().
   virtual bool is_delayed() const { return false; }
   // Whether protective stops can rest at the broker. Constant after start().
   virtual bool takes_stops() const { return false; }

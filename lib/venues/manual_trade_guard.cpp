@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t exit_attempts_apart_ns_max = 180 * ns_per_s;
 
-// False if the clock was set back since.
+// Returns false if `at` is in the future, which happens after the clock is set back.
 bool happened_within(std::int64_t span_ns, Time at, Time now) { return at <= now && now - at < span_ns; }
 
 }  // namespace

@@ -1,6 +1,8 @@
-// Keeps an exit from overtaking the report of a trade that was made by hand, because that trade may be the same exit.
+// Guard against exiting a position twice. An operator may have closed it manually at the broker, so an exit order is delayed
+// until the account has seen the broker's latest trades.
 //
-// A delayed order is refused for a temporary cause, and the account decides it again. No delay lasts longer than delay_ns_max.
+// An order is delayed by rejecting it with a temporary cause, after which the account decides again. No delay exceeds
+// delay_ns_max.
 #pragma once
 
 #include <map>
@@ -14,15 +16,16 @@ class ManualTradeGuard {
   static constexpr std::int64_t list_age_ns_max = 60 * ns_per_s;
   static constexpr std::int64_t delay_ns_max = 30 * ns_per_s;
 
-  void take_list(ProductId product, Time queried_at);  // of the broker's fills
-  void suspect(ProductId product, Time now);           // a trade by hand is likely
-  void take_trade(ProductId product, Side side);       // that matches no order of ours
-  void take_move(ProductId product, Quantity move);    // of the broker's position without a known fill; replaces the last one
-  void take_state(Time now);                           // the account now learns of every trade so far
+  void take_list(ProductId product, Time queried_at);  // the broker's list of fills was read
+  void suspect(ProductId product, Time now);           // a manual trade is likely
+  void take_trade(ProductId product, Side side);       // a fill matches none of our orders
+  void take_move(ProductId product, Quantity move);    // sets the position change that no known fill explains
+  void take_state(Time now);                           // all trades so far have been reported to the account
 
   // Whether the fills and the position should be read before an order is sent.
   bool wants_list(ProductId product, Time now);
-  // The text with which to reject an order that has to wait. Otherwise it may be sent, with an alert if it is unchecked.
+  // Returns the rejection text if the order must wait, or nullopt if it may be sent. Raises an alert if an exit goes out
+  // unchecked.
   std::optional<std::string> refusal(const OrderCommanded& order, bool reduces_position, BrokerDesk& desk, Time now);
 
  private:
@@ -31,10 +34,10 @@ class ManualTradeGuard {
     Time suspected_at{};
   };
   struct Trades {
-    bool is_listed = false;  // these two until the next state
-    bool has_moved = false;
+    bool is_listed = false;  // set by take_trade(), cleared by take_state()
+    bool has_moved = false;  // set by take_move(), cleared by take_state()
     Time reported_at{};
-    Time first_attempt{};  // these two of the orders that met an obstacle in a row
+    Time first_attempt{};  // start of the current series of delayed orders
     Time last_attempt{};
   };
 

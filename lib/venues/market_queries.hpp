@@ -18,17 +18,17 @@ BOOST_DESCRIBE_ENUM(QueryStatus, ok, try_again, unsupported)
 // The closed bars of a product that open in [from, to).
 struct BarQuery {
   ProductId product{};
-  std::string interval{};  // such as 1m, 4h or 1d; empty: that of the venue's live bars
+  std::string interval{};  // such as 1m, 4h or 1d. Empty means the interval of the venue's live bars
   Time from{};
   Time to{};
-  bool adjusted = false;  // for the splits up to now, if the broker can do that
+  bool adjusted = false;  // request split-adjusted prices, if the broker supports them
 };
 BOOST_DESCRIBE_STRUCT(BarQuery, (), (product, interval, from, to, adjusted))
 
 // One page of history.
 struct HistoryReply {
   QueryStatus status = QueryStatus::unsupported;
-  std::string error = "the venue has no price history";  // with the status ok, the bars that were repaired or skipped
+  std::string error = "the venue has no price history";  // if the status is ok, describes any repaired or skipped bars
   std::int64_t retry_after_ms = 0;                       // set if the broker's rate limit was reached
   std::vector<BarObserved> bars{};                       // ascending
   std::optional<Time> next{};                            // the `from` of the next page

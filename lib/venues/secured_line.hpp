@@ -1,4 +1,4 @@
-// A connection to a venue's host over TLS: its certificate's chain and its name are checked. Each venue's connection.cpp uses it.
+// A TLS connection to a venue that verifies the certificate chain and host name. Each venue's connection.cpp uses it.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -13,7 +13,7 @@
 
 namespace tally {
 
-// `ca_file`: PEM of the authorities to trust; empty: the system's. Throws std::runtime_error where they cannot be read.
+// `ca_file` is a PEM file of trusted CAs, or empty for the system store. Throws std::runtime_error if it cannot be read.
 inline boost::asio::ssl::context make_tls(const std::string& ca_file) {
   namespace ssl = boost::asio::ssl;
   ssl::context tls(ssl::context::tls_client);
@@ -30,13 +30,13 @@ inline boost::asio::ssl::context make_tls(const std::string& ca_file) {
   return tls;
 }
 
-// Plain sockets below: each layer more doubles what the compiler has to do for a file with Boost.Beast.
+// Uses a plain TCP socket, because each extra stream layer doubles the compile time of a file that uses Boost.Beast.
 struct SecuredLine {
   using Stream = boost::asio::ssl::stream<boost::asio::ip::tcp::socket>;
 
   SecuredLine(boost::asio::io_context& io, boost::asio::ssl::context& tls) : resolver(io), stream(io, tls) {}
 
-  void close() {  // what waits for it fails
+  void close() {  // pending operations fail
     boost::system::error_code ignored;
     resolver.cancel();
     stream.next_layer().close(ignored);

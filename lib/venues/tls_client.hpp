@@ -22,7 +22,7 @@ namespace beast = boost::beast;
 
 inline constexpr const char* user_agent = "tallystick";
 
-// Without the source location that Boost adds.
+// The error message, without the source location that Boost adds.
 inline std::string error_text(const std::exception& error) {
   const auto* system = dynamic_cast<const boost::system::system_error*>(&error);
   return system ? system->code().message() : error.what();
@@ -32,7 +32,7 @@ struct Resource {
   std::string host;
   std::uint16_t port;
   std::string target;
-  std::size_t bytes_max;  // of a message or a response's body
+  std::size_t bytes_max;  // size limit for a WebSocket message or a response body
 };
 
 // One connection. Each operation keeps it alive until the operation has ended.
