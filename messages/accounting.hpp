@@ -1,8 +1,9 @@
-// Facts that move money or positions without a trade: dividends, funding, interest, charges, splits, expiry and exercise.
+// Messages for "facts": corporate actions and payments that move money or positions without a trade. Examples are dividends,
+// funding, interest, charges, splits, expiry and exercise.
 //
-// One struct describes a fact, whether it comes from a command, a file or the broker. The treasury allocates it to the holders at
-// its effective time, and three ledger events carry the result. Their rows are plain changes, so a reader needs no rule to fold
-// them.
+// AccountFact describes a fact, whether it comes from a command, a file or the broker. The treasury (the entity that books facts)
+// allocates it to the holders at its effective time. CashAttributed, PositionsConverted and PositionsSettled carry the result.
+// Their rows are plain deltas, so readers can apply them without knowing the allocation rules.
 #pragma once
 
 #include "messages/boxed.hpp"
@@ -20,8 +21,8 @@ enum class FactKind : std::uint8_t {
   borrow_fee,
   interest,
   account_charge,  // shared by equity x days, or borne by one investor
-  broker_fee,      // a commission that is reported apart from its fill. A third asset that paid it leaves by PositionsConverted
-  cash_in_lieu,    // the broker paid another price for the account's fraction of a share
+  broker_fee,      // a commission reported apart from its fill. If paid in a third asset, PositionsConverted deducts that
+  cash_in_lieu,    // the broker paid a different price than booked for a fractional share
   conversion,      // one leg of an exchange of two currencies; not income
   management_fee,
   performance_fee,
@@ -37,11 +38,11 @@ enum class FactKind : std::uint8_t {
   expiry,
   cash_offer,
   delisting,
-  opening_balance,  // only in PositionsConverted, with `lots`. It is no fact that can be booked
-  // CashAttributed, from format 8
-  lending_income,  // for lent shares, shared by the longs of its period. Without a product, by those of all products
+  opening_balance,  // appears only in PositionsConverted, with `lots`. Not valid in BookFact
+  // CashAttributed, since journal format 8
+  lending_income,  // from securities lending, shared by the period's long holders (of all products, if none is given)
   coupon,          // of a bond. With `trade`, the accrued interest that was paid or received in that fill
-  write_off        // of a shortfall, between investors. It is no fact that can be booked
+  write_off        // moves a shortfall between investors. Not valid in BookFact
 };
 BOOST_DESCRIBE_ENUM(FactKind, dividend, withholding_tax, return_of_capital, funding, borrow_fee, interest, account_charge,
                     broker_fee, cash_in_lieu, conversion, management_fee, performance_fee, provider_share, split, ticker_change,
@@ -53,14 +54,14 @@ constexpr bool is_holding_income(FactKind kind) { return kind == FactKind::lendi
 
 // A fact is identified by its product, kind, currency and effective time. A second report of it can add the broker's amounts.
 struct AccountFact {
-  static constexpr std::size_t required = 2;  // in JSON
+  static constexpr std::size_t required = 2;  // number of leading fields that JSON requires
   FactKind kind = FactKind::dividend;
   Time effective_at;                  // for a dividend or a split, the start of the ex-date at the exchange
   ProductId product{};                // empty for interest and account charges
-  std::string currency{};             // empty: the product's, or else the account's
+  std::string currency{};             // if empty, the product's currency, or else the account's
   std::optional<Time> pay_at{};       // none: paid at once
   std::optional<Time> period_from{};  // start of the period of interest or a charge; for tax, its dividend's ex-date
-  std::optional<Money> per_unit{};    // what a long receives per share; a short pays it
+  std::optional<Money> per_unit{};    // amount per share that a long receives and a short pays
   bool per_old_share = false;         // `per_unit` refers to the shares before a split with the same ex-date
   std::optional<Ratio> rate{};        // funding or interest rate; tax rate of a dividend; cost basis share of a spin-off
   std::optional<Price> price{};       // funding mark, last close before a split, settlement price, underlying's price
@@ -69,9 +70,9 @@ struct AccountFact {
   ProductId into{};                           // the product that is delivered
   std::string symbol{};                       // the new ticker. For interest, "credit" or "debit" overrides the sign
   std::optional<Quantity> quantity{};         // contracts that are assigned or exercised early
-  std::optional<InvestorId> investor{};       // bears a charge alone
+  std::optional<InvestorId> investor{};       // if set, this investor bears the whole charge
   std::optional<Money> broker_amount{};       // signed change of the broker's cash before tax and fee; for a split, cash in lieu
-  std::optional<Money> broker_tax{};          // > 0 was withheld
+  std::optional<Money> broker_tax{};          // positive if withheld
   std::optional<Money> broker_fee{};          // > 0 is a cost
   std::optional<Quantity> broker_position{};  // the account's position after a split; none: its fraction is paid in cash
   ExecutionId trade{};                        // the fill that a broker_fee or a coupon belongs to
@@ -90,7 +91,7 @@ inline bool belongs_to_fill(const AccountFact& fact) {
 // A subscription's position at a fact's effective time, or its part of a fill, or an investor's weight in a charge.
 struct FactHolder {
   InvestorId investor;
-  SubscriptionId subscription;  // empty: the investor
+  SubscriptionId subscription;  // empty if the holder is the investor directly
   Quantity position;
   Money weight{};
   bool operator==(const FactHolder&) const = default;
@@ -110,17 +111,17 @@ struct BookFact {
   // Written by the command queue for funding: the holders before and after each fill within a minute of the effective time. If
   // the broker's amount does not match `holders`, the first of these that it matches is used.
   std::vector<std::vector<FactHolder>> nearby_holders{};
-  // The rest is written by the command queue too.
+  // The command queue also fills in the following fields.
   Boxed<CostPeriod> period{};      // of interest, a borrow fee or an account charge
-  bool undated = false;            // the sender gave no effective time, so a retry has another one
-  std::uint64_t read_through = 0;  // while the command is queued: the last journal entry from which it was completed
+  bool undated = false;            // the sender gave no effective time, so a retry gets a different default
+  std::uint64_t read_through = 0;  // while queued: the last journal entry that was read to fill in these fields
 };
 BOOST_DESCRIBE_STRUCT(BookFact, (), (key, by, fact, holders, from_broker, nearby_holders, period, undated, read_through))
 
-// The account's node turns it into BookFact.
+// A fact reported by the broker. The account's node turns it into BookFact.
 struct FactReported {
   static constexpr About about{231, 1, Layer::command, "pnl.fact", "id", all_fields, Speaker::venue, 6};
-  ExecutionId id;  // the broker's
+  ExecutionId id;  // the broker's ID
   AccountId account;
   Indirect<AccountFact> fact;
 };
@@ -151,7 +152,7 @@ struct FactRecorded {
   FactStatus status = FactStatus::booked;
   Indirect<AccountFact> fact;
   Time at;
-  std::uint64_t digest = 0;  // of the command, to recognize its retry; 0: the treasury acted on its own
+  std::uint64_t digest = 0;  // hash of the command, to recognize a retry. 0 if the treasury acted without a command
 };
 BOOST_DESCRIBE_STRUCT(FactRecorded, (), (key, by, number, status, fact, at, digest))
 
@@ -172,11 +173,11 @@ struct CashRow {
   SubscriptionId subscription;  // empty: the investor's unallotted cash, which takes `residual` too
   Quantity position{};          // at the effective time
   Money cash{};
-  Money residual{};    // to the buffer. In a foreign currency it stays in the subscription's cash
+  Money residual{};    // rounding remainder, added to the buffer. In a foreign currency it stays in the subscription's cash
   Money receivable{};  // the balance is never negative, and cannot be withdrawn
   Money payable{};     // the balance is never negative, and reduces what can be withdrawn
   // Parts of amount(), for statements.
-  Money tax{};          // < 0 was withheld
+  Money tax{};          // negative if withheld
   Money rounding{};     // the share of the broker's rounding
   Money from_issuer{};  // the part of a dividend that did not come from other investors
   bool earned = false;  // the row of the manager or the signal provider who receives a fee
@@ -190,7 +191,7 @@ BOOST_DESCRIBE_STRUCT(CashRow, (),
 // event of the same fact and kind, with the differences as its rows.
 struct CashAttributed {
   static constexpr About about{234, 1, Layer::ledger, "pnl.fact", "sequence", all_fields, Speaker::shard, 6};
-  std::uint64_t sequence = 0;  // the n-th of the treasury's ledger events
+  std::uint64_t sequence = 0;  // sequence number among the treasury's ledger events
   std::uint64_t fact = 0;      // FactRecorded::number; 0: a daily accrual or a fee
   FactKind kind = FactKind::dividend;
   ProductId product;
@@ -237,18 +238,18 @@ struct PositionsConverted {
   std::string currency;
   std::int64_t new_shares = 1;
   std::int64_t old_shares = 1;
-  Ratio cost_share;    // of the cost basis, which moves with the delivery
+  Ratio cost_share;    // fraction of the cost basis that moves to the delivered shares
   Price price;         // of one new or delivered share
   bool ended = false;  // no position can be opened in `product` afterwards
   Time effective_at;
   Money broker_cash;
   std::vector<ConvertedRow> rows;  // ascending by investor and subscription
   Time at;
-  Price mark{};  // of `product` afterwards, for a reader that does not know the time of its own mark; zero: unknown
-  // It takes back all that `fact` did in `product`, even a settlement or a delivery. The lots are restored, a split has the
-  // inverse ratio, no row has a receiver, and a product that had ended can be traded again.
+  Price mark{};  // the new mark of `product`, for readers that cannot tell if their own predates the event. Zero if unknown
+  // If set, the event undoes all effects of `fact` on `product`, including a settlement or a delivery. The lots are restored, a
+  // split has the inverse ratio, no row has a receiver, and a product that had ended can be traded again.
   bool reversal = false;
-  std::vector<OpeningLot> lots{};  // of an opening balance. Its one row pays their market value, and `fact` is 0
+  std::vector<OpeningLot> lots{};  // only for an opening balance, whose single row pays their market value. `fact` is then 0
   // An imported lot whose cost is corrected. The row changes nothing, and `lots` has the negated old lot and the new one.
   Boxed<ExecutionId> corrected_lot{};
 };

@@ -12,8 +12,8 @@ namespace tally {
 struct BundleContentStored {
   static constexpr About about{405, 1, Layer::system, "system.bundle", "hash position", all_fields, Speaker::shard, 7};
   std::string hash{};          // SHA-256 of the whole file, in hex
-  std::uint64_t size = 0;      // of the whole file
-  std::uint64_t position = 0;  // of this piece's first byte
+  std::uint64_t size = 0;      // size of the whole file
+  std::uint64_t position = 0;  // offset of this piece in the file
   std::string base64{};
 };
 BOOST_DESCRIBE_STRUCT(BundleContentStored, (), (hash, size, position, base64))
@@ -41,7 +41,7 @@ struct BundleChange {
 };
 BOOST_DESCRIBE_STRUCT(BundleChange, (), (file, key, before, after))
 
-// file: a node picked up its local files.
+// The source of a change. `file` means that a node loaded its local files.
 enum class BundleOrigin : std::uint8_t { file, command_line, api };
 BOOST_DESCRIBE_ENUM(BundleOrigin, file, command_line, api)
 
@@ -57,12 +57,12 @@ struct BundleRecorded {
   std::uint64_t version = 0;  // 1, 2, 3 ...
   BundleStatus status = BundleStatus::applied;
   BundleOrigin origin = BundleOrigin::file;
-  std::string node{};  // that received the change
+  std::string node{};  // the node that received the change
   std::string reason{};
-  std::uint64_t transfer = 0;  // the request for approval; 0: none was needed
+  std::uint64_t transfer = 0;  // number of the approval request, or 0 if none was needed
   OperatorId approved_by{};
   std::vector<BundleFile> files{};      // ascending by name
-  std::vector<BundleChange> changes{};  // from the version that was in force
+  std::vector<BundleChange> changes{};  // differences from the previously applied version
 };
 BOOST_DESCRIBE_STRUCT(BundleRecorded, (), (key, by, version, status, origin, node, reason, transfer, approved_by, files, changes))
 

@@ -8,36 +8,36 @@
 
 namespace tally {
 
-// An announced deposit is not in the books yet. The other two are.
+// An announced deposit is not in the books yet. A deposit and a payout are.
 enum class PendingKind : std::uint8_t { deposit, announcement, payout };
 BOOST_DESCRIBE_ENUM(PendingKind, deposit, announcement, payout)
 
 struct PendingTransfer {
   InvestorId investor;
-  IdempotencyKey key;  // of its booking
+  IdempotencyKey key;  // key of the command that booked it
   PendingKind kind = PendingKind::deposit;
   Money amount;              // > 0
   Time at;                   // its value date, or else when it was recorded
-  std::uint64_t number = 0;  // 0: it has none yet
-  bool moved = false;        // in the combination of transfers that comes closest to the balance
+  std::uint64_t number = 0;  // the transfer's number, or 0 if not assigned yet
+  bool moved = false;        // part of the combination of transfers that best explains the balance
   bool operator==(const PendingTransfer&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PendingTransfer, (), (investor, key, kind, amount, at, number, moved))
 
-// In how many ways whole pending transfers explain the balance.
+// How many combinations of pending transfers explain the balance.
 enum class BalanceMatch : std::uint8_t { none, one, several };
 BOOST_DESCRIBE_ENUM(BalanceMatch, none, one, several)
 
 struct CashRange {
   std::vector<PendingTransfer> pending{};
-  std::vector<PendingTransfer> posted{};     // by this comparison
-  std::vector<PendingTransfer> confirmed{};  // by an operator, since the balance last agreed
-  std::vector<PendingTransfer> suspects{};   // recently posted ones whose return would cause exactly the difference
+  std::vector<PendingTransfer> posted{};     // transfers that this comparison found to have settled
+  std::vector<PendingTransfer> confirmed{};  // transfers confirmed by an operator since the balance last matched
+  std::vector<PendingTransfer> suspects{};   // recently settled transfers whose return would explain the difference exactly
   BalanceMatch match = BalanceMatch::none;
   Money residual{};      // the balance less the closest combination
-  Money suspense{};      // the most that may be lost. While positions differ, it includes the trades without a price
+  Money suspense{};      // worst-case loss. While positions differ, it includes trades whose price is unknown
   Money absent{};        // the part of the books' cash that the broker certainly lacks
-  Money accrued_fees{};  // that the broker has not charged yet
+  Money accrued_fees{};  // fees booked here that the broker has not charged yet
   Time at{};
   bool operator==(const CashRange&) const = default;
 };

@@ -4,14 +4,14 @@
 #include <map>
 
 namespace tally {
-namespace code_columns {  // the words of codes.def
+namespace code_columns {  // the constants and row builders that codes.def uses
 
 using enum Code;
 using enum RefusalKind;
 using enum Severity;
 using Match = CauseCheck::Match;
 
-// Two types, so that a row cannot omit or swap them.
+// Distinct types, so that a row cannot omit or swap these two columns.
 struct Entries {
   Blocks blocks;
 };

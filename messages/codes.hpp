@@ -1,6 +1,7 @@
 // The codes of problems, tasks, refusals and alerts, and what each one means. codes.def has the rows.
 //
-// Journals and JSON carry a code as text, because adapters and newer nodes have codes of their own. Those get a cautious row.
+// Journals and JSON carry a code as text, because adapters and newer nodes have codes of their own. Unknown codes get
+// conservative defaults.
 #pragma once
 
 #include <array>
@@ -21,7 +22,7 @@ enum class Code : std::uint16_t {
 
 struct CodeName {
   std::string_view text;
-  bool is_problem;  // or a task
+  bool is_problem;  // also true for a task
 };
 inline constexpr CodeName code_names[] = {
 #define TALLY_CODE(name, is_problem, row) {#name, is_problem},
@@ -32,7 +33,7 @@ inline constexpr CodeName code_names[] = {
 constexpr std::string_view text_of(Code code) { return code_names[static_cast<std::size_t>(code)].text; }
 constexpr bool operator==(std::string_view text, Code code) { return text == text_of(code); }
 
-// A code whose row states what it blocks. Any other code does not compile.
+// A Code that is checked at compile time to be a problem or a task.
 struct ProblemCode {
   consteval ProblemCode(Code listed) : code(listed) {
     if (!code_names[static_cast<std::size_t>(listed)].is_problem) throw NameError("the code needs a problem's row in codes.def");
@@ -40,7 +41,7 @@ struct ProblemCode {
   Code code;
 };
 
-// Whether some orders of that kind may be denied, delayed or never created while the problem lasts.
+// Whether a problem may cause entries (or exits) to be denied, delayed or never created.
 enum class Blocks : std::uint8_t { never, if_critical, always };
 constexpr bool applies(Blocks blocks, bool is_critical) {
   return blocks == Blocks::always || (blocks == Blocks::if_critical && is_critical);
@@ -50,17 +51,18 @@ constexpr bool applies(Blocks blocks, bool is_critical) {
 enum class RemedyNode : std::uint8_t { any, subject, leader };
 
 struct RemedyRow {
-  std::string_view text;     // {} stands for the subject. Empty: the check writes it
-  std::string_view console;  // replaces the text if the console can do the same
+  std::string_view text;     // {} is replaced by the subject. If empty, the health check supplies the text
+  std::string_view console;  // alternative text for the web console, if the remedy is available there
   RemedyNode node;
 };
 
 // An outage raises an alert in the journal only if it lasts this long.
 inline constexpr std::int64_t outage_alert_after_ms = 5'000;
 
-// The alert that the status raises for a problem that lasts, and the one that reports its end.
+// The alert raised for a persistent problem, and the recovery alert that reports its end.
 struct ProblemAlert {
-  enum class Kind : std::uint8_t { none, by_its_cause, tracked, tracked_after_settling };  // a start or a wake needs to settle
+  // `tracked_after_settling` first allows the node time to settle after it starts or wakes from sleep.
+  enum class Kind : std::uint8_t { none, by_its_cause, tracked, tracked_after_settling };
   Kind kind;
   std::int64_t after_ms = 0;
   Code recovery{};
@@ -68,42 +70,44 @@ struct ProblemAlert {
 };
 
 struct ProblemRow {
-  bool is_task;       // it waits for an operator, but is no fault in trading
-  Severity severity;  // unless the check gives another
+  bool is_task;       // needs an operator's action, but is not a trading fault
+  Severity severity;  // the default, which the health check may override
   Blocks entries;
   Blocks exits;
   std::string_view label;
-  std::string_view screen;   // of the console
+  std::string_view screen;   // the related screen of the web console
   std::string_view meaning;  // for the manual
   RemedyRow remedy;
-  std::string_view public_text;  // for every user. Empty: it follows from `entries` and `exits`
+  std::string_view public_text;  // visible to all users. If empty, it is derived from `entries` and `exits`
   ProblemAlert alert;
 };
 
-// Why an entry was not made. The status reports no missed entry for the first two.
+// Why an entry was refused. `chosen` and `by_design` are not reported as missed entries.
 enum class RefusalKind : std::uint8_t {
-  chosen,     // by a person
-  by_design,  // of the subscription or the account
-  temporary,  // it depends on when the entry comes
+  chosen,     // a user's decision, such as a halt
+  by_design,  // intended behaviour of the subscription or the account
+  temporary,  // the same entry might succeed at another time
   limit,      // a risk limit, which would deny it again
   terms,      // the size or the settings, which would deny it again
   other
 };
 
-// A recorded reason is written for operators, and may contain other investors' names and the account's totals.
+// Which text an investor sees. The recorded reason is written for operators, and may contain other investors' names and the
+// account's totals.
 enum class InvestorReads : std::uint8_t { explanation, recorded_reason };
 
 struct RefusalRow {
   RefusalKind kind;
   InvestorReads investor_reads;
-  std::string_view explanation;  // a clause without a name or a figure
+  std::string_view explanation;  // a generic clause, without names or amounts
 };
 
 // How the status finds out whether the cause of an alert is still present.
 struct CauseCheck {
-  enum class Match : std::uint8_t { unchecked, any, any_on_live_clock, same };  // which subjects show the cause
+  // How the problem's subject must match the alert's.
+  enum class Match : std::uint8_t { unchecked, any, any_on_live_clock, same };
   Match match = Match::unchecked;
-  std::array<std::optional<Code>, 2> shown_by{};  // problems, besides the code itself
+  std::array<std::optional<Code>, 2> shown_by{};  // other problem codes that indicate the same cause
 };
 
 struct CodeRow {

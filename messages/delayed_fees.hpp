@@ -1,4 +1,4 @@
-// Fees whose period has ended while a doubt about a price or a position kept them from being charged.
+// Fees that could not be charged at the end of their period, because a price was stale or a position was not reconciled.
 #pragma once
 
 #include "messages/accounting.hpp"
@@ -7,13 +7,13 @@ namespace tally {
 
 struct DelayedFee {
   FactKind kind = FactKind::management_fee;
-  SignalSourceId source{};  // of a provider's share
+  SignalSourceId source{};  // only for a signal provider's share
   Money basis{};            // at the period's end: the accrued management fee, or else equity less the high-water mark
   bool operator==(const DelayedFee&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(DelayedFee, (), (kind, source, basis))
 
-// A position at the period's end, and the mark at which the bases include it.
+// A position at the period's end, with the mark that was used to compute DelayedFee::basis.
 struct DelayedPosition {
   SubscriptionId subscription{};
   Quantity position{};

@@ -12,14 +12,14 @@ inline constexpr std::size_t fee_terms_per_command_max = 16;
 // Terms replace earlier ones of the same kind, investor and source. An investor's own terms take precedence over the default.
 // A recipient never pays their own fee.
 struct FeeTerms {
-  static constexpr std::size_t required = 3;  // in JSON
+  static constexpr std::size_t required = 3;  // number of leading fields that JSON requires
   FactKind kind = FactKind::management_fee;   // or performance_fee, or provider_share
   Ratio rate;                                 // of equity per year, or of the gain above the high-water mark; 0: no fee
   InvestorId recipient;                       // the manager or the signal provider, who is an investor of the account
   InvestorId investor{};                      // empty: the default for all investors
   SignalSourceId source{};                    // only for a provider's share
   std::int64_t period_months = 1;             // paid at the end of 1, 3, 6 or 12 calendar months; 0: only by ChargeFees
-  std::optional<Ratio> hurdle{};              // only for a performance fee: the yearly return on the mark that bears no fee
+  std::optional<Ratio> hurdle{};              // performance fees only: the fee-free yearly return on the high-water mark
   static constexpr auto extension_tag = &FeeTerms::kind;
 
   Ratio hurdle_rate() const { return rate == Ratio{} ? Ratio{} : hurdle.value_or(Ratio{}); }
@@ -55,7 +55,7 @@ struct FeeTermsSet {
   OperatorId by;
   std::vector<FeeTerms> terms;
   Time at;
-  std::optional<Time> value_at{};  // the start of the past day from which they apply
+  std::optional<Time> value_at{};  // for backdated terms, the start of the day from which they apply
 };
 BOOST_DESCRIBE_STRUCT(FeeTermsSet, (), (key, by, terms, at, value_at))
 
@@ -71,7 +71,7 @@ BOOST_DESCRIBE_STRUCT(FeeHurdle, (), (rate, accrued))
 struct FeeBalance {
   InvestorId investor;
   FactKind kind = FactKind::management_fee;
-  SignalSourceId source;  // of a provider's share
+  SignalSourceId source;  // only for a provider's share
   InvestorId recipient;
   Ratio rate;
   Money high_water_mark{};  // zero for a management fee
@@ -88,7 +88,7 @@ struct FeeBalance {
 BOOST_DESCRIBE_STRUCT(FeeBalance, (), (investor, kind, source, recipient, rate, high_water_mark, accrued, due, charged, hurdle))
 
 // flow: a deposit, a withdrawal, or capital that moved into or out of a subscription.
-// reversal: earlier assessments are corrected, after a reversal or late news.
+// reversal: earlier assessments are corrected, after a reversal or a late booking.
 enum class FeeOccasion : std::uint8_t { day_end, valuation, flow, terms, command, reversal };
 BOOST_DESCRIBE_ENUM(FeeOccasion, day_end, valuation, flow, terms, command, reversal)
 
@@ -97,7 +97,7 @@ struct FeesAssessed {
   static constexpr About about{243, 1, Layer::ledger, "pnl.fee", "sequence", all_fields, Speaker::shard, 6};
   std::uint64_t sequence = 0;  // as in CashAttributed
   FeeOccasion occasion = FeeOccasion::day_end;
-  IdempotencyKey key;  // of ChargeFees; otherwise empty
+  IdempotencyKey key;  // the key of the ChargeFees command, if any
   InvestorId named;    // ChargeFees::investor
   Time effective_at;
   bool deferred = false;         // a fee period has ended, but stale prices or a drift delay its charge
@@ -106,8 +106,8 @@ struct FeesAssessed {
 };
 BOOST_DESCRIBE_STRUCT(FeesAssessed, (), (sequence, occasion, key, named, effective_at, deferred, rows, at))
 
-// New terms start from the present equity. `first` sets the high-water mark to it, and `changed` never lowers the mark.
-// With `leaves`, the terms are unchanged, and the outflow does not shrink a loss that is carried forward.
+// How a change of terms affects the high-water mark. `first` sets it to the current equity. `changed` does too, but never lowers
+// it. With `leaves`, the terms are unchanged, and the outflow does not reduce a loss that is carried forward.
 enum class FeeTermsChange : std::uint8_t { none, first, changed, leaves };
 BOOST_DESCRIBE_ENUM(FeeTermsChange, none, first, changed, leaves)
 
@@ -119,18 +119,18 @@ struct HurdleBasis {
 };
 BOOST_DESCRIBE_STRUCT(HurdleBasis, (), (rate, carried, later_deposits))
 
-// Everything from which one assessment computes one fee.
+// The inputs for one fee in one assessment.
 struct FeeBasis {
   InvestorId investor{};
   FactKind kind = FactKind::management_fee;
   SignalSourceId source{};
   InvestorId recipient{};
   Ratio rate{};
-  Money equity{};   // that the fee measures
-  Money carried{};  // from before: the accrued management fee, or else the high-water mark
+  Money equity{};   // the equity on which the fee is calculated
+  Money carried{};  // the previous accrual for a management fee, otherwise the previous high-water mark
   Money outflow{};  // withdrawn or released since the previous assessment
   FeeTermsChange terms = FeeTermsChange::none;
-  std::uint64_t charged_by = 0;  // the assessment that ended the fee period here, which is a later one after a delay; 0: none
+  std::uint64_t charged_by = 0;  // the assessment that charged the period ending here (a later one if delayed), or 0
   std::optional<HurdleBasis> hurdle{};
   static constexpr auto extension_tag = &FeeBasis::kind;
 
@@ -139,19 +139,19 @@ struct FeeBasis {
 BOOST_DESCRIBE_STRUCT(FeeBasis, (),
                       (investor, kind, source, recipient, rate, equity, carried, outflow, terms, charged_by, hurdle))
 
-// The inputs of an assessment, which the treasury keeps so that it can compute the fees again after late news or a reversal. A
-// further event with the same number replaces marks and rows, and lists each row before and after. It moves no money.
+// The inputs of an assessment, kept so that the fees can be recomputed after a late booking or a reversal. A later event with the
+// same number replaces marks and rows, and lists each row before and after. It moves no money.
 struct FeeBasisRecorded {
   static constexpr About about{475, 2, Layer::system, "system.allocation", "assessment at", 8, Speaker::shard, 8, {{{7, 8}}}};
-  std::uint64_t assessment = 0;  // the n-th of the account
+  std::uint64_t assessment = 0;  // sequence number within the account
   FeeOccasion occasion = FeeOccasion::day_end;
   Time effective_at{};
-  std::uint64_t bookings = 0;       // how many preceded it
+  std::uint64_t bookings = 0;       // number of bookings made before this assessment
   bool only_accrues = true;         // no period ends, no capital leaves and no terms change
   std::vector<FeeBasis> rows{};     // ascending by investor, then in the order in which the fees apply
-  std::vector<PeriodMark> marks{};  // at which the equity was measured
+  std::vector<PeriodMark> marks{};  // the prices used to value the equity
   Time at{};
-  bool backdated = false;  // a value date has added this day, so its number does not give its place in time
+  bool backdated = false;  // inserted for a past value date, so `assessment` is not in time order
 };
 BOOST_DESCRIBE_STRUCT(FeeBasisRecorded, (),
                       (assessment, occasion, effective_at, bookings, only_accrues, rows, marks, at, backdated))

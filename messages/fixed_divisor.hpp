@@ -1,4 +1,4 @@
-// Quotients and remainders for many numbers of 128 bits and one divisor, without a division for each.
+// Fast division of many 128-bit numbers by the same divisor, using multiplication instead of a divide instruction.
 #pragma once
 
 #include <bit>
@@ -32,13 +32,13 @@ class FixedDivisor {
     const auto high = static_cast<std::uint64_t>(number >> 64);
     const auto low = static_cast<std::uint64_t>(number);
     if (high >= narrow_) [[unlikely]]
-      return {number / divisor_, number % divisor_};  // a wide quotient, or a wide divisor
+      return {number / divisor_, number % divisor_};  // the quotient or the divisor exceeds 64 bits
     const std::uint64_t top = high << shift_ | low >> 1 >> (63 - shift_);
     const std::uint64_t rest = low << shift_;
     const Wide estimate = static_cast<Wide>(reciprocal_) * top + (static_cast<Wide>(top) << 64 | rest);
     std::uint64_t quotient = static_cast<std::uint64_t>(estimate >> 64) + 1;
     std::uint64_t remainder = rest - quotient * normal_;
-    // As likely as not, so without a branch.
+    // This correction is unpredictable, so it is branchless.
     const std::uint64_t high_by_one = remainder > static_cast<std::uint64_t>(estimate) ? ~std::uint64_t{0} : 0;
     quotient += high_by_one;
     remainder += high_by_one & normal_;
@@ -51,14 +51,14 @@ class FixedDivisor {
 
  private:
   Wide divisor_;
-  std::uint64_t narrow_ = 0;      // the divisor where it has 64 bits, else 0
-  std::uint64_t normal_ = 0;      // the same with its highest bit moved to the top
+  std::uint64_t narrow_ = 0;      // the divisor if it fits in 64 bits, otherwise 0
+  std::uint64_t normal_ = 0;      // narrow_, shifted left until its top bit is set
   std::uint64_t reciprocal_ = 0;  // 2^128 / normal_ - 2^64, rounded down
   int shift_ = 0;
 };
 
-// The quotient where a number is a multiple, in two multiplications: by the inverse of the divisor's odd part modulo 2^64, and
-// one that proves it.
+// Division of exact multiples with two multiplications. The first is by the inverse of the divisor's odd part modulo 2^64, and
+// the second verifies the result.
 class ExactDivisor {
  public:
   using Wide = unsigned __int128;
@@ -68,11 +68,11 @@ class ExactDivisor {
     divisor_ = static_cast<std::uint64_t>(divisor);
     shift_ = std::countr_zero(divisor_);
     const std::uint64_t odd = divisor_ >> shift_;
-    inverse_ = odd * 3 ^ 2;  // five bits of it; each round doubles them
+    inverse_ = odd * 3 ^ 2;  // correct to five bits. Each Newton iteration doubles that
     for (int bits = 5; bits < 64; bits *= 2) inverse_ *= 2 - odd * inverse_;
   }
 
-  // False where `number` is no multiple, or the quotient or the divisor has more than 64 bits.
+  // Returns false if `number` is not a multiple, or if the quotient or the divisor exceeds 64 bits.
   constexpr bool of(Wide number, std::uint64_t& quotient) const {
     const auto high = static_cast<std::uint64_t>(number >> 64);
     quotient = (static_cast<std::uint64_t>(number) >> shift_ | high << 1 << (63 - shift_)) * inverse_;
@@ -85,7 +85,7 @@ class ExactDivisor {
   int shift_ = 0;
 };
 
-// value mod divisor towards minus infinity: 0 <= it < divisor.
+// The remainder of floor division, in [0, divisor).
 constexpr Int128 floor_remainder(Int128 value, const FixedDivisor& divisor) {
   using Wide = FixedDivisor::Wide;
   const Wide rest = divisor.of(value < 0 ? -static_cast<Wide>(value) : static_cast<Wide>(value)).remainder;

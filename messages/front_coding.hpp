@@ -1,4 +1,5 @@
-// How a name is written after the last one of its type (docs/internals/formats/stored-bytes.md, "Names").
+// Front coding (prefix compression) of a name against the previous name of the same type. See "Names" in
+// docs/internals/formats/stored-bytes.md.
 #pragma once
 
 #include <algorithm>
@@ -7,16 +8,17 @@
 
 namespace tally {
 
-// Writes `now` after `last` at `to`, where there is room for name_size_max bytes whatever it takes. Returns the end.
+// Encodes `now` relative to `last` and returns the end of the output. `to` must have room for name_size_max bytes, even for a
+// short name.
 inline std::uint8_t* front_code(std::uint8_t* to, Symbol last, Symbol now) {
   if (now == last) {
     *to = 0;
     return to + 1;
   }
   const std::string_view text = now.text();
-  if (last.empty() && text.size() <= 15) {  // the first of its kind: nearly every name of a payload
+  if (last.empty() && text.size() <= 15) {  // fast path: most names are the first of their type in a payload
     *to = static_cast<std::uint8_t>(text.size());
-    std::memcpy(to + 1, text.data(), Symbol::length_max);  // one or two moves
+    std::memcpy(to + 1, text.data(), Symbol::length_max);  // a fixed-size copy compiles to one or two moves
     return to + 1 + text.size();
   }
   const std::string_view before = last.text();

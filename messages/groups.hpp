@@ -1,14 +1,15 @@
-// Rotation: one investor follows one signal source over many products, with one pool of capital and a number of slots.
+// Messages for subscription groups, used by rotation strategies. In a group, one investor follows one signal source across many
+// products with one pool of capital. Each open position takes one of a fixed number of slots.
 //
 // Each product has an ordinary subscription, a member of the group. The pool is a reserved part of the investor's unallotted
-// cash, so the ledger has no new place for money. CapitalAllotted and CapitalReleased move it to and from the members.
+// cash, so it needs no ledger account of its own. CapitalAllotted and CapitalReleased move money between it and the members.
 #pragma once
 
 #include "messages/ledger.hpp"
 
 namespace tally {
 
-inline constexpr std::size_t group_products_max = 2'000;  // 500 before rules 7
+inline constexpr std::size_t group_products_max = 2'000;  // 500 before rules version 7
 
 // "GROUP.PRODUCT". Throws NameError if that is too long for a name.
 inline SubscriptionId member_of_group(GroupId group, ProductId product) {
@@ -16,7 +17,7 @@ inline SubscriptionId member_of_group(GroupId group, ProductId product) {
 }
 
 struct GroupTiming {
-  static constexpr std::size_t required = 0;                 // in JSON
+  static constexpr std::size_t required = 0;                 // number of leading fields that JSON requires
   std::int64_t window_ms = 1'000;                            // signals within this time of the first entry are one time step
   std::int64_t exit_wait_ms = 4 * (ns_per_day / ns_per_ms);  // the longest that entries wait for exits; covers a long weekend
   bool operator==(const GroupTiming&) const = default;
@@ -34,7 +35,7 @@ struct AddGroup {
   std::vector<ProductId> products;
   Money capital;  // reserved from the investor's free cash; >= 0, whole minimum units
   std::int64_t slots = 1;
-  SubscriptionTerms terms;  // of every member
+  SubscriptionTerms terms;  // applies to every member
   std::optional<EntryTerms> entry{};
   bool auto_convert = false;
   GroupTiming timing{};
@@ -56,7 +57,7 @@ struct ChangeGroup {
   InvestorId investor;
   Money capital{};                      // > 0 is added to the pool; < 0 returns to the investor's free cash
   std::optional<std::int64_t> slots{};  // none: unchanged
-  std::optional<bool> active{};         // of every member
+  std::optional<bool> active{};         // applies to every member
   std::vector<ProductId> products{};    // new members
   Money minimum_unit = one_cent;
   bool by_investor = false;
@@ -77,7 +78,7 @@ struct GroupUpdated {
   GroupTiming timing;
   Money capital;  // the change of the pool
   Money minimum_unit = one_cent;
-  std::uint64_t digest = 0;  // of the command, to recognize its retry
+  std::uint64_t digest = 0;  // hash of the command, to recognize a retry
   Time at;
   bool same_open = false;
 };
@@ -88,26 +89,26 @@ BOOST_DESCRIBE_STRUCT(GroupUpdated, (),
 enum class SlotStatus : std::uint8_t { free, requested, held, exiting };
 BOOST_DESCRIBE_ENUM(SlotStatus, free, requested, held, exiting)
 
-// A member reports to its group.
+// A member reports its slot status to the group.
 struct SlotUpdated {
   static constexpr About about{267, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 6};
   InvestorId investor;
   SubscriptionId subscription;
-  std::uint64_t number = 0;  // the n-th of the member
+  std::uint64_t number = 0;  // sequence number within the member
   SlotStatus status = SlotStatus::free;
-  Price mark;  // the newest that the member knows
-  Price rate;  // zero: none applies
+  Price mark;  // the latest price that the member knows
+  Price rate;  // exchange rate, or zero if none applies
 };
 BOOST_DESCRIBE_STRUCT(SlotUpdated, (), (investor, subscription, number, status, mark, rate))
 
-// The group's response to a request. If it is granted, the member's CapitalAllotted precedes it.
+// The group's response to a slot request. If the slot is granted, the member's CapitalAllotted precedes this event.
 struct SlotAssigned {
   static constexpr About about{268, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 6};
   InvestorId investor;
   SubscriptionId subscription;
-  std::uint64_t number = 0;  // of the request
+  std::uint64_t number = 0;  // SlotUpdated::number of the request
   bool granted = false;
-  Price mark;  // the newest; zero: none is known
+  Price mark;  // the latest price, or zero if unknown
   Price rate;
   Money minimum_unit = one_cent;  // the member returns its cash in whole units
   Time at;

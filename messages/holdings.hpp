@@ -1,4 +1,4 @@
-// What a subscription holds besides cash and trades: its product's special terms, foreign cash, and shares that were delivered.
+// Messages for a subscription's product terms, its foreign cash, and shares delivered to it by a corporate action or an exercise.
 #pragma once
 
 #include "messages/ledger.hpp"
@@ -16,7 +16,7 @@ struct ConvertCash {
   IdempotencyKey key;
   InvestorId investor;
   SubscriptionId subscription;
-  std::optional<Money> amount{};       // of the foreign currency: > 0 buys, < 0 sells; none: brings the balance to zero
+  std::optional<Money> amount{};       // in the foreign currency: > 0 buys, < 0 sells. If empty, the balance is brought to zero
   std::optional<ExchangeRate> rate{};  // written by the command queue; none: the last rate that the subscription has seen
 };
 BOOST_DESCRIBE_STRUCT(ConvertCash, (), (key, investor, subscription, amount, rate))
@@ -32,7 +32,7 @@ BOOST_DESCRIBE_STRUCT(SubscriptionOwner, (), (investor, subscription))
 struct ProductTermsApplied {
   static constexpr About about{261, 1, Layer::ledger, "system.subscription", "product number", all_fields, Speaker::shard, 6};
   ProductId product;
-  std::uint64_t number = 0;  // the n-th of the product
+  std::uint64_t number = 0;  // sequence number within the product
   Quantity lot;
   std::int64_t multiplier = 1;
   Ratio contract_size{};
@@ -59,7 +59,7 @@ BOOST_DESCRIBE_STRUCT(TransferredLot, (), (quantity, cost, execution, opened_at)
 // One row of PositionsConverted with its cost basis, which only the delivering subscription knows. Amounts are in the product's
 // currency. The row is the ledger record of the position and the cash, so a reader must not add them a second time.
 struct LotDelivery {
-  std::uint64_t sequence = 0;  // of the PositionsConverted
+  std::uint64_t sequence = 0;  // PositionsConverted::sequence
   InvestorId investor;
   SubscriptionId subscription;
   SubscriptionId receiver;
@@ -68,7 +68,7 @@ struct LotDelivery {
   Money cash;
   Money residual;
   Money fee;
-  Money realized;  // on a fraction of a share that was paid in cash
+  Money realized;  // realized P&L on a fractional share that was paid in cash
   std::string currency;
   Price price;  // of one delivered share
   Time at;
@@ -86,7 +86,7 @@ struct LotsTransferred {
 };
 BOOST_DESCRIBE_STRUCT(LotsTransferred, (), (subscription, sequence, delivery))
 
-// The investor passes them on to the receiving subscription.
+// The investor passes the transferred lots on to the receiving subscription.
 struct LotsReceived {
   static constexpr About about{263, 1, Layer::ledger, "pnl.position", "subscription sequence", all_fields, Speaker::shard, 6};
   SubscriptionId subscription;

@@ -1,5 +1,5 @@
-// Standing instructions: protective stops and the close-out. The system closes no position by itself unless a named operator has
-// recorded one of them, and each such exit is that operator's.
+// Standing instructions: protective stops and the margin close-out (forced liquidation). The system closes no position on its own
+// unless a named operator has recorded such an instruction. Each resulting exit is attributed to that operator.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@ namespace tally {
 
 struct StopInstruction {
   SignalSourceId source;
-  Ratio multiple;  // of the entry signal's stop ratio; > 0
+  Ratio multiple;  // stop distance as a multiple of the entry signal's stop ratio; > 0
   OperatorId by;
   bool operator==(const StopInstruction&) const = default;
 };
@@ -46,7 +46,7 @@ struct StopSetting {
 };
 BOOST_DESCRIBE_STRUCT(StopSetting, (), (source, multiple))
 
-// Sources and fields that it omits stay as they are.
+// Changes the standing instructions. Omitted sources and fields are unchanged.
 struct SetInstructions {
   static constexpr About about{560, 1, Layer::command, "risk.limits", "key", 2, Speaker::person, 8};
   static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
@@ -60,14 +60,14 @@ struct SetInstructions {
 BOOST_DESCRIBE_STRUCT(SetInstructions, (), (key, by, stops, close_out, close_out_level, warning_level))
 
 // ---- events ----
-// All instructions in force. They are passed to every product when a stop changes, and to each new one while
-// a stop is on.
+// All instructions in force. They are sent to every product when a stop instruction changes, and to each new product while any
+// stop instruction exists.
 struct InstructionsApplied {
   static constexpr About about{561, 1, Layer::risk, "risk.limits", "number", all_fields, Speaker::shard, 8};
-  std::uint64_t number = 0;  // the n-th of the account
+  std::uint64_t number = 0;  // sequence number within the account
   StandingInstructions instructions;
   std::vector<ProductId> products{};  // ascending
-  IdempotencyKey key{};               // these three of the command, if one caused it
+  IdempotencyKey key{};               // key, by and digest identify the causing command, if any
   OperatorId by{};
   std::uint32_t digest = 0;
 };
@@ -76,7 +76,7 @@ BOOST_DESCRIBE_STRUCT(InstructionsApplied, (), (number, instructions, products, 
 enum class MarginStatus : std::uint8_t { sufficient, low, awaits_price, closed_out };
 BOOST_DESCRIBE_ENUM(MarginStatus, sufficient, low, awaits_price, closed_out)
 
-// The start of IntentCreated::signal for the exits of a close-out.
+// The prefix of IntentCreated::signal for the exits of a close-out.
 inline constexpr std::string_view close_out_key_prefix = "close-out:";
 
 // An investor's equity has crossed a level of the close-out. The listed subscriptions are deactivated and close their positions.
@@ -88,7 +88,7 @@ struct MarginUpdated {
   Money equity;
   Money requirement;
   Time at;
-  OperatorId by{};                              // these two only with `closed_out`
+  OperatorId by{};                              // `by` and `subscriptions` are set only for `closed_out`
   std::vector<SubscriptionId> subscriptions{};  // ascending
 };
 BOOST_DESCRIBE_STRUCT(MarginUpdated, (), (key, investor, status, equity, requirement, at, by, subscriptions))

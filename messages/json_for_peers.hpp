@@ -1,7 +1,7 @@
-// JSON for another Tallystick program, which may be of an earlier release during an upgrade.
+// JSON encoding for another Tallystick process, which may run an earlier release during an upgrade.
 //
-// Such a program refuses a version or a field that it does not know. So a message that its format can express is written exactly
-// as that release wrote it.
+// An older peer refuses unknown versions and fields. A message that uses no newer feature is therefore written exactly as the
+// earlier release wrote it.
 #pragma once
 
 #include "messages/json.hpp"

@@ -1,5 +1,5 @@
-// An investor's first and last day: opening balances, and closing. None of these messages moves money. Deposits, allotments,
-// PositionsConverted and withdrawals follow from them.
+// Messages for importing investors' opening balances and for closing an investor's account. They move no money themselves. The
+// deposits, allotments, PositionsConverted events and withdrawals that follow them do.
 #pragma once
 
 #include "messages/accounting.hpp"
@@ -8,12 +8,12 @@ namespace tally {
 
 inline constexpr std::size_t opening_rows_max = 2'000;  // keeps the command below the control socket's limit
 
-// One row of the table: cash, a lot, a high-water mark, or several of these.
+// One row of the import table: cash, a tax lot, a high-water mark, or several of these.
 struct OpeningRow {
-  static constexpr std::size_t required = 1;  // in JSON
+  static constexpr std::size_t required = 1;  // number of leading fields that JSON requires
   InvestorId investor;
   Money cash{};
-  std::string currency{};  // of the cash; empty: the account's
+  std::string currency{};  // currency of `cash`, or empty for the account currency
   ProductId product{};     // empty: the row has no lot
   Quantity quantity{};     // < 0: short
   Price cost{};            // per unit, in the product's currency
@@ -21,21 +21,22 @@ struct OpeningRow {
   std::optional<Price> price{};   // values the product if the account has no recent mark
   SubscriptionId subscription{};  // takes over the lot; empty: it is kept outside every strategy
   std::optional<Money> high_water_mark{};
-  std::optional<Money> total_cost{};  // of the lot, without a sign. It replaces `cost`
+  std::optional<Money> total_cost{};  // unsigned cost of the whole lot. It overrides `cost`
 };
 BOOST_DESCRIBE_STRUCT(OpeningRow, (),
                       (investor, cash, currency, product, quantity, cost, opened_at, price, subscription, high_water_mark,
                        total_cost))
 
 // ---- commands ----
-// Books what investors already own at the broker. It is denied as a whole if any row is invalid.
+// Books the assets that investors already own at the broker. The whole import is denied if any row is invalid.
 struct ImportBalances {
   static constexpr About about{450, 1, Layer::command, "pnl.ledger", "key", 3, Speaker::person, 7};
   static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   std::vector<OpeningRow> rows;
-  bool allow_difference = false;  // skips the comparison with the broker. A difference remains a drift
+  // Skips reconciliation with the broker. Any difference remains as a drift (reconciliation break).
+  bool allow_difference = false;
 };
 BOOST_DESCRIBE_STRUCT(ImportBalances, (), (key, by, rows, allow_difference))
 
@@ -59,7 +60,7 @@ struct OpeningHolding {
   std::vector<OpeningLot> lots{};  // oldest first
   Price price{};
   Money market_value{};
-  Money foreign_value{};  // of the position and the foreign cash together; zero in the account's currency
+  Money foreign_value{};  // position plus foreign cash. Zero for a holding in the account currency
   Money capital{};        // the part of the investor's equity that is allotted to it
 };
 BOOST_DESCRIBE_STRUCT(OpeningHolding, (), (subscription, product, currency, lots, price, market_value, foreign_value, capital))
@@ -77,7 +78,7 @@ struct BalancesImported {
   static constexpr About about{452, 1, Layer::system, "pnl.ledger", "key", all_fields, Speaker::shard, 7};
   IdempotencyKey key;
   OperatorId by;
-  std::uint64_t digest = 0;          // of the command, to recognize its retry
+  std::uint64_t digest = 0;          // hash of the command, to recognize a retry
   std::vector<OpeningBalance> rows;  // ascending by investor
   Time at;
 };
@@ -92,7 +93,8 @@ struct InvestorOpened {
 };
 BOOST_DESCRIBE_STRUCT(InvestorOpened, (), (key, investor, balance))
 
-// It is repeated without an operator if the leavers' fractions were pooled, so that the new lot is sold.
+// Starts closing an investor. It is emitted again, without an operator, if departing investors' fractional positions were pooled
+// into a whole lot that must now be sold.
 struct InvestorClosingStarted {
   static constexpr About about{454, 1, Layer::system, "pnl.ledger", "investor key", all_fields, Speaker::shard, 7};
   IdempotencyKey key;
@@ -123,7 +125,8 @@ struct InvestorClosed {
 };
 BOOST_DESCRIBE_STRUCT(InvestorClosed, (), (key, investor, paid, remaining, at))
 
-// A closed investor's reserve has ended, or they have received late income. The investor repeats the closing under this key.
+// A closed investor is owed more money, because their cost reserve was released or late income arrived. The closing procedure
+// runs again under this key.
 struct LeaverPayoutDue {
   static constexpr About about{570, 1, Layer::system, "pnl.payout", "investor key", all_fields, Speaker::shard, 9};
   IdempotencyKey key;

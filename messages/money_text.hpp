@@ -16,8 +16,8 @@ inline std::string with_thousands_separators(std::string number) {
   return number;
 }
 
-// The amount rounded to the currency's smallest unit (half away from zero), with all of that unit's decimals: "20,000.00".
-// A unit that is not positive rounds nothing.
+// The amount rounded to the currency's smallest unit (half away from zero), with all of that unit's decimals: "20,000.00". If
+// `unit` is not positive, the amount is not rounded.
 inline std::string money_text(Money amount, Money unit = Money::from_units(Money::whole(1).units() / 100)) {
   if (unit <= Money{}) return with_thousands_separators(amount.text());
   const Int128 remainder = amount.units() % unit.units();

@@ -29,7 +29,7 @@ struct Multiplier {
   constexpr bool operator==(const Multiplier&) const = default;
   constexpr bool operator==(std::integral auto value) const { return is_whole() && whole == value; }
 
-  // Keeps code compiling that reads a field which was an integer in earlier releases. Throws DecimalError for a fraction.
+  // For source compatibility with earlier releases, in which the multiplier was an integer. Throws DecimalError for a fraction.
   [[deprecated("a multiplier may be a fraction")]] operator std::int64_t() const {
     if (!is_whole()) throw DecimalError("the multiplier " + text() + " is not an integer");
     return whole;

@@ -1,5 +1,6 @@
-// Which inputs a shard takes however full its inlet or its disk is: they report on what is under way, or end it. Nobody is to be
-// held in a position by either. There are no more of them than the account has in flight, or a person says.
+// The inputs that are exempt from backpressure. A shard (an account's event processor) accepts them even if its command queue or
+// disk is full, so that overload never traps an investor in a position. They report on activity in progress, or stop it. Their
+// volume is bounded by the account's in-flight activity and by manual commands.
 #pragma once
 
 #include "messages/message.hpp"
@@ -21,7 +22,7 @@ inline bool never_refused(const Message& input) {
   return from_venue(input) ||
          holds_one_of<DeadlineReached, PriceReached, ShardStarted, HaltTrading, FlattenPositions, CorrectFill>(input) ||
          holds_one_of<EntityRestarted, EntityResumed, InputQuarantined, AlertTriggered, AlertAcknowledged>(input) ||
-         // What a simulated venue is told: the account took what these follow from.
+         // Inputs of a simulated venue. The account has already accepted the commands that caused them.
          holds_one_of<OrderCommanded, OrderChangeCommanded, OrderCancelCommanded, VenueStateRequested>(input);
 }
 

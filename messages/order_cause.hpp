@@ -1,4 +1,4 @@
-// The cause for which an order or an intent ended unfilled. Retries depend on it, and never on the text of a reason.
+// Why an order or an intent ended unfilled. Retry logic uses this value, never the text of a reason.
 #pragma once
 
 #include <boost/describe.hpp>
@@ -7,7 +7,7 @@
 namespace tally {
 
 enum class OrderCause : std::uint8_t {
-  unstated,  // no order was involved, or the event was decided before rules 8
+  unstated,  // no order was involved, or the event predates rules version 8
   other,     // none of the following, so an entry is not retried
   broker_unavailable,
   rate_limited,
@@ -15,9 +15,9 @@ enum class OrderCause : std::uint8_t {
   not_at_venue,
   insufficient_funds,
   order_too_large,
-  unassigned_trade,   // the netting book holds back an exit that may have been made by hand
-  patience_over,      // the book has cancelled a limit or stop entry, which is to be sent again as a market order
-  stops_unsupported,  // the venue takes no protective stop, so nothing was sent
+  unassigned_trade,   // the exit is held back, because it may already have been made manually at the broker
+  patience_over,      // a limit or stop entry timed out and was cancelled, to be resent as a market order
+  stops_unsupported,  // the venue does not support protective stops, so nothing was sent
 };
 BOOST_DESCRIBE_ENUM(OrderCause, unstated, other, broker_unavailable, rate_limited, market_closed, not_at_venue,
                     insufficient_funds, order_too_large, unassigned_trade, patience_over, stops_unsupported)

@@ -1,7 +1,8 @@
-// The temporary obstacles for which an order can end unfilled. Its remaining quantity then certainly cannot fill.
+// Text encoding of "obstacles": temporary causes that end an order unfilled, with the certainty that the remainder cannot fill.
 //
-// ExecutionReported is nested in stored messages and cannot gain a field. So a broker process starts its text with the obstacle's
-// code, as in "RATE_LIMITED: too many requests". The broker session decodes that once, and later events carry an OrderCause.
+// ExecutionReported is nested in stored messages and cannot gain a field. The broker process therefore prefixes the report's text
+// with the obstacle's code, as in "RATE_LIMITED: too many requests". The broker session decodes that once, and later events carry
+// an OrderCause.
 #pragma once
 
 #include <array>
@@ -23,7 +24,7 @@ inline constexpr std::string_view insufficient_funds = text_of(Code::INSUFFICIEN
 inline constexpr std::string_view order_too_large = text_of(Code::ORDER_TOO_LARGE);
 inline constexpr std::string_view stops_unsupported = text_of(Code::STOPS_UNSUPPORTED);
 
-// A cause is written as its first code.
+// If a cause has several codes, the first is used for encoding.
 inline constexpr auto codes = std::to_array<std::pair<OrderCause, std::string_view>>({
     {OrderCause::broker_unavailable, broker_unavailable},
     {OrderCause::broker_unavailable, text_of(Code::NOT_CONNECTED)},
@@ -36,7 +37,7 @@ inline constexpr auto codes = std::to_array<std::pair<OrderCause, std::string_vi
     {OrderCause::stops_unsupported, stops_unsupported},
 });
 
-// Empty if the cause is no obstacle.
+// Returns an empty string if the cause has no obstacle code.
 constexpr std::string_view code_of(OrderCause cause) {
   for (const auto& [listed, code] : codes)
     if (listed == cause) return code;
@@ -50,7 +51,7 @@ constexpr OrderCause cause_in(std::string_view report) {
   return OrderCause::other;
 }
 
-// Decodes the text of an OrderSendReported. Only a dry run, or a venue without protective stops, refuses an order for good.
+// Decodes the text of an OrderSendReported. A refusal is permanent only in a dry run, or if the venue lacks protective stops.
 constexpr OrderCause cause_of_unsent(std::string_view report) {
   if (report.find(stops_unsupported) != std::string_view::npos) return OrderCause::stops_unsupported;
   return report.find(text_of(Code::DRY_RUN)) == std::string_view::npos ? OrderCause::broker_unavailable : OrderCause::other;
@@ -60,13 +61,13 @@ inline constexpr const char* accepted_order_missing = "the broker accepted the o
 
 inline std::string text(std::string_view code, std::string_view detail) { return std::string(code).append(": ").append(detail); }
 
-// Encodes a cause. A broker's own words never count as a code.
+// Encodes a cause. Broker text that happens to start with a code gets the prefix REJECTED, so that it is not decoded as one.
 inline std::string text(OrderCause cause, std::string_view words) {
   if (!code_of(cause).empty()) return text(code_of(cause), words);
   return cause_in(words) == OrderCause::other ? std::string(words) : text("REJECTED", words);
 }
 
-// The obstacle of an event that states no cause, as in a journal from before rules 8. Empty if the refusal is final.
+// Derives the obstacle for an event without an OrderCause, as written before rules version 8. Empty if the refusal is permanent.
 inline RuleId of(const RuleId& rule, std::string_view reason) {
   std::string_view code = rule.text();
   while (code == Code::ORDER_REJECTED || code == Code::ORDER_DENIED || code == Code::ORDER_CANCELED ||

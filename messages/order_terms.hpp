@@ -1,4 +1,4 @@
-// How an order enters the market, and how long it may work there.
+// Order types, time in force, and the order settings for a subscription's entries.
 #pragma once
 
 #include <boost/describe.hpp>
@@ -12,17 +12,16 @@ BOOST_DESCRIBE_ENUM(OrderType, market, limit, stop, stop_limit)
 constexpr bool has_limit(OrderType type) { return type == OrderType::limit || type == OrderType::stop_limit; }
 constexpr bool has_stop(OrderType type) { return type == OrderType::stop || type == OrderType::stop_limit; }
 
-// How long an order works: until it is cancelled, until the venue's day ends, not at all (what does not trade at once is given
-// back), or not at all unless it trades whole.
+// GTC, DAY, IOC and FOK.
 enum class TimeInForce : std::uint8_t { until_cancelled, day, immediate, whole_or_none };
 BOOST_DESCRIBE_ENUM(TimeInForce, until_cancelled, day, immediate, whole_or_none)
 
-// How a subscription's openings enter the market. Ticks count from the mark, above zero towards the worse price.
-//   market      at once
-//   limit       no worse than the mark and so many ticks
-//   stop        once the market has gone so many ticks the signal's way
-//   stop_limit  the same, and then no worse than `limit_ticks` beyond
-// What is still open after `patience_ms` goes on at the market, or is given back.
+// The order settings for a subscription's entries. Ticks are offsets from the mark, and positive means a worse price.
+//   market      executes immediately
+//   limit       the limit price is `ticks` from the mark
+//   stop        triggers when the price has moved `ticks` in the signal's direction
+//   stop_limit  triggers like a stop, with the limit price `limit_ticks` beyond the stop price
+// After the timeout `patience_ms`, any remainder becomes a market order, or is cancelled if `gives_up` is set.
 struct EntryTerms {
   OrderType type = OrderType::market;
   std::int64_t ticks = 0;

@@ -12,26 +12,27 @@ namespace tally {
 inline constexpr std::int64_t late_entry_wait_ms_default = 3'600'000;
 inline constexpr std::int64_t entry_wait_ms_max = 30 * (ns_per_day / ns_per_ms);
 
-// What the host knows about the price that an entry would pay at the broker.
+// The availability of a broker quote for sizing an entry.
 enum class QuoteStatus : std::uint8_t {
   current,
   missing,         // the request has failed or is under way, or the quote precedes the open
   closed,          // the market is closed, and the broker refuses orders
   queueing,        // the market is closed, and the broker holds orders for the open
   none,            // the broker has no quotes
-  none_with_gaps,  // the same, in a market with sessions
+  none_with_gaps,  // the broker has no quotes, and the price can gap between sessions
 };
 BOOST_DESCRIBE_ENUM(QuoteStatus, current, missing, closed, queueing, none, none_with_gaps)
 
 struct BrokerQuote {
   QuoteStatus status = QuoteStatus::none;
   Price price{};                    // the ask if there is one; zero: unknown
-  std::optional<Ratio> fee_rate{};  // of a market order; none: the broker does not report it
-  Time opens_at{};                  // of a closed market
+  std::optional<Ratio> fee_rate{};  // for a market order. Empty if the broker does not report it
+  Time opens_at{};                  // the next open, if the market is closed
 };
 BOOST_DESCRIBE_STRUCT(BrokerQuote, (), (status, price, fee_rate, opens_at))
 
-// Recorded at a broker with each input that may size an entry. Without it, entries are not capped by cash.
+// When trading through a broker, this is recorded with each input that may size an entry. Without it, entries are not capped by
+// cash.
 struct QuoteCaptured {
   static constexpr About about{510, 1, Layer::market, "md.tick", "product", all_fields, Speaker::shard, 8};
   ProductId product{};
@@ -39,7 +40,7 @@ struct QuoteCaptured {
 };
 BOOST_DESCRIBE_STRUCT(QuoteCaptured, (), (product, quote))
 
-// The captured quote, for the subscriptions of the signal or the retry that follows.
+// Passes the captured quote to the subscriptions affected by the signal or retry that follows.
 struct QuoteApplied {
   static constexpr About about{511, 1, Layer::intent, "strategy.intent", "product at", all_fields, Speaker::shard, 8};
   ProductId product;
@@ -54,7 +55,7 @@ BOOST_DESCRIBE_STRUCT(QuoteApplied, (), (product, quote, tick, subscriptions, at
 struct EntryDeferred {
   static constexpr About about{360, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 7};
   SubscriptionId subscription;
-  std::uint64_t number = 0;  // the n-th of the subscription
+  std::uint64_t number = 0;  // sequence number within the subscription
   ProductId product;
   IdempotencyKey signal;
   RuleId obstacle;
@@ -69,7 +70,7 @@ BOOST_DESCRIBE_STRUCT(EntryDeferred, (), (subscription, number, product, signal,
 struct EntriesUnblocked {
   static constexpr About about{361, 1, Layer::risk, "strategy.intent", "product number", all_fields, Speaker::shard, 7};
   ProductId product;
-  std::uint64_t number = 0;  // the n-th of the account
+  std::uint64_t number = 0;  // sequence number within the account
 };
 BOOST_DESCRIBE_STRUCT(EntriesUnblocked, (), (product, number))
 
@@ -77,7 +78,7 @@ BOOST_DESCRIBE_STRUCT(EntriesUnblocked, (), (product, number))
 struct EntriesDue {
   static constexpr About about{362, 1, Layer::intent, "strategy.intent", "product number", all_fields, Speaker::shard, 7};
   ProductId product;
-  std::uint64_t number = 0;  // the n-th of the product
+  std::uint64_t number = 0;  // sequence number within the product
   Price mark;                // zero: none is known
   std::string mark_source;
   Time mark_at;
@@ -88,10 +89,10 @@ struct EntriesDue {
 };
 BOOST_DESCRIBE_STRUCT(EntriesDue, (), (product, number, mark, mark_source, mark_at, rate, lot, subscriptions, at))
 
-// No earlier signal causes an entry of these subscriptions any more.
+// These subscriptions must no longer enter on any earlier signal.
 struct EntriesCancelled {
   static constexpr About about{363, 1, Layer::risk, "risk.halt", "key rule", all_fields, Speaker::shard, 7};
-  IdempotencyKey key;  // of the halt or the withdrawal
+  IdempotencyKey key;  // key of the halt or withdrawal that caused it
   RuleId rule;
   std::vector<SubscriptionId> subscriptions;  // ascending
 };
@@ -112,7 +113,7 @@ struct EntryExpired {
   SubscriptionId subscription;
   ProductId product;
   IdempotencyKey signal;
-  RuleId obstacle;  // the last one; empty: the signal arrived too late
+  RuleId obstacle;  // the last obstacle, or empty if the signal arrived too late
 };
 BOOST_DESCRIBE_STRUCT(EntryExpired, (), (subscription, product, signal, obstacle))
 
@@ -147,7 +148,7 @@ struct LateEntryRequested {
   SubscriptionId subscription;
   SignalSourceId source;
   ProductId product;
-  Direction holds;  // once its open intent is filled
+  Direction holds;  // the subscription's direction once its open intent is filled
   Time expires_at;
   bool grows = false;  // it may add to its position, so `holds` is zero
 };
@@ -159,7 +160,7 @@ struct LateEntryGranted {
   IdempotencyKey key;
   SubscriptionId subscription;
   SignalReceived signal;
-  bool grows = false;  // as requested
+  bool grows = false;  // copied from LateEntryRequested
 };
 BOOST_DESCRIBE_STRUCT(LateEntryGranted, (), (key, subscription, signal, grows))
 

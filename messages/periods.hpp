@@ -28,20 +28,20 @@ struct PeriodSeal {
   std::string time_zone;
   Time from;
   Time to;                   // the first instant after the period
-  Offset last_entry = 0;     // the last one before `to`
+  Offset last_entry = 0;     // the last journal entry before `to`
   std::string entry_hash;    // SHA-256 of that entry
   std::uint16_t layout = 1;  // the version of the statement files
-  std::string note;          // printed on every statement. It ends with any open breaks
-  std::string root;          // of the Merkle tree over all statement files; 64 hexadecimal digits
+  std::string note;          // printed on every statement. It ends with any open reconciliation breaks
+  std::string root;          // root of the Merkle tree over all statement files, as 64 hex digits
   bool operator==(const PeriodSeal&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PeriodSeal, (), (period, time_zone, from, to, last_entry, entry_hash, layout, note, root))
 
-// The comparison with the broker that preceded a seal.
+// The reconciliation with the broker that preceded the closing of a period.
 struct SealCheck {
   std::uint64_t requested_after = 0;  // the newest reconciliation that began before the operator's request
-  bool unreachable = false;           // the broker did not respond to a later one
-  std::string reason{};               // for closing over an open break
+  bool unreachable = false;           // the broker did not respond to a later reconciliation
+  std::string reason{};               // the operator's reason for closing despite an open break
   bool operator==(const SealCheck&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(SealCheck, (), (requested_after, unreachable, reason))

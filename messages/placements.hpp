@@ -11,22 +11,22 @@ namespace tally {
 // The terms of the broker process to which the account has logged in.
 struct BrokerTermsReported {
   static constexpr About about{350, 1, Layer::command, "system.venue", "sender at", all_fields, Speaker::venue, 7};
-  std::string sender{};              // its machine and address, which two running processes cannot share
-  std::int64_t order_window_ms = 0;  // from a placement's decision to its deadline; 0: the journal fixes no deadlines
+  std::string sender{};              // the process's machine and address, which identify it uniquely
+  std::int64_t order_window_ms = 0;  // time from a placement's decision to its deadline, or 0 for no deadlines
   Money balance_rounding{};          // the unit in which the broker shows balances; 0: they are exact
   Time record_began{};               // when its data directory was created
   Time at{};
   Money cash_rounding{};  // the unit to which the broker rounds a fill's notional. The fill's fee includes the difference.
-  std::vector<ProductId> cash_products{};  // whose fills move their notional in cash
+  std::vector<ProductId> cash_products{};  // products whose fills change cash by their full notional
 };
 BOOST_DESCRIBE_STRUCT(BrokerTermsReported, (),
                       (sender, order_window_ms, balance_rounding, record_began, at, cash_rounding, cash_products))
 
 struct Placement {
   std::string client_id{};
-  Time deadline{};       // it must not leave later; ns 0: it was denied
+  Time deadline{};       // latest time to send it, or zero if the placement was denied
   std::string sender{};  // the only broker process that may send it
-  Time last_split{};     // the effective time of the product's newest split that the account had from the broker
+  Time last_split{};     // effective time of the product's latest stock split that the broker had reported
   bool operator==(const Placement&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Placement, (), (client_id, deadline, sender, last_split))
@@ -41,7 +41,7 @@ struct PlacementRequested {
 };
 BOOST_DESCRIBE_STRUCT(PlacementRequested, (), (order, number, client_id, account))
 
-// The n-th placement of an order. The first one is in the entry of its OrderCommanded.
+// Decides the n-th placement of an order. The first placement is in the same journal entry as its OrderCommanded.
 struct PlacementDecided {
   static constexpr About about{352, 1, Layer::execution, "order.placement", "order number", all_fields, Speaker::shard, 7};
   ClientOrderId order{};
@@ -80,16 +80,18 @@ BOOST_DESCRIBE_STRUCT(ExtractedOrder, (),
                       (order, batch, side, type, quantity, limit, stop, time_in_force, commanded_at, venue_order, changes, closed,
                        placements, fills))
 
-// One page of the account's open and recent orders, from which a broker process completes its record. Only that record stores it.
+// One page of the account's open and recent orders, from which a broker process fills gaps in its own record. It is stored only
+// in that record, not in the account's journal.
 struct JournalExtracted {
   static constexpr About about{353, 1, Layer::system, "system.venue", "account at", all_fields, Speaker::shard, 7};
   AccountId account{};
   Time at{};
   std::vector<ExtractedOrder> orders{};
   bool last = true;      // the fields below are set on the last page
-  Time reconciled_at{};  // later fills and facts may be missing from the books; ns 0: the account has never reconciled
-  Time began{};          // earlier fills and facts are part of the opening balance
-  std::optional<std::vector<VenuePosition>> positions{};  // booked, with open drifts; only after a login
+  Time reconciled_at{};  // later fills and corporate actions may not be booked. Zero if never reconciled
+  Time began{};          // earlier fills and corporate actions are part of the opening balance
+  // Booked positions plus open reconciliation breaks. Sent only after a login.
+  std::optional<std::vector<VenuePosition>> positions{};
 };
 BOOST_DESCRIBE_STRUCT(JournalExtracted, (), (account, at, orders, last, reconciled_at, began, positions))
 

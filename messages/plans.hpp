@@ -12,7 +12,7 @@ namespace tally {
 
 // One subscription, or one group if it has slots.
 struct PlanPart {
-  static constexpr std::size_t required = 4;  // in JSON
+  static constexpr std::size_t required = 4;  // number of leading fields that JSON requires
   SignalSourceId source;
   std::vector<ProductId> products;
   Ratio weight;  // its share of the investor's equity
@@ -27,7 +27,7 @@ struct PlanPart {
 BOOST_DESCRIBE_STRUCT(PlanPart, (), (source, products, weight, terms, slots, entry, auto_convert, timing, same_open))
 
 struct InvestmentPlan {
-  static constexpr std::size_t required = 2;  // in JSON
+  static constexpr std::size_t required = 2;  // number of leading fields that JSON requires
   PlanId name;
   std::vector<PlanPart> parts;    // their weights add up to at most 1, and the rest stays cash
   bool waits_for_signal = false;  // new money does not join open positions
@@ -39,7 +39,7 @@ BOOST_DESCRIBE_STRUCT(InvestmentPlan, (), (name, parts, waits_for_signal))
 enum class PlanAction : std::uint8_t { create, change, remove };
 BOOST_DESCRIBE_ENUM(PlanAction, create, change, remove)
 
-// It trades nothing.
+// Creates, changes or removes a plan. It causes no trades.
 struct SetPlan {
   static constexpr About about{610, 1, Layer::command, "system.subscription", "key", 3, Speaker::person, 9};
   static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
@@ -63,7 +63,7 @@ struct FollowPlan {
 };
 BOOST_DESCRIBE_STRUCT(FollowPlan, (), (key, by, investor, plan, deposit, name))
 
-// Leaves a deposit as free cash. It may precede that deposit.
+// Keeps a deposit as free cash instead of investing it. The command may be sent before the deposit.
 struct KeepCash {
   static constexpr About about{612, 1, Layer::command, "system.investor", "investor key", 3, Speaker::person, 9};
   static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
@@ -74,7 +74,7 @@ struct KeepCash {
 };
 BOOST_DESCRIBE_STRUCT(KeepCash, (), (key, by, investor, deposit))
 
-// It names one investor, or one plan for all its investors.
+// Rebalances one investor, or all investors of one plan.
 struct RebalanceInvestors {
   static constexpr About about{613, 1, Layer::command, "system.investor", "key", 2, Speaker::person, 9};
   static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
@@ -92,7 +92,7 @@ struct PlanSet {
   OperatorId by;
   InvestmentPlan plan;
   PlanAction action = PlanAction::create;
-  std::uint32_t digest = 0;  // of the command, to recognize its retry
+  std::uint32_t digest = 0;  // hash of the command, to recognize a retry
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(PlanSet, (), (key, by, plan, action, digest, at))
@@ -102,8 +102,8 @@ struct PlanFollowed {
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;
-  InvestmentPlan plan;  // without a name if the investor has left theirs
-  Money deposit;        // the investor books it
+  InvestmentPlan plan;  // its name is empty if the investor has left their plan
+  Money deposit;        // booked by the investor entity
   std::uint32_t digest = 0;
   Time at;
 };
@@ -123,39 +123,39 @@ BOOST_DESCRIBE_STRUCT(CashKept, (), (key, by, investor, deposit, digest, at))
 enum class InvestmentStep : std::uint8_t {
   deposit,   // invests an amount, and sells nothing
   sale,      // the first half of a rebalance
-  purchase,  // its second half, which invests the free cash
-  recall     // a deposit was taken back, so idle cash covers the overdraft
+  purchase,  // the second half of a rebalance, which invests the free cash
+  recall     // a deposit was reversed, so idle cash is released to cover the overdraft
 };
 BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall)
 
 struct InvestmentRow {
   InvestorId investor;
-  Money amount{};    // of a deposit. For a sale, the fees that are due
-  Money reserved{};  // free cash that belongs to other deposits, such as those that are not posted
+  Money amount{};    // the deposited amount. For the `sale` step, the fees that are due
+  Money reserved{};  // free cash that belongs to other deposits, such as unsettled ones
 };
 BOOST_DESCRIBE_STRUCT(InvestmentRow, (), (investor, amount, reserved))
 
 struct InvestmentDue {
   static constexpr About about{617, 1, Layer::intent, "strategy.batch", "number", all_fields, Speaker::shard, 9};
-  std::uint64_t number = 0;  // the n-th of the account
-  IdempotencyKey key;        // of the deposit, its reversal or the rebalance
-  OperatorId by;             // of a rebalance
+  std::uint64_t number = 0;  // sequence number within the account
+  IdempotencyKey key;        // key of the deposit, its reversal or the rebalance
+  OperatorId by;             // set only for a rebalance
   InvestmentStep step = InvestmentStep::deposit;
-  InvestmentPlan plan;              // without a name if the investor follows none
+  InvestmentPlan plan;              // its name is empty if the investor follows no plan
   std::vector<ProductMark> marks;   // ascending by product
   std::vector<InvestmentRow> rows;  // ascending by investor
   Money minimum_unit = one_cent;
-  std::uint32_t digest = 0;  // of a rebalance
+  std::uint32_t digest = 0;  // hash of the rebalance command, if any
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(InvestmentDue, (), (number, key, by, step, plan, marks, rows, minimum_unit, digest, at))
 
 // ---- resizing a position ----
 enum class ResizeKind : std::uint8_t {
-  grow,    // to the size of a late entry. It never sells
-  rejoin,  // the same, although an earlier closing or plan has left the subscription flat
-  shrink,  // to the size of an entry with the row's capital. The other equity is released
-  trim,    // likewise, but only as far as its leverage requires
+  grow,    // increases the position to the size that a new entry would have now. It never reduces it
+  rejoin,  // like grow, even if closing the investor or an earlier plan left the subscription flat
+  shrink,  // reduces the position to the entry size for ResizeRow::capital, and releases the excess equity
+  trim,    // like shrink, but reduces only as far as the leverage limit requires
   release  // cancels an open purchase, and releases idle cash down to the row's capital
 };
 BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release)
@@ -166,16 +166,16 @@ struct ResizeRow {
   SubscriptionId subscription;
   ProductId product;
   ResizeKind kind = ResizeKind::grow;
-  Money capital{};  // the equity that stays. A purchase uses none of these three
+  Money capital{};  // the equity to keep. capital, mark and rate are unused in a purchase
   Price mark{};
   Price rate{};
 };
 BOOST_DESCRIBE_STRUCT(ResizeRow, (), (subscription, product, kind, capital, mark, rate))
 
-// It replaces any earlier request to the same subscriptions.
+// Requests subscriptions to resize their positions, replacing any earlier request to them.
 struct ResizeRequested {
   static constexpr About about{618, 1, Layer::intent, "strategy.intent", "investor number", all_fields, Speaker::shard, 9};
-  std::uint64_t number = 0;  // these four as in InvestmentDue
+  std::uint64_t number = 0;  // number, key, by and step are copied from InvestmentDue
   IdempotencyKey key;
   OperatorId by;
   InvestmentStep step = InvestmentStep::deposit;
@@ -213,7 +213,7 @@ struct ResizeEnded {
   static constexpr About about{621, 1, Layer::intent, "strategy.intent", "subscription number key", all_fields, Speaker::shard,
                                9};
   SubscriptionId subscription;
-  std::uint64_t number = 0;  // these two of the request
+  std::uint64_t number = 0;  // number and key are copied from ResizeRequested
   IdempotencyKey key;
   ResizeKind kind = ResizeKind::grow;
   RuleId refusal{};  // empty: it is complete, or there was nothing to trade

@@ -1,11 +1,13 @@
-// The order in which a resumed entity alternated between its queued inputs and its own events.
+// Ordering marker for an entity (an actor of the account) that resumes after a suspension. It records how the inputs that were
+// queued in the meantime interleave with the entity's own events.
 #pragma once
 
 #include "messages/supervision.hpp"
 
 namespace tally {
 
-// The host records it among a resumed entity's events. Those before it were decided before the entity took the entry `input`.
+// The host writes it between a resumed entity's events. Events before it were emitted before the entity processed the journal
+// entry at offset `input`.
 struct QueuedInputTaken {
   static constexpr About about{432, 1, Layer::system, "system.supervision", "entity input", all_fields, Speaker::shard, 7};
   EntityRef entity{};

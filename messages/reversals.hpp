@@ -13,7 +13,8 @@ namespace tally {
 enum class BookingKind : std::uint8_t { deposit, withdrawal, fact, drift, fee, opening };
 BOOST_DESCRIBE_ENUM(BookingKind, deposit, withdrawal, fact, drift, fee, opening)
 
-// A fact and a drift have their own number. Any other booking is the n-th of its kind in the account.
+// A fact (corporate action or non-trade payment) and a drift (reconciliation break) keep their own numbers. Other bookings are
+// numbered per kind within the account.
 struct BookingId {
   BookingKind kind = BookingKind::deposit;
   std::uint64_t number = 0;
@@ -49,7 +50,7 @@ struct AmendBooks {
   Money amount{};
   std::string date{};  // such as 2026-03-01, in the account's time zone
   std::uint64_t number = 0;
-  std::string reason{};  // a correction needs one
+  std::string reason{};  // required for a correction
   std::vector<FeeTerms> terms{};
   Boxed<Money> high_water_mark{};
   ProductId product{};
@@ -70,12 +71,12 @@ struct BooksAmended {
   InvestorId investor{};
   std::string title{};
   std::string reason{};
-  std::uint64_t digest = 0;  // of the command, to recognize its retry
+  std::uint64_t digest = 0;  // hash of the command, to recognize a retry
   Time at{};
   Money amount{};                  // the change of the investor's cash
   std::optional<Time> value_at{};  // none: now
   bool rebooked = false;
-  std::optional<Money> high_water_mark{};  // of the opening balance, if it is corrected
+  std::optional<Money> high_water_mark{};  // the corrected value for the opening balance, if any
 };
 BOOST_DESCRIBE_STRUCT(BooksAmended, (),
                       (key, by, kind, investor, title, reason, digest, at, amount, value_at, rebooked, high_water_mark))
@@ -84,7 +85,7 @@ struct AssignedShare {
   InvestorId investor;
   SubscriptionId subscription;  // empty: the investor's unallotted cash
   Quantity quantity;
-  Money amount;  // of a cash drift, in DriftAssignment::cash_currency
+  Money amount;  // share of a cash drift, in DriftAssignment::cash_currency
 };
 BOOST_DESCRIBE_STRUCT(AssignedShare, (), (investor, subscription, quantity, amount))
 
@@ -114,11 +115,11 @@ struct BookingReversed {
   std::string reason;
   Time booked_at;
   Time at;
-  InvestorId investor{};       // of a deposit or a withdrawal
+  InvestorId investor{};       // set for a deposit or a withdrawal
   Money amount{};              // the change of that investor's cash
-  std::uint64_t transfer = 0;  // that tracked it; 0: none
+  std::uint64_t transfer = 0;  // number of the related transfer, or 0
   Boxed<DriftAssignment> drift{};
-  std::optional<Time> value_at{};  // of the booking
+  std::optional<Time> value_at{};  // value date of the original booking
   InvestorId rebooked_to{};        // gets the deposit or the withdrawal instead
 };
 BOOST_DESCRIBE_STRUCT(BookingReversed, (),
@@ -130,16 +131,16 @@ struct BookingHeld {
   IdempotencyKey key;
   OperatorId by;
   std::string title;
-  Money amount;  // of a charge, in the account's currency
+  Money amount;  // for a charge, its amount in the account currency
   Time at;
   std::optional<BookingId> reverses{};
   std::string reason{};
   Boxed<AccountFact> charge{};
-  std::optional<std::vector<FactHolder>> holders{};  // these three as in BookFact
+  std::optional<std::vector<FactHolder>> holders{};  // holders, period and undated are as in BookFact
   Boxed<CostPeriod> period{};
   bool undated = false;
-  Boxed<ImportBalances> opening{};        // stored without its version
-  Boxed<SetInstructions> instructions{};  // likewise
+  Boxed<ImportBalances> opening{};        // stored without a schema version
+  Boxed<SetInstructions> instructions{};  // stored without a schema version
   Boxed<AmendBooks> amendment{};
   Boxed<WriteOffShortfall> write_off{};
   Boxed<SetPlan> plan{};

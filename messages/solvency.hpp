@@ -106,7 +106,7 @@ BOOST_DESCRIBE_STRUCT(PriceConfirmed, (), (key, by, product, price, at))
 // The venue's permissions, passed to every subscription when they change, and to each new one while something is forbidden.
 struct VenuePermissionsApplied {
   static constexpr About about{177, 1, Layer::ledger, "system.venue", "number", all_fields, Speaker::shard, 6};
-  std::uint64_t number = 0;  // the n-th of the account
+  std::uint64_t number = 0;  // sequence number within the account
   bool allows_short = true;
   bool allows_credit = true;
   std::vector<SubscriptionId> subscriptions;  // ascending
@@ -116,12 +116,12 @@ BOOST_DESCRIBE_STRUCT(VenuePermissionsApplied, (), (number, allows_short, allows
 // An investor requests the treasury's clearance: before a withdrawal sells anything, and again before it is paid.
 struct PayoutRequested {
   static constexpr About about{178, 2, Layer::ledger, "pnl.payout", "investor key", 6, Speaker::shard, 8, {{{6, 6}}}};
-  IdempotencyKey key;  // of the withdrawal
+  IdempotencyKey key;  // the withdrawal's key
   InvestorId investor;
   Money amount;
   Money minimum_unit = one_cent;
   bool immediate = false;
-  bool deniable = false;  // the command has had no effect so far
+  bool deniable = false;  // the withdrawal has had no effect yet, so it can still be denied
   bool raised = false;    // nothing more has to be sold, so only the payment remains
 };
 BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit, immediate, deniable, raised))
@@ -129,26 +129,26 @@ BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit,
 struct ProductMark {
   ProductId product;
   Price price;
-  Price rate{};  // of the product's currency; zero: none
+  Price rate{};  // exchange rate of the product's currency, or zero if none
 };
 BOOST_DESCRIBE_STRUCT(ProductMark, (), (product, price, rate))
 
-// Valid only within its own cascade.
+// The treasury permits the payout. The clearance is valid only within the chain of events caused by the same input.
 struct PayoutCleared {
   static constexpr About about{179, 2, Layer::ledger, "pnl.payout", "investor key", 4, Speaker::shard, 8, {{{6, 4}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money held_back;                 // the part of the investor's equity that must stay in the account
-  std::vector<ProductMark> marks;  // of the products that the investor holds
-  bool sales_only = false;         // the payment still needs a comparison with the broker's cash
+  std::vector<ProductMark> marks;  // prices of the products that the investor holds
+  bool sales_only = false;         // positions may be sold, but the payment must wait for a cash reconciliation
 };
 BOOST_DESCRIBE_STRUCT(PayoutCleared, (), (key, investor, held_back, marks, sales_only))
 
 enum class PayoutHoldAction : std::uint8_t { deny, wait, query_broker };
 BOOST_DESCRIBE_ENUM(PayoutHoldAction, deny, wait, query_broker)
 
-// Unless the withdrawal is denied, it waits, and the treasury clears it when the cause has gone.
-// With MARKET_CLOSED, a subscription reports that its sale waits for the open.
+// A payout cannot be cleared. Unless the withdrawal is denied, it waits, and the treasury clears it when the cause has gone. With
+// MARKET_CLOSED, a subscription reports that its sale waits for the open.
 struct PayoutHeld {
   static constexpr About about{180, 1, Layer::ledger, "pnl.payout", "investor key", all_fields, Speaker::shard, 6};
   IdempotencyKey key;
@@ -162,7 +162,7 @@ BOOST_DESCRIBE_STRUCT(PayoutHeld, (), (key, investor, rule, reason, action))
 // The markets of these subscriptions are closed at a withdrawal's clearance, so any sale for it waits.
 struct ClosedMarketsNoted {
   static constexpr About about{590, 1, Layer::risk, "pnl.payout", "investor key", all_fields, Speaker::shard, 9};
-  IdempotencyKey key;  // of the withdrawal
+  IdempotencyKey key;  // the withdrawal's key
   InvestorId investor;
   std::vector<SubscriptionId> subscriptions;  // ascending
 };
@@ -172,8 +172,8 @@ BOOST_DESCRIBE_STRUCT(ClosedMarketsNoted, (), (key, investor, subscriptions))
 struct ShortfallUpdated {
   static constexpr About about{181, 1, Layer::ledger, "pnl.shortfall", "investor at amount", all_fields, Speaker::shard, 6};
   InvestorId investor;
-  Money amount;                               // > 0 at this moment; zero: covered
-  std::vector<SubscriptionId> subscriptions;  // the investor's, which open no position until then
+  Money amount;                               // the current shortfall, or zero once it is covered
+  std::vector<SubscriptionId> subscriptions;  // the investor's subscriptions, which cannot enter until it is covered
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(ShortfallUpdated, (), (investor, amount, subscriptions, at))
@@ -203,7 +203,7 @@ BOOST_DESCRIBE_STRUCT(ReserveReleased, (), (key, by, investor, amount, at))
 // A subscription's equity fell below its loss limit. It is inactive from here on, and closes its position.
 struct LossLimitReached {
   static constexpr About about{182, 1, Layer::ledger, "pnl.ledger", "subscription key", all_fields, Speaker::shard, 6};
-  IdempotencyKey key;  // of the resulting withdrawal
+  IdempotencyKey key;  // key of the resulting withdrawal
   InvestorId investor;
   SubscriptionId subscription;
   Money equity;

@@ -1,10 +1,10 @@
-// How a fill's split is stored from format 4 on: its rows as columns of what does not follow from the rest (grammar:
-// docs/internals/formats/stored-bytes.md, "A fill's rows").
+// Columnar storage encoding of FillSplit, the allocation of a fill to subscriptions, used since format 4. Only values that cannot
+// be derived are stored. See "A fill's rows" in docs/internals/formats/stored-bytes.md.
 //
-// A row's cash and residual follow from its quantity and fee, and its fee nearly from the whole one. They are computed modulo
-// 2^128 by an arithmetic that is this form's own: it has an answer for whatever a split says, and stays when the book's rules
-// change. Rows stand in columns where the same rows come out again, else in full; whoever reads a rarer form asks whether it is
-// the right one.
+// A row's cash and residual are derived from its quantity and fee. Its fee is stored as the difference from its pro-rata share.
+// The encoding has its own arithmetic, modulo 2^128, which is defined for any input and does not change with the allocation
+// rules. Columns are used only if they reproduce the rows exactly. Otherwise the rows are stored in full. For the less common
+// forms, the reader checks that the encoding is canonical.
 #include <boost/container/small_vector.hpp>
 #include <cstring>
 
@@ -19,14 +19,13 @@ namespace {
 using Wide = unsigned __int128;
 using Rows = std::vector<SplitRow>;
 template <class T>
-using Column = boost::container::small_vector<T, 16>;  // small fills, which are nearly all, take no memory from the heap
+using Column = boost::container::small_vector<T, 16>;  // avoids heap allocation for the usual fill with few rows
 
-// In full, or a sum of the others that has in_columns.
+// The form byte is either in_full, or in_columns combined with any of the other flags.
 enum Form : std::uint8_t { in_full = 0, in_columns = 1, in_units = 2, fees_as_numbers = 4 };
 
-// ---- who: subscription, intent's number, investor ----
-// The fills of a batch name the same rows, so a thread remembers the last column of some length beside what it says.
-struct Who {
+// ---- the owner column: subscription, intent number and investor ----
+struct AllocationOwner {
   Symbol subscription;
   Symbol investor;
   std::uint64_t number = 0;
@@ -35,22 +34,25 @@ struct Who {
     return subscription == row.intent.subscription.symbol() && investor == row.investor.symbol() && number == row.intent.number;
   }
 };
-struct Remembered {
-  std::vector<Who> who;
+// All fills of a batch have the same owners, so each thread caches the last large owner column, both decoded and encoded.
+struct OwnerColumnCache {
+  std::vector<AllocationOwner> owners;
   std::vector<std::uint8_t> bytes;
 };
-thread_local Remembered remembered;
+thread_local OwnerColumnCache owner_column_cache;
 constexpr std::size_t remembered_rows_min = 16;
 constexpr std::size_t remembered_bytes_max = std::size_t{1} << 20;
 
-Who who_of(const SplitRow& row) { return {row.intent.subscription.symbol(), row.investor.symbol(), row.intent.number}; }
+AllocationOwner allocation_owner_of(const SplitRow& row) {
+  return {row.intent.subscription.symbol(), row.investor.symbol(), row.intent.number};
+}
 
-void remember(const Rows& rows, const std::uint8_t* bytes, std::size_t size) {
+void cache_owner_column(const Rows& rows, const std::uint8_t* bytes, std::size_t size) {
   if (rows.size() < remembered_rows_min || size > remembered_bytes_max) return;
-  remembered.bytes.assign(bytes, bytes + size);
-  remembered.who.clear();
-  remembered.who.reserve(rows.size());
-  for (const SplitRow& row : rows) remembered.who.push_back(who_of(row));
+  owner_column_cache.bytes.assign(bytes, bytes + size);
+  owner_column_cache.owners.clear();
+  owner_column_cache.owners.reserve(rows.size());
+  for (const SplitRow& row : rows) owner_column_cache.owners.push_back(allocation_owner_of(row));
 }
 
 std::uint8_t* put_number(std::uint8_t* to, std::uint64_t number) {
@@ -65,34 +67,35 @@ void put_column(const std::uint8_t* bytes, std::size_t size, StoreWriter& out) {
   out.put_bytes(bytes, size);
 }
 
-void store_who(const Rows& rows, StoreWriter& out) {
+void store_owner_column(const Rows& rows, StoreWriter& out) {
   constexpr std::size_t row_size_max = 2 * name_size_max + varint_size_max;
   boost::container::small_vector<std::uint8_t, 4 * row_size_max> bytes(rows.size() * row_size_max,
                                                                        boost::container::default_init);
   std::uint8_t* end = bytes.data();
-  Who last;
+  AllocationOwner last;
   for (const SplitRow& row : rows) {
-    const Who who = who_of(row);
-    end = front_code(end, last.subscription, who.subscription);
-    end = put_number(end, zigzag(static_cast<std::int64_t>(who.number - last.number)));
-    end = front_code(end, last.investor, who.investor);
-    last = who;
+    const AllocationOwner owner = allocation_owner_of(row);
+    end = front_code(end, last.subscription, owner.subscription);
+    end = put_number(end, zigzag(static_cast<std::int64_t>(owner.number - last.number)));
+    end = front_code(end, last.investor, owner.investor);
+    last = owner;
   }
   const auto size = static_cast<std::size_t>(end - bytes.data());
-  remember(rows, bytes.data(), size);
+  cache_owner_column(rows, bytes.data(), size);
   put_column(bytes.data(), size, out);
 }
 
-constexpr std::size_t who_size_min = 3;
+constexpr std::size_t owner_size_min = 3;
 
-void read_who(StoreReader& in, Rows& rows) {
+void read_owner_column(StoreReader& in, Rows& rows) {
   const std::span<const std::byte> bytes = in.take_bytes(in.take_varint());
   const auto* first = reinterpret_cast<const std::uint8_t*>(bytes.data());
-  if (rows.size() == remembered.who.size() && std::ranges::equal(remembered.bytes, std::span(first, bytes.size()))) {
+  if (rows.size() == owner_column_cache.owners.size() &&
+      std::ranges::equal(owner_column_cache.bytes, std::span(first, bytes.size()))) {
     for (std::size_t i = 0; i < rows.size(); ++i) {
-      const Who& who = remembered.who[i];
-      rows[i].intent = {SubscriptionId(who.subscription), who.number};
-      rows[i].investor = InvestorId(who.investor);
+      const AllocationOwner& owner = owner_column_cache.owners[i];
+      rows[i].intent = {SubscriptionId(owner.subscription), owner.number};
+      rows[i].investor = InvestorId(owner.investor);
     }
     return;
   }
@@ -104,15 +107,15 @@ void read_who(StoreReader& in, Rows& rows) {
     row.investor = InvestorId(column.take_name(shape::name_slot<InvestorId>));
   }
   column.finish();
-  remember(rows, first, bytes.size());
+  cache_owner_column(rows, first, bytes.size());
 }
 
 // ---- quantity, fee, money ----
-// Counts quantities in steps, and computes of a row what follows from them.
+// Converts quantities to whole steps (lots, or units of 1e-9), and derives a row's fee, cash and residual from them.
 class Arithmetic {
  public:
-  // Whether the fill is a whole number of steps, and whether there is money to divide them by.
-  static bool can(const FillSplit& split, Quantity step) {
+  // Whether the fill is a whole number of steps and the currency's minimum unit is positive.
+  static bool is_applicable(const FillSplit& split, Quantity step) {
     if (step <= Quantity{} || wide(step.units()) >> 64 != 0 || split.minimum_unit <= Money{}) return false;
     std::uint64_t count = 0;
     return ExactDivisor(wide(step.units())).of(size_of(split.quantity), count) && count > 0 && count >> 63 == 0;
@@ -127,7 +130,7 @@ class Arithmetic {
         unit_(wide(split.minimum_unit.units())),
         whole_(wide(split.minimum_unit.units())) {}
 
-  // Whether `quantity` is a whole number of steps, and of no more than the fill has.
+  // Converts `quantity` to `steps`. Returns false if it is not a whole number of steps or exceeds the fill.
   bool counts(Quantity quantity, std::int64_t& steps) const {
     std::uint64_t count = 0;
     const bool whole = steps_.of(size_of(quantity), count);
@@ -151,7 +154,7 @@ class Arithmetic {
     const Int128 residual = floor_remainder(static_cast<Int128>(change), unit_);
     return {Money::from_units(static_cast<Int128>(change - wide(residual))), Money::from_units(residual)};
   }
-  // Whether settle() says the same of the row. Nearly always yes, and then without a division.
+  // Whether settle() reproduces the row's cash and residual. The usual positive case needs no division.
   bool settles(std::int64_t steps, const SplitRow& row) const {
     const Int128 residual = row.residual.units();
     Int128 sum = 0;
@@ -174,29 +177,29 @@ class Arithmetic {
   Int128 step_;
   ExactDivisor steps_;
   std::int64_t total_;
-  Wide value_;  // of one step
-  Wide each_;   // of the fee, for every step, towards minus infinity
+  Wide value_;  // notional of one step
+  Wide each_;   // fee per step, rounded toward minus infinity
   ProRata rest_;
   FixedDivisor unit_;
   ExactDivisor whole_;
 };
 
-// What stands in the columns of a split.
+// The column values of one FillSplit.
 struct Columns {
   std::uint8_t form = in_full;
   bool names_remembered = false;
   Column<std::int64_t> steps;
-  Column<Wide> fees;  // beyond the pro-rata share; empty where all are 0 or 1
+  Column<Wide> fees;  // differences from the pro-rata fee. Empty if all are 0 or 1, which fee_bits holds
   boost::container::small_vector<std::uint8_t, 8> fee_bits;
 };
 
 Quantity step_of(const FillSplit& split, std::uint8_t form) { return form & in_units ? Quantity::from_units(1) : split.lot; }
 
-constexpr std::size_t block_size = 128;  // rows that are looked at again and again while they are near
+constexpr std::size_t block_size = 128;  // rows per block, so that repeated passes stay in the CPU cache
 
-// False where not the same rows would come out of them.
+// Fills `columns`. Returns false if they would not reproduce the rows exactly.
 bool fit(const FillSplit& split, std::uint8_t form, Columns& columns) {
-  if (!Arithmetic::can(split, step_of(split, form))) return false;
+  if (!Arithmetic::is_applicable(split, step_of(split, form))) return false;
   const Arithmetic arithmetic(split, step_of(split, form));
   const SplitRow* const rows = split.rows.data();
   const std::size_t count = split.rows.size();
@@ -204,7 +207,7 @@ bool fit(const FillSplit& split, std::uint8_t form, Columns& columns) {
   columns.fee_bits.assign((count + 7) / 8, 0);
   std::int64_t* const steps = columns.steps.data();
   std::uint8_t* const fee_bits = columns.fee_bits.data();
-  bool same_names = count == remembered.who.size();
+  bool same_names = count == owner_column_cache.owners.size();
   Wide beyond_all = 0;
   for (std::size_t begin = 0; begin < count; begin += block_size) {
     const std::size_t end = std::min(count, begin + block_size);
@@ -218,7 +221,7 @@ bool fit(const FillSplit& split, std::uint8_t form, Columns& columns) {
       beyond_all |= beyond;
       fee_bits[i / 8] |= static_cast<std::uint8_t>((beyond & 1) << i % 8);
     }
-    for (std::size_t i = begin; same_names && i < end; ++i) same_names = remembered.who[i].is(rows[i]);
+    for (std::size_t i = begin; same_names && i < end; ++i) same_names = owner_column_cache.owners[i].is(rows[i]);
   }
   columns.names_remembered = same_names;
   columns.form = static_cast<std::uint8_t>(form | (beyond_all <= 1 ? 0 : fees_as_numbers));
@@ -239,9 +242,9 @@ void store_columns(const Columns& columns, const Rows& rows, StoreWriter& out) {
   out.reserve(varint_size_max);
   out.put_varint(rows.size());
   if (columns.names_remembered)
-    put_column(remembered.bytes.data(), remembered.bytes.size(), out);
+    put_column(owner_column_cache.bytes.data(), owner_column_cache.bytes.size(), out);
   else
-    store_who(rows, out);
+    store_owner_column(rows, out);
   out.reserve(columns.steps.size() * varint_size_max);
   for (const std::int64_t steps : columns.steps) out.put_varint(zigzag(steps));
   if (columns.form & fees_as_numbers) {
@@ -263,12 +266,12 @@ void read_fee_bits(StoreReader& in, const Arithmetic& arithmetic, const Column<s
 }
 
 void read_columns(StoreReader& in, std::uint8_t form, FillSplit& split) {
-  if (!Arithmetic::can(split, step_of(split, form))) in.refuse("columns for a fill that cannot be allocated");
+  if (!Arithmetic::is_applicable(split, step_of(split, form))) in.refuse("columns for a fill that cannot be allocated");
   const Arithmetic arithmetic(split, step_of(split, form));
   Rows& rows = split.rows;
-  rows.resize(in.take_count(who_size_min + 1));
+  rows.resize(in.take_count(owner_size_min + 1));
   if (rows.empty()) in.refuse("columns without rows");
-  read_who(in, rows);
+  read_owner_column(in, rows);
   Column<std::int64_t> steps(rows.size(), boost::container::default_init);
   for (std::int64_t& count : steps) {
     count = unzigzag(in.take_varint());
@@ -327,7 +330,7 @@ void StoredForm<FillSplit>::read(StoreReader& in, FillSplit& split, std::size_t 
     stored::read(in, split.rows);
   else
     read_columns(in, form, split);
-  // What is counted in lots with fees of a bit cannot be said otherwise.
+  // Plain in_columns (whole lots, one fee bit per row) is always canonical, so it needs no check.
   if (form != in_columns && columns_of(split).form != form) in.refuse("non-canonical row encoding");
 }
 

@@ -1,4 +1,5 @@
-// The mark of a protective stop's order id. No other id has the digit 9, so a stop is recognized even if no journal knows it.
+// The prefix that marks the order ID of a protective stop. No other ID contains the digit 9, so a stop is recognized even if it
+// is in no journal.
 #pragma once
 
 #include <string_view>

@@ -12,14 +12,15 @@ namespace tally {
 // The stop of the position that one entry signal opens.
 struct StopTerms {
   Direction direction{};
-  std::optional<Ratio> ratio{};  // the signal's
+  std::optional<Ratio> ratio{};  // the signal's stop ratio
   Ratio multiple{};
-  OperatorId by{};               // who recorded the instruction
-  std::optional<Price> level{};  // not rounded; none: the signal has no ratio or no price, or no price is that far away
-  Time priced_at{};              // of the mark that the level follows from
-  Time decided_at{};             // when the source decided
-  Time opened_at{};              // the same, but a roll keeps it
-  Price spun_off{};              // the last spin-off's part of the level, which its reversal restores
+  OperatorId by{};  // who recorded the instruction
+  // Unrounded stop price. Empty if the signal has no ratio or price, or the result is not a valid price.
+  std::optional<Price> level{};
+  Time priced_at{};   // time of the mark from which the level was computed
+  Time decided_at{};  // when the source decided
+  Time opened_at{};   // like decided_at, but unchanged by a contract roll
+  Price spun_off{};   // the level's adjustment for the last spin-off, kept in case that is reversed
   bool operator==(const StopTerms&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(StopTerms, (), (direction, ratio, multiple, by, level, priced_at, decided_at, opened_at, spun_off))
@@ -36,20 +37,21 @@ struct SignalPriced {
 };
 BOOST_DESCRIBE_STRUCT(SignalPriced, (), (key, source, product, price, at))
 
-// It precedes each entry signal of a source that has a stop instruction, and follows each change of the instruction.
+// Sets a source's stop terms. It precedes each entry signal of a source with a stop instruction, and follows each change of the
+// instruction.
 struct StopLevelSet {
   static constexpr About about{550, 1, Layer::intent, "strategy.intent", "product number", all_fields, Speaker::shard, 8};
   ProductId product{};
   std::uint64_t number = 0;
   SignalSourceId source{};
   std::optional<StopTerms> terms{};  // none: the instruction has ended
-  bool for_signal = false;           // false: it concerns the open positions
+  bool for_signal = false;           // true: applies to the signal that follows. False: applies to the open positions
   std::vector<SubscriptionId> subscriptions{};
 };
 BOOST_DESCRIBE_STRUCT(StopLevelSet, (), (product, number, source, terms, for_signal, subscriptions))
 
-// A subscription's terms for the netting book, which tracks the position from then on. If the source's position is open
-// already, its level stays.
+// Registers a subscription's stop terms with the netting book, which then tracks the position. If the source already has an open
+// position, the existing stop level is kept.
 struct PositionProtected {
   static constexpr About about{551, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 8};
   SubscriptionId subscription{};
@@ -63,7 +65,8 @@ struct PositionProtected {
 };
 BOOST_DESCRIBE_STRUCT(PositionProtected, (), (subscription, number, investor, source, product, position, is_dust, terms))
 
-// The owners of the stop order that is requested in the same entry. They have no intent, so the rows' intent numbers are 0.
+// The subscriptions covered by the stop order that is requested in the same journal entry. They have no intent, so the rows'
+// intent numbers are 0.
 struct StopOrderPlanned {
   static constexpr About about{552, 1, Layer::execution, "strategy.batch", "batch", all_fields, Speaker::shard, 8};
   BatchId batch{};
@@ -84,7 +87,8 @@ struct StopLevelCrossed {
 };
 BOOST_DESCRIBE_STRUCT(StopLevelCrossed, (), (product, price, at))
 
-// That price is no unconfirmed jump. Otherwise there is no response, and the book asks again.
+// Confirms that the price in StopLevelCrossed is not a suspicious, unconfirmed jump. If it is, there is no response, and the
+// netting book retries.
 struct StopCrossingConfirmed {
   static constexpr About about{554, 1, Layer::risk, "risk.approved", "product at", all_fields, Speaker::shard, 8};
   ProductId product{};
@@ -99,12 +103,12 @@ struct StopTriggered {
   IdempotencyKey key{};  // the `signal` of those exits' intents
   ProductId product{};
   SignalSourceId source{};
-  Direction direction{};  // of the position
+  Direction direction{};  // direction of the stopped position
   Price level{};
   Price price{};
   OperatorId by{};
-  std::optional<BatchId> batch{};  // of the order that filled; none: the node has watched the level
-  Time at{};                       // of the fill or the price
+  std::optional<BatchId> batch{};  // batch of the stop order that filled, or empty if the node itself detected the crossing
+  Time at{};                       // time of the fill or the triggering price
   std::vector<SubscriptionId> subscriptions{};
 };
 BOOST_DESCRIBE_STRUCT(StopTriggered, (), (key, product, source, direction, level, price, by, batch, at, subscriptions))

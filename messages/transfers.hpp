@@ -21,9 +21,10 @@ enum class TransferControl : std::uint8_t {
 BOOST_DESCRIBE_ENUM(TransferControl, off, workflow, second_approval)
 
 struct TransferPolicy {
-  static constexpr std::size_t required = 0;  // in JSON
+  static constexpr std::size_t required = 0;  // number of leading fields that JSON requires
   bool enabled = false;
-  std::optional<Money> approval_above{};  // of an investor's withdrawal requests in 24 hours; none: no second approval
+  // Threshold on an investor's withdrawal requests per 24 hours. If empty, no second approval is needed.
+  std::optional<Money> approval_above{};
   std::int64_t approval_expiry_ms = ns_per_day / ns_per_ms;
 
   TransferControl control() const {
@@ -44,7 +45,7 @@ struct SetTransferPolicy {
 };
 BOOST_DESCRIBE_STRUCT(SetTransferPolicy, (), (key, by, policy))
 
-// Money that is on its way. It is booked when an operator confirms it.
+// Announces a deposit that is on its way. It is booked when an operator confirms it.
 struct AnnounceDeposit {
   static constexpr About about{281, 1, Layer::command, "pnl.transfer", "investor key", 4, Speaker::person, 6};
   static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
@@ -58,8 +59,8 @@ struct AnnounceDeposit {
 BOOST_DESCRIBE_STRUCT(AnnounceDeposit, (), (key, by, investor, amount, reference, minimum_unit))
 
 enum class TransferAction : std::uint8_t {
-  approve,  // a request, by an operator other than the requester
-  send,     // a collected withdrawal was ordered at the broker
+  approve,  // a second operator approves a request
+  send,     // the payment of a collected withdrawal was ordered at the broker
   confirm,  // the broker's statement shows the deposit or withdrawal
   reverse   // the bank took a confirmed deposit back
 };
@@ -94,9 +95,10 @@ struct CancelTransfer {
 BOOST_DESCRIBE_STRUCT(CancelTransfer, (), (key, by, transfer, investor, note))
 
 // ---- events ----
-// At most one field is set. These commands are stored without a version here, so a new field of theirs needs a new type.
+// A command that may need approval. At most one field is set. The commands are stored here without a schema version, so adding a
+// field to one of them requires a new type.
 struct GuardedCommand {
-  static constexpr std::size_t required = 0;  // in JSON
+  static constexpr std::size_t required = 0;  // number of leading fields that JSON requires
   Boxed<WithdrawFunds> withdrawal{};
   Boxed<DepositFunds> deposit{};  // a negative amount reverses a deposit
   Boxed<SetInvestorCeiling> ceiling{};
@@ -124,12 +126,12 @@ BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drif
                     instruction, amendment, plan)
 
 enum class TransferStatus : std::uint8_t {
-  announced,  // a deposit
+  announced,  // a deposit is expected, but not booked yet
   requested,  // waits for a second operator
-  approved,   // a withdrawal is being collected; a change has been passed on, which is its last state
+  approved,   // a withdrawal is raising its cash. For a change, this is the final state
   collected,  // has left the investor's equity, and is a payable of the account
   sent,       // a withdrawal has been ordered, or a recorded deposit is on its way
-  confirmed,  // posted, by an operator or by the broker's balance
+  confirmed,  // settled, as confirmed by an operator or by the broker's balance
   cancelled,
   expired,
   failed,  // was no longer valid when it was approved
@@ -138,7 +140,7 @@ enum class TransferStatus : std::uint8_t {
 BOOST_DESCRIBE_ENUM(TransferStatus, announced, requested, approved, collected, sent, confirmed, cancelled, expired, failed,
                     reversed)
 
-// The transfers that rules 8 would not have created are numbered from here, so that the others keep their numbers.
+// Automatic transfers, which did not exist in rules version 8, are numbered from here so that other transfers keep their numbers.
 inline constexpr std::uint64_t first_automatic_transfer = 1'000'001;
 
 // A deposit, a withdrawal, or a change that needs a second operator.
@@ -146,21 +148,22 @@ struct Transfer {
   std::uint64_t number = 0;  // unique in the account
   TransferKind kind = TransferKind::deposit;
   TransferStatus status = TransferStatus::announced;
-  IdempotencyKey key;  // of the command that started it
+  IdempotencyKey key;  // key of the command that started it
   InvestorId investor;
   Money amount;  // as requested; from `collected` or `confirmed` on, as booked
   std::string payee;
-  std::string reference;  // of a reversal, a charge or an import: its description
+  std::string reference;  // for a reversal, a charge or an import, its description
   OperatorId requested_by;
   Time requested_at;
-  std::string approval_reason;  // why a second operator is needed; empty: none is
+  std::string approval_reason;  // why a second operator is needed, or empty if not needed
   OperatorId approved_by;
   std::optional<Time> expires_at;
-  std::string note;  // of the last step
+  std::string note;  // the note given with the latest step
   GuardedCommand command;
 
   bool is_automatic() const { return number >= first_automatic_transfer; }
-  bool is_recorded_deposit() const { return kind == TransferKind::deposit && requested_by.empty(); }  // and not announced
+  // Whether it is a deposit that was booked directly, without an announcement.
+  bool is_recorded_deposit() const { return kind == TransferKind::deposit && requested_by.empty(); }
   bool awaits_approval() const { return !approval_reason.empty() && approved_by.empty(); }
   bool is_open() const {
     return status <= TransferStatus::sent && (status != TransferStatus::approved || kind == TransferKind::withdrawal);
@@ -182,7 +185,7 @@ BOOST_DESCRIBE_STRUCT(ApprovalRequested, (), (key, by, command, at))
 struct CommandApproved {
   static constexpr About about{285, 1, Layer::ledger, "pnl.transfer", "transfer investor at", all_fields, Speaker::shard, 6};
   std::uint64_t transfer = 0;  // 0: the policy itself demands the command
-  InvestorId investor;         // who executes it; empty: the treasury or the reconciliation does
+  InvestorId investor;         // the investor entity that executes it. If empty, the treasury or the reconciliation does
   GuardedCommand command;
   Time at;
 };
@@ -199,12 +202,12 @@ BOOST_DESCRIBE_STRUCT(ApprovedWithdrawalDenied, (), (transfer, reason))
 // A transfer's complete record after a step.
 struct TransferUpdated {
   static constexpr About about{287, 1, Layer::ledger, "pnl.transfer", "step", all_fields, Speaker::shard, 6};
-  std::uint64_t step = 0;  // the n-th of the account
-  IdempotencyKey key;      // of the command that caused the step; empty: none did
+  std::uint64_t step = 0;  // sequence number within the account
+  IdempotencyKey key;      // key of the command that caused the step, if any
   OperatorId by;
   InvestorId investor;
   Transfer transfer;
-  std::uint64_t digest = 0;  // of that command, to recognize its retry
+  std::uint64_t digest = 0;  // hash of that command, to recognize a retry
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(TransferUpdated, (), (step, key, by, investor, transfer, digest, at))
@@ -212,7 +215,7 @@ BOOST_DESCRIBE_STRUCT(TransferUpdated, (), (step, key, by, investor, transfer, d
 // The policy, passed to all investors when it changes, and to each new investor while it is enabled.
 struct TransferPolicyApplied {
   static constexpr About about{288, 1, Layer::ledger, "pnl.transfer", "number", all_fields, Speaker::shard, 6};
-  std::uint64_t number = 0;  // the n-th of the account
+  std::uint64_t number = 0;  // sequence number within the account
   TransferPolicy policy;
   std::vector<InvestorId> investors;  // ascending
   Time at;

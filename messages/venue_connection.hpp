@@ -5,7 +5,7 @@
 
 namespace tally {
 
-// The account connected to another venue than the one last recorded. All trades from here on were made there.
+// The account connected to a different venue than the last recorded one. All later trades are made there.
 struct VenueConnected {
   static constexpr About about{19, 1, Layer::system, "system.venue", "venue at", all_fields, Speaker::shard, 6};
   VenueId venue;
