@@ -1,10 +1,11 @@
-# Pure: no RocksDB, CAF or threads.
+# The consensus library is pure: it uses no RocksDB, CAF or threads.
 if(BUILDS_consensus)
   tally_library(consensus "consensus/*.cpp" sha256.cpp)
   target_link_libraries(tally_consensus PUBLIC OpenSSL::Crypto)
 endif()
 
-# test_cluster_mutations links its own build of these sources, so they need a unit of their own.
+# test_cluster_mutations replaces these sources with a build that has injected defects, so they need their own unity translation
+# unit.
 glob_sources(sources_with_defects log_format.cpp log_walk.cpp write_round.cpp replication/opened_shard.cpp replication/replica.cpp
              replication/replica_history.cpp replication/unchained.cpp replication/stored_group.cpp)
 set(persistence_sources_with_defects ${sources_with_defects} PARENT_SCOPE)

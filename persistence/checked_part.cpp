@@ -27,7 +27,7 @@ Offset end(const Cache& cache, const LogRows& log, log_format::ShardNumber numbe
     const auto link = stored ? log_format::parse_link(shard, last, *stored) : std::nullopt;
     return link && body_of(*link) == *body ? last : 0;
   } catch (const RowsUnreadable&) {
-    return 0;  // who reads all of it says where
+    return 0;  // forces a full verification, which reports the location of the damage
   }
 }
 

@@ -10,7 +10,8 @@
 
 namespace tally::checked_part {
 
-// A smaller log is verified at every start, which takes less than 0.1 s and reports damage at once.
+// Thresholds for recording a prefix. A smaller log is verified at every start, which takes less than 0.1 s and reports damage at
+// once.
 constexpr Offset entries_min = 50'000;
 constexpr std::uint64_t bytes_min = std::uint64_t{16} << 20;
 

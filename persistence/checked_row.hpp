@@ -8,7 +8,7 @@
 namespace tally {
 
 std::string checked_value(std::string_view key, std::string_view body);
-// None if the value is damaged, belongs to another key, or has an unknown format.
+// Returns nullopt if the value is damaged, belongs to another key, or has an unknown format.
 std::optional<std::string_view> checked_body(std::string_view key, std::string_view value);
 
 }  // namespace tally

@@ -8,7 +8,7 @@
 namespace tally {
 namespace {
 
-// A new MANIFEST, the options, the watermarks and the first writes.
+// Space for a new MANIFEST, the options file, the watermarks and the first writes.
 constexpr std::uint64_t bytes_to_open = std::uint64_t{1} << 20;
 
 bool has_free_bytes(const std::filesystem::path& directory, std::uint64_t bytes) {

@@ -5,13 +5,13 @@ namespace tally {
 void EntryChanges::drop(Offset from, Offset to, RowBatch& batch) {
   if (!values_.empty() && from > first_) return values_.resize(std::min(values_.size(), from - first_));
   values_.clear();
-  // Before anything is put: a row that follows may stand under a key that is dropped here.
+  // Erase before any put, because a row added later in this batch may reuse one of these keys.
   for (Offset offset = from; offset <= to; ++offset)
     batch.erase(Family::entries, log_format::view(log_format::entry_key(shard_, offset)));
   keep_before(from);
 }
 
-// The row that `offset` stands in is gone with its key; what it holds before it is written anew.
+// The row that contains `offset` is being erased. Saves its entries before `offset`, so that put() writes them again.
 void EntryChanges::keep_before(Offset offset) {
   const log_format::Key begin = log_format::entry_key(shard_, offset);
   const log_format::Key beyond = log_format::entry_key(shard_ + 1, 0);

@@ -27,7 +27,7 @@ class EntryChanges {
 
   const LogRows& log_;
   const log_format::ShardNumber shard_;
-  Offset first_ = 0;  // of `values_`
+  Offset first_ = 0;  // offset of values_.front()
   std::vector<std::string_view> values_;
   std::string kept_;  // the remaining entries of a partly dropped row
 };

@@ -10,7 +10,7 @@
 
 namespace tally {
 
-// A version that encodes a message differently gives another mark, so derived data is rebuilt once.
+// Returns the fingerprint. A release that encodes a message differently gives a different value, so derived data is rebuilt once.
 std::uint64_t place_mark(const Entry& entry);
 
 }  // namespace tally

@@ -5,10 +5,10 @@
 namespace tally {
 namespace {
 
-constexpr char packed_format = 2;  // behind those of a single entry's value
+constexpr char packed_format = 2;  // first byte of a packed row. Lower values are formats of a single entry
 constexpr std::size_t size_bytes = sizeof(std::uint32_t);
 
-// Values that lie one behind the other become one piece.
+// Merges values that are adjacent in memory into one piece.
 std::vector<std::string_view> joined(std::string_view head, std::span<const std::string_view> values) {
   std::vector<std::string_view> pieces{head};
   for (const std::string_view value : values) {

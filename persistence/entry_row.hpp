@@ -18,7 +18,7 @@ class RowValues {
   bool fits() const { return next_ != 0; }  // the row's header is valid
   Offset next() const { return next_; }     // the offset that take() returns next
   bool at_end() const { return next_ > last_; }
-  // A damaged or truncated value is returned as bytes that are no valid entry.
+  // Returns the next value. If the row is damaged or truncated, the returned bytes fail to parse as an entry.
   std::string_view take();
 
  private:

@@ -32,7 +32,7 @@ std::optional<Frame> compressed(const Frame& plain) {
 Frame decompressed(Frame frame) {
   if (frame.empty() || frame.front() != compressed_frame_format) return frame;
   const auto size = ZSTD_getFrameContentSize(frame.data() + 1, frame.size() - 1);
-  if (size > decompressed_bytes_max) return {};  // the error codes are larger too
+  if (size > decompressed_bytes_max) return {};  // also catches zstd's error codes, which are huge values
   Frame plain(size);
   if (ZSTD_decompress(plain.data(), plain.size(), frame.data() + 1, frame.size() - 1) != size) return {};
   return plain;

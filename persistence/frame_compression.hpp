@@ -1,15 +1,16 @@
-// Compression of the frames with which a follower catches up. Entries that wait for their commit are never delayed by it.
+// Zstandard compression of the replication frames that a lagging follower receives. Uncommitted entries are never compressed, so
+// commit latency is unaffected.
 #pragma once
 
 #include "persistence/replication/frames.hpp"
 
 namespace tally::replication {
 
-// Nothing if it would not be smaller.
+// Returns nullopt if compression does not shrink the frame.
 std::optional<Frame> compressed(const Frame& plain);
-// Nothing unless the frame is a large append of committed entries.
+// Returns nullopt unless the frame is a large append of committed entries.
 std::optional<Frame> compressed_catch_up(const GroupFrame& frame);
-// Returns any other frame unchanged, and an empty one if the compressed frame is invalid.
+// Returns an uncompressed frame unchanged, and an empty frame if the compressed data is invalid.
 Frame decompressed(Frame frame);
 
 }  // namespace tally::replication

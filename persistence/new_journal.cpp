@@ -12,8 +12,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// A node's id may be there before its journal.
-bool holds_strange_files(const fs::path& directory) {
+// The NODE file, which holds the node's ID, may exist before the journal does.
+bool holds_unexpected_files(const fs::path& directory) {
   if (!fs::exists(directory)) return false;
   return std::any_of(fs::directory_iterator(directory), fs::directory_iterator(),
                      [](const fs::directory_entry& file) { return file.path().filename() != "NODE"; });
@@ -22,12 +22,12 @@ bool holds_strange_files(const fs::path& directory) {
 }  // namespace
 
 void make_journal(const fs::path& directory, const std::function<void(Journal&)>& fill) {
-  const bool there = fs::exists(directory / "JOURNAL");
-  if (!there && holds_strange_files(directory))
+  const bool has_journal = fs::exists(directory / "JOURNAL");
+  if (!has_journal && holds_unexpected_files(directory))
     throw DirectoryTaken(directory.string() +
                          " is not empty and has no JOURNAL file. Move its files away, or choose another directory");
   StagedDirectory staged(directory, {.replaces = true, .shared = false});
-  if (there) {
+  if (has_journal) {
     const RocksDbJournal before(directory);
     for (const replication::ReplicaStatus& replica : before.replicas())
       throw JournalError("the journal already has entries for shard " + std::string(replica.shard.text()) +
@@ -39,7 +39,8 @@ void make_journal(const fs::path& directory, const std::function<void(Journal&)>
     fill(journal);
     for (const Symbol shard : journal.shards()) journal.wait_committed(shard, journal.end(shard));
   }
-  replication::recover_alone(staged.path());  // it had another life: its next orders have ids that nobody there has seen
+  // Starts a new generation, so that future order IDs cannot repeat those of the original journal.
+  replication::recover_alone(staged.path());
   staged.commit();
 }
 

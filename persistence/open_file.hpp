@@ -11,7 +11,7 @@ namespace tally {
 
 class OpenFile {
  public:
-  OpenFile() = default;  // none
+  OpenFile() = default;  // refers to no file
   OpenFile(std::filesystem::path path, int flags, unsigned mode = 0600);
   ~OpenFile();
   OpenFile(OpenFile&& other) noexcept;
@@ -19,7 +19,7 @@ class OpenFile {
 
   // Returns the number of bytes read, which is 0 at the end.
   std::size_t read(std::span<char> to) const;
-  void write(std::string_view bytes) const;  // all of them
+  void write(std::string_view bytes) const;  // retries until all bytes are written
   void sync() const;
   // False if another process holds the lock.
   bool try_lock() const;

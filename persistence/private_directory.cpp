@@ -17,7 +17,7 @@ void make_private_directory(const fs::path& directory) {
 AsOwnerOf::AsOwnerOf(const fs::path& directory) {
   struct stat now {};
   if (::geteuid() != 0 || ::stat(directory.c_str(), &now) != 0 || now.st_uid == 0) return;
-  ::setfsgid(now.st_gid);  // of this thread alone, as is the next
+  ::setfsgid(now.st_gid);  // setfsgid and setfsuid affect only the calling thread
   ::setfsuid(now.st_uid);
   changed_ = true;
 }

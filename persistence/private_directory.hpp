@@ -5,12 +5,12 @@
 
 namespace tally {
 
-// Creates it if necessary, and sets mode 0700 if this user owns it. Another user's directory is unchanged, so that root locks
-// nobody out. Throws std::filesystem::filesystem_error.
+// Creates the directory if necessary, and sets mode 0700 if this user owns it. Another user's directory is unchanged, so that
+// root does not lock anyone out. Throws std::filesystem::filesystem_error.
 void make_private_directory(const std::filesystem::path& directory);
 
-// During its lifetime, files that this thread and its new threads create belong to the owner of `directory`. It affects only
-// root, whose files the owner could not replace.
+// Scope guard under which this thread and its new threads create files as the owner of `directory`. It has an effect only when
+// running as root, because the owner could not replace files that belong to root.
 class AsOwnerOf {
  public:
   explicit AsOwnerOf(const std::filesystem::path& directory);

@@ -17,8 +17,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t resting_buffer_bytes = std::size_t{64} << 20;
-constexpr std::size_t resting_read_bytes_max = std::size_t{8} << 20;  // of one read()
+constexpr std::size_t read_only_buffer_bytes = std::size_t{64} << 20;
+constexpr std::size_t read_only_read_bytes_max = std::size_t{8} << 20;  // limit per read() call
 
 const fs::path& journal_directory(const fs::path& directory) {
   check_marker(directory);
@@ -26,7 +26,7 @@ const fs::path& journal_directory(const fs::path& directory) {
   return directory;
 }
 
-// What a mark says where there is one.
+// Returns the shard's watermark, or 0 if it has none.
 std::uint64_t mark_of_shard(const std::vector<std::uint64_t>& marks, log_format::ShardNumber number) {
   return number < marks.size() ? marks[number] : 0;
 }
@@ -36,7 +36,7 @@ std::uint64_t mark_of_shard(const std::vector<std::uint64_t>& marks, log_format:
 ReadOnlyJournal::ReadOnlyJournal(const fs::path& directory)
     : directory_(journal_directory(directory)),
       lock_(directory),
-      log_(directory, LogDatabase::Mode::read, resting_buffer_bytes),
+      log_(directory, LogDatabase::Mode::read, read_only_buffer_bytes),
       cache_(directory) {
   const auto acknowledged = Watermark::read_all(directory / "watermark");
   const auto promised = Watermark::read_all(directory / "promises");
@@ -51,11 +51,12 @@ void ReadOnlyJournal::open(log_format::ShardNumber number, Symbol name, const re
   const replication::OpenedShard opened = replication::open_shard(log_, number, name, records, checked);
   if (!opened.loss.empty()) throw JournalDamaged(name, opened.end + 1, opened.loss);
   if (checked_part::is_worth_keeping(checked, opened.link.last, opened.read_bytes)) checked_part::put(cache_, name, opened.link);
-  // As RocksDbJournal: of a log that only this disk has, all that is on it is committed.
+  // As in RocksDbJournal: if this node is the only member, every stored entry is committed.
   const auto members = replication::newest_members(opened.stored.stored);
   const auto self = replication::stored_identity(directory_);
-  const bool only = self && members.size() == 1 && members.front() == consensus::Member{*self, consensus::Duty::voter};
-  const Offset committed = only ? opened.end : std::min(opened.end, opened.stored.marks.offset_at(opened.stored.committed));
+  const bool is_only_member = self && members.size() == 1 && members.front() == consensus::Member{*self, consensus::Duty::voter};
+  const Offset committed =
+      is_only_member ? opened.end : std::min(opened.end, opened.stored.marks.offset_at(opened.stored.committed));
   shards_[name] = {number, opened.end, committed};
   snapshot_rows::remove_foreign(cache_, name, committed, [&](Offset offset) { return read(name, offset, 1).at(0); });
 }
@@ -85,7 +86,7 @@ std::vector<EntryPtr> ReadOnlyJournal::read(Symbol shard, Offset from, std::size
   const Shard* found = find(shard);
   if (!found || from == 0 || from > found->committed || count == 0) return {};
   const Offset beyond = count <= found->committed - from ? from + count : found->committed + 1;
-  return read_entries(log_, found->number, shard, from, beyond, resting_read_bytes_max);
+  return read_entries(log_, found->number, shard, from, beyond, read_only_read_bytes_max);
 }
 
 void ReadOnlyJournal::visit(Symbol shard, Offset from, Offset to, const Visit& visit) const {

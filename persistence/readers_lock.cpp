@@ -14,11 +14,12 @@ ReadersLock::ReadersLock(const std::filesystem::path& journal_directory)
   if (file_ < 0) return;
   struct flock lock {};
   lock.l_type = F_RDLCK;
-  if (::fcntl(file_, F_OFD_SETLK, &lock) == 0 || (errno != EAGAIN && errno != EACCES)) return;  // or a file system without locks
+  // Return if the lock was taken, or if the file system does not support locks.
+  if (::fcntl(file_, F_OFD_SETLK, &lock) == 0 || (errno != EAGAIN && errno != EACCES)) return;
   const int held = file_;
   struct flock other {};
   other.l_type = F_RDLCK;
-  // Closing the file would let go of a lock that this very process has on it.
+  // If this process is the writer, leak the descriptor. Closing it would release the process's POSIX lock on the file.
   const bool by_us = ::fcntl(held, F_OFD_GETLK, &other) == 0 && other.l_type != F_UNLCK && other.l_pid == ::getpid();
   if (!by_us) ::close(held);
   throw JournalLocked("another process is writing to the journal in " + journal_directory.string());

@@ -1,4 +1,5 @@
-// Buffers for reading entries in sequence. The second last entry's memory is reused unless a reader has kept it.
+// Double buffer for reading journal entries in sequence. next() reuses the memory of the entry before the previous one, unless a
+// reader still holds it.
 #pragma once
 
 #include <utility>

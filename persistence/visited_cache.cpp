@@ -11,30 +11,31 @@
 namespace tally {
 
 VisitedCache::VisitedCache(const std::filesystem::path& journal_directory)
-    : journal_(journal_directory), found_(std::make_unique<RocksDbCache>(journal_directory / "cache")) {}
+    : journal_(journal_directory), stored_(std::make_unique<RocksDbCache>(journal_directory / "cache")) {}
 
 VisitedCache::~VisitedCache() {
-  if (left_.empty()) return;
-  found_.reset();
+  if (pending_.empty()) return;
+  stored_.reset();
   try {
-    leave();
+    save_pending();
   } catch (const std::exception& error) {
     spdlog::debug("cannot save the cache for later readers: {}", error.what());
   }
 }
 
-// One at a time: who finds the cache in use would take it for damaged.
-void VisitedCache::leave() const {
+// Writes the pending changes under an exclusive lock, because a second process that found the cache in use would treat it as
+// corrupt.
+void VisitedCache::save_pending() const {
   const AsOwnerOf owner(journal_);
   if (!has_room_to_open(journal_)) return;
   const std::filesystem::path directory = journal_ / "cache";
   std::filesystem::create_directories(directory);
   if (::faccessat(AT_FDCWD, directory.c_str(), W_OK, AT_EACCESS) != 0) return;
-  const OpenFile alone(directory, O_RDONLY | O_DIRECTORY);
-  if (!alone.try_lock()) return;
+  const OpenFile lock_file(directory, O_RDONLY | O_DIRECTORY);
+  if (!lock_file.try_lock()) return;
   std::vector<CacheRow> puts;
   std::vector<std::string> removals;
-  for (const auto& [key, value] : left_) {
+  for (const auto& [key, value] : pending_) {
     if (value)
       puts.push_back({key, *value});
     else
@@ -45,24 +46,24 @@ void VisitedCache::leave() const {
 
 void VisitedCache::write(std::span<const CacheRow> puts, std::span<const std::string> removals) {
   std::lock_guard lock(mutex_);
-  for (const CacheRow& row : puts) left_.insert_or_assign(row.key, row.value);
-  for (const std::string& key : removals) left_.insert_or_assign(key, std::nullopt);
+  for (const CacheRow& row : puts) pending_.insert_or_assign(row.key, row.value);
+  for (const std::string& key : removals) pending_.insert_or_assign(key, std::nullopt);
 }
 
 std::optional<std::string> VisitedCache::read(std::string_view key) const {
   {
     std::lock_guard lock(mutex_);
-    if (const auto it = left_.find(key); it != left_.end()) return it->second;
+    if (const auto it = pending_.find(key); it != pending_.end()) return it->second;
   }
-  return found_->read(key);
+  return stored_->read(key);
 }
 
 std::vector<CacheRow> VisitedCache::read_prefix(std::string_view prefix) const {
   std::map<std::string, std::string> rows;
-  for (CacheRow& row : found_->read_prefix(prefix)) rows.emplace(std::move(row.key), std::move(row.value));
+  for (CacheRow& row : stored_->read_prefix(prefix)) rows.emplace(std::move(row.key), std::move(row.value));
   {
     std::lock_guard lock(mutex_);
-    for (auto it = left_.lower_bound(prefix); it != left_.end() && it->first.starts_with(prefix); ++it) {
+    for (auto it = pending_.lower_bound(prefix); it != pending_.end() && it->first.starts_with(prefix); ++it) {
       if (it->second)
         rows.insert_or_assign(it->first, *it->second);
       else

@@ -21,12 +21,12 @@ class VisitedCache final : public Cache {
   std::vector<CacheRow> read_prefix(std::string_view prefix) const override;
 
  private:
-  void leave() const;
+  void save_pending() const;
 
   const std::filesystem::path journal_;
-  std::unique_ptr<RocksDbCache> found_;
+  std::unique_ptr<RocksDbCache> stored_;
   mutable std::mutex mutex_;
-  std::map<std::string, std::optional<std::string>, std::less<>> left_;  // none: remove the row
+  std::map<std::string, std::optional<std::string>, std::less<>> pending_;  // nullopt marks a removed row
 };
 
 }  // namespace tally

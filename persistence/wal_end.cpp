@@ -15,19 +15,19 @@
 namespace tally {
 namespace {
 
-// RocksDB's format: blocks of records' fragments, each behind a sum (4), its size (2) and its kind (1), little-endian. Less than
-// a head at a block's end stays zero.
+// A RocksDB WAL consists of blocks of record fragments. Each fragment has a little-endian header: checksum (4 bytes), length (2)
+// and type (1). If no header fits at the end of a block, the rest is padded with zeros.
 constexpr std::size_t wal_block_size = std::size_t{32} << 10;
 constexpr std::size_t wal_head_size = 7;
-constexpr std::size_t sector_size = 512;  // what a disk writes whole or not at all
+constexpr std::size_t sector_size = 512;  // the unit that a disk writes atomically
 enum WalKind : std::uint8_t { wal_nothing, wal_whole, wal_first, wal_middle, wal_last };
 
 struct Fragment {
-  std::string_view text;  // with its head, as far as there is any
+  std::string_view text;  // header and payload, possibly truncated
   std::uint8_t kind = wal_nothing;
-  bool fits = false;
+  bool is_valid = false;
 
-  bool is_nothing() const { return kind == wal_nothing && !fits && text.size() == wal_head_size; }
+  bool is_padding() const { return kind == wal_nothing && !is_valid && text.size() == wal_head_size; }
   bool begins_record() const { return kind == wal_whole || kind == wal_first; }
 };
 
@@ -42,13 +42,14 @@ Fragment fragment_at(std::string_view block) {
   Fragment fragment{block.substr(0, size), static_cast<std::uint8_t>(block[6])};
   const std::uint32_t sum = crc32c(wire::bytes_of(fragment.text.substr(6)));
   const std::uint32_t stored = (sum >> 15 | sum << 17) + 0xa282ead8u;
-  fragment.fits = fragment.text.size() == size && fragment.kind != wal_nothing && stored == little_endian(block.substr(0, 4));
+  fragment.is_valid = fragment.text.size() == size && fragment.kind != wal_nothing && stored == little_endian(block.substr(0, 4));
   return fragment;
 }
 
 bool is_zero(std::string_view bytes) { return bytes.find_first_not_of('\0') == std::string_view::npos; }
 
-// Whether a sector of it, or its share of one, was never written. `at`: where in its block it begins.
+// Whether the fragment's part of any sector is all zeros, which indicates a torn write. `at` is the fragment's offset in its
+// block.
 bool has_hole(std::string_view text, std::size_t at) {
   while (!text.empty()) {
     const std::size_t share = std::min(text.size(), sector_size - at % sector_size);
@@ -66,15 +67,15 @@ std::uint64_t end_of_wal(const std::filesystem::path& file) {
   const OpenFile wal(file, O_RDONLY | O_CLOEXEC);
   std::string buffer(wal_block_size, '\0');
   std::optional<std::uint64_t> end;
-  std::uint64_t record = 0;  // where the one begins that is not whole so far
+  std::uint64_t record = 0;  // file offset of the current, still incomplete record
   bool inside = false;
   for (std::uint64_t at = 0; at < size; at += wal_block_size) {
     std::string_view block(buffer.data(), wal.read(buffer));
     for (std::size_t in = 0; block.size() - in >= wal_head_size;) {
       const Fragment fragment = fragment_at(block.substr(in));
       if (!inside) record = at + in;
-      if (!fragment.fits) {
-        if (!end && !fragment.is_nothing() && !has_hole(fragment.text, in)) return size;
+      if (!fragment.is_valid) {
+        if (!end && !fragment.is_padding() && !has_hole(fragment.text, in)) return size;
         if (!end) end = record;
         break;
       }

@@ -7,9 +7,10 @@
 
 namespace tally {
 
-// Only zeros may follow, or the remains of the last write before a power cut. That write was never acknowledged, because each
-// write is synced before its acknowledgement and before the next write. Damage before a later write, or without a run of zeros,
-// has another cause. The file's size is then returned, so that RocksDB judges the damage.
+// Returns the offset after the last complete record, if only zeros or a torn final write follow it. A torn write was never
+// acknowledged, because each write is synced before its acknowledgement and before the next write. Damage that precedes a later
+// record, or has no run of zeros, is not a torn write. In that case the file's size is returned, so that RocksDB sees the
+// corruption.
 std::uint64_t end_of_wal(const std::filesystem::path& file);
 
 // Gives an unknown type to each record that claims to belong to a recycled log (see guarded_files.hpp). `bytes` were read at

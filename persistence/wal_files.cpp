@@ -25,15 +25,15 @@ bool is_wal(const std::string& name) { return name.ends_with(".log"); }
 
 }  // namespace
 
-// One that is being written, by one thread.
-class WalFiles::Written : public rocksdb::FSWritableFileOwnerWrapper {
+// A WAL file that is open for writing by a single thread.
+class WalFiles::WalWriter : public rocksdb::FSWritableFileOwnerWrapper {
  public:
-  Written(WalFiles& files, const std::string& name, std::unique_ptr<rocksdb::FSWritableFile> file)
-      : FSWritableFileOwnerWrapper(std::move(file)), files_(files), name_(name), beside_(name, O_WRONLY | O_CLOEXEC) {
+  WalWriter(WalFiles& files, const std::string& name, std::unique_ptr<rocksdb::FSWritableFile> file)
+      : FSWritableFileOwnerWrapper(std::move(file)), files_(files), name_(name), descriptor_(name, O_WRONLY | O_CLOEXEC) {
     const std::lock_guard lock(files_.mutex_);
     files_.written_[name_] = this;
   }
-  ~Written() override {
+  ~WalWriter() override {
     const std::lock_guard lock(files_.mutex_);
     if (const auto mine = files_.written_.find(name_); mine->second == this) files_.written_.erase(mine);
   }
@@ -45,7 +45,7 @@ class WalFiles::Written : public rocksdb::FSWritableFileOwnerWrapper {
     return appended(data.size(), FSWritableFileOwnerWrapper::Append(data, options, sums, debug));
   }
   IOStatus Close(const IOOptions& options, Debug* debug) override {
-    if (zeros_end_ > size_ && ::ftruncate(beside_.number(), static_cast<off_t>(size_)) == 0) zeros_end_ = size_;
+    if (zeros_end_ > size_ && ::ftruncate(descriptor_.number(), static_cast<off_t>(size_)) == 0) zeros_end_ = size_;
     return FSWritableFileOwnerWrapper::Close(options, debug);
   }
 
@@ -57,32 +57,32 @@ class WalFiles::Written : public rocksdb::FSWritableFileOwnerWrapper {
     const std::uint64_t from = size_;
     size_ += bytes;
     if (size_ > zeros_end_) write_zeros(bytes);
-    // The disk begins while RocksDB puts the rows into memory.
-    ::sync_file_range(beside_.number(), static_cast<off_t>(from), static_cast<off_t>(bytes), SYNC_FILE_RANGE_WRITE);
+    // Start the writeback now, so that it overlaps with RocksDB's memtable insert.
+    ::sync_file_range(descriptor_.number(), static_cast<off_t>(from), static_cast<off_t>(bytes), SYNC_FILE_RANGE_WRITE);
     return status;
   }
 
-  // Not for what is large: there the length matters little, and the zeros would. Where there is no room for them, it does
-  // without.
+  // Preallocates space for further appends. It is skipped after a large append, for which writing the zeros would cost more than
+  // the metadata update. Failure, as on a full disk, is ignored.
   void write_zeros(std::size_t bytes) {
     if (!files_.ahead_ || bytes > zeros_max / appends_ahead) return;
     static const std::string zeros(zeros_max, '\0');
     const std::size_t count = std::max(bytes * appends_ahead, zeros_min);
-    const ssize_t written = ::pwrite(beside_.number(), zeros.data(), count, static_cast<off_t>(size_.load()));
+    const ssize_t written = ::pwrite(descriptor_.number(), zeros.data(), count, static_cast<off_t>(size_.load()));
     if (written > 0) zeros_end_ = size_ + static_cast<std::size_t>(written);
   }
 
   WalFiles& files_;
   const std::string name_;
-  const OpenFile beside_;  // the same file
+  const OpenFile descriptor_;  // a second descriptor for the same file
   std::atomic<std::uint64_t> size_{0};
   std::uint64_t zeros_end_ = 0;
 };
 
-// One that is read, up to `end`.
-class WalFiles::Shown : public rocksdb::FSSequentialFileOwnerWrapper {
+// A WAL file that is open for reading and appears to end at `end`.
+class WalFiles::WalReader : public rocksdb::FSSequentialFileOwnerWrapper {
  public:
-  Shown(std::unique_ptr<rocksdb::FSSequentialFile> file, std::uint64_t end)
+  WalReader(std::unique_ptr<rocksdb::FSSequentialFile> file, std::uint64_t end)
       : FSSequentialFileOwnerWrapper(std::move(file)), left_(end) {}
 
   IOStatus Read(std::size_t count, const IOOptions& options, Slice* result, char* scratch, Debug* debug) override {
@@ -112,7 +112,7 @@ IOStatus WalFiles::NewWritableFile(const std::string& name, const rocksdb::FileO
   IOStatus status = FileSystemWrapper::NewWritableFile(name, options, file, debug);
   if (!status.ok() || !is_wal(name)) return status;
   try {
-    *file = std::make_unique<Written>(*this, name, std::move(*file));
+    *file = std::make_unique<WalWriter>(*this, name, std::move(*file));
   } catch (const std::system_error& error) {
     return IOStatus::IOError(error.what());
   }
@@ -128,7 +128,7 @@ IOStatus WalFiles::NewSequentialFile(const std::string& name, const rocksdb::Fil
     if (opened_) return status;
   }
   try {
-    *file = std::make_unique<Shown>(std::move(*file), end_of_wal(name));
+    *file = std::make_unique<WalReader>(std::move(*file), end_of_wal(name));
   } catch (const std::system_error& error) {
     return IOStatus::IOError(error.what());
   }

@@ -22,7 +22,7 @@ class WalFiles final : public rocksdb::FileSystemWrapper {
   WalFiles() : FileSystemWrapper(guarded_files()) {}
   const char* Name() const override { return "WalFiles"; }
 
-  // From now on zeros are written ahead.
+  // Enables preallocation.
   void write_ahead() { ahead_ = true; }
   // Call it once the database has read its logs. Later reads are for copies, and end at the written length.
   void opened();
@@ -35,11 +35,11 @@ class WalFiles final : public rocksdb::FileSystemWrapper {
                                 rocksdb::IODebugContext* debug) override;
 
  private:
-  class Written;
-  class Shown;
+  class WalWriter;
+  class WalReader;
 
   std::mutex mutex_;
-  std::map<std::string, const Written*> written_;  // that are open
+  std::map<std::string, const WalWriter*> written_;  // the files open for writing, by name
   bool opened_ = false;
   std::atomic<bool> ahead_{false};
 };

@@ -1,4 +1,5 @@
-// The real time, for code that cannot depend on the live host. A rehearsal does not shift it.
+// Wall-clock time for code that cannot depend on the live host library. It ignores the shifted clock of a rehearsal (a simulated
+// live run).
 #pragma once
 
 #include <chrono>
@@ -9,7 +10,7 @@ namespace tally {
 
 // Set before main() by a program that links the live host (actors/host/live/process_clock.hpp).
 inline Time (*checked_time_source)() = nullptr;
-inline bool (*awaits_clock_check)() = nullptr;  // the process checks its clock, and nobody has verified it
+inline bool (*awaits_clock_check)() = nullptr;  // true if clock checking is on and the clock is not verified yet
 
 inline Time unchecked_time() { return {std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count()}; }
 

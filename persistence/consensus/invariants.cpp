@@ -1,4 +1,4 @@
-// Invariants of the core. They are asserted in every build, before each output, so a corrupt state is never written or sent.
+// Invariants of the Raft core. They are asserted in every build, before each output, so a corrupt state is never written or sent.
 #include "messages/assert.hpp"
 #include "persistence/consensus/core.hpp"
 
@@ -15,7 +15,8 @@ void Core::assert_invariants() {
   TALLY_ASSERT(known_commit() >= asserted_commit_);
   TALLY_ASSERT(hard_.term >= asserted_hard_.term);
   TALLY_ASSERT(asserted_hard_.generation == 0 || hard_.generation == asserted_hard_.generation);
-  // A node that lost writes gives its vote to the leader that clears it.
+  // A vote never changes within a term, except on a `suspect` node, which may have lost writes. That node gives its vote to the
+  // leader that clears the flag.
   const bool has_voted = hard_.term == asserted_hard_.term && asserted_hard_.vote != nobody && !asserted_hard_.suspect;
   TALLY_ASSERT(!has_voted || hard_.vote == asserted_hard_.vote);
 

@@ -1,4 +1,4 @@
-// Slow links: timeouts that grow with the round trip, and the vote holds that lengthen a lease.
+// Raft support for slow links: timeouts that grow with the round trip time, and vote holds that extend the leader's lease.
 //
 // A vote hold is a follower's promise neither to vote nor to campaign for some time. It survives a restart and a change of term.
 // Only a leadership transfer overrides it, and the leader stops relying on holds before it orders one.
@@ -11,7 +11,8 @@ constexpr Nanoseconds hold_margin_divisor = 20;  // 5 %, for boot clocks that ru
 
 }  // namespace
 
-// Zero if the fixed timeouts and the plain lease suffice, so that a fast network fails over quickly.
+// The extra time allowed for a peer. It is zero if the fixed timeouts and the plain lease suffice, so that a fast network fails
+// over quickly.
 Nanoseconds Core::link_allowance(NodeId peer) const {
   const auto link = links_.round_trips.find(peer);
   if (link == links_.round_trips.end() || link->second < settings_.heartbeat * 3 / 2) return 0;
@@ -45,7 +46,7 @@ void Core::advance_hold(Clocks now) {
   boottime_ = mutated(Mutation::hold_on_the_monotonic_clock) ? now.monotonic : now.boottime;
   if (!hold_ends_)
     hold_ends_ = boottime_ + (hard_.holds_vote && !mutated(Mutation::restart_forgets_a_hold) ? settings_.hold_max : 0);
-  // The delay spares a link near the threshold a sync for each heartbeat.
+  // The flag is cleared with a delay, so that a link near the slowness threshold does not cause a disk sync at every heartbeat.
   if (!hard_.holds_vote || boottime_ < *hold_ends_ + settings_.hold_max) return;
   hard_.holds_vote = false;
   save_hard_state();
@@ -55,8 +56,8 @@ bool Core::holds_vote() const {
   return hard_.holds_vote && (!hold_ends_ || boottime_ < *hold_ends_) && !mutated(Mutation::votes_during_a_hold);
 }
 
-// It is computed again for each output, because a change of members or a follower's lost disk can shorten it. A leader votes only
-// after it has stepped down, which ends its lease.
+// The time until which vote holds rule out another leader. It is recomputed for each output, because a membership change or a
+// follower's lost disk can shorten it. The leader counts itself, because it votes only after stepping down, which ends its lease.
 Nanoseconds Core::unopposed_until() const {
   if (role_ != Role::leader || (transfer_.asked && !mutated(Mutation::transfer_keeps_the_holds))) return 0;
   Nanoseconds latest = 0;
