@@ -90,7 +90,7 @@ class _Request:
     lookback: Optional[int]
     timeframe: str
     options: Mapping[str, object]
-    notes: list[str] = field(default_factory=list)  # the assumptions of arguments()
+    notes: list[str] = field(default_factory=list)  # assumptions made by arguments(), to show to the user
     temporary: dict[str, tuple[str, Any]] = field(default_factory=dict)  # each written file's argument and row labels
 
     def python_file(self) -> Optional[Path]:
@@ -104,7 +104,7 @@ class _Request:
         source = self.python_file()
         bars = {product: _loaded(table) for product, table in frames.by_product(self.bars).items()}
         options = {name.replace("_", "-"): value for name, value in self.options.items()}
-        if any(map(frames.has_daily_rows, bars.values())):  # their local midnights are dates
+        if any(map(frames.has_daily_rows, bars.values())):  # with daily bars, a datetime at midnight means that date
             options.update({name: value.date() for name, value in options.items()
                             if isinstance(value, datetime) and value.time() == time()})
         inputs: dict[str, object] = {
@@ -117,7 +117,7 @@ class _Request:
         if self.signals is not None:
             inputs["signals"] = self.file_of(self.signal_table(bars, options), work / "signals.csv", "`signals`")
         if source:
-            file = os.path.relpath(source, work.resolve())  # a worker has both under another root
+            file = os.path.relpath(source, work.resolve())  # relative, because a sweep worker uses a different root directory
             lookback = options.pop("lookback", LOOKBACK_DEFAULT if self.lookback is None else self.lookback)
             (work / "strategy.yaml").write_text(json.dumps({
                 "strategy": "python",
@@ -131,7 +131,7 @@ class _Request:
         return _arguments_of(inputs) + _arguments_of(options)
 
     def signal_table(self, bars: Mapping[str, Any], options: dict[str, object]) -> Any:
-        """Adds the meaning of the table's times to `options`, unless it is an event table."""
+        """Returns the signals as one table. Sets the signal-stamp option, unless the table's times are event times."""
         series, stamp = frames.signals_by_product(self.signals, bars), options.get("signal-stamp")
         if stamp == "end" or not (series or hasattr(self.signals, "columns")):
             return frames.signal_table(series) if series else _loaded(self.signals)
@@ -156,7 +156,7 @@ class _Request:
         return frames.signal_table(dict(zip(series, labelled))) if series else labelled[0]
 
     def explained(self, error: str) -> str:
-        """The command cannot know that the columns of a DataFrame may also be products."""
+        """Improves the error for a missing 'direction' column. The command does not know that columns may also name products."""
         if "column 'direction' is missing" not in error or not hasattr(self.signals, "columns"):
             return error
         products = frames.by_product(self.bars)
@@ -185,7 +185,7 @@ class _Request:
         lines = printed.splitlines() + [notice for notice in notices if notice.removeprefix("warning: ") not in printed]
         seen = set()
         for line in lines:
-            note = re.sub(r"^tally: \S+\.csv: ", "", line)  # the same note on several tables
+            note = re.sub(r"^tally: \S+\.csv: ", "", line)  # print a note once, even if it applies to several tables
             if note not in seen:
                 print(self.in_callers_terms(line, work), file=sys.stderr)
             if line.startswith(("tally: ", "warning: ")):  # a strategy's own output may repeat

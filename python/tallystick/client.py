@@ -25,14 +25,14 @@ class ApiError(Exception):
 
 
 class _NoRedirects(urllib.request.HTTPRedirectHandler):
-    """A redirect would pass the token on to another address."""
+    """Refuses redirects, which would leak the token to another address."""
 
     def redirect_request(self, *arguments: Any, **keywords: Any) -> None:
         return None
 
 
 class Client:
-    """One account of one console. The token defaults to $TALLY_TOKEN, and `ca_file` is the console's certificate authority."""
+    """API client for one account. The token defaults to $TALLY_TOKEN. `ca_file` is the web console's CA certificate."""
 
     def __init__(self, account: str, url: str = "http://127.0.0.1:9480", token: Optional[str] = None, *,
                  ca_file: Optional[str] = None, timeout: float = 20, retries: int = 3) -> None:

@@ -1,1 +1,1 @@
-"""The drills that lose a whole machine: laptop-lost and laptop-frozen. See docs/reference/drills.md."""
+"""Failover drills in which a whole machine fails: laptop-lost and laptop-frozen. See docs/reference/drills.md."""

@@ -1,4 +1,4 @@
-"""The second half of `tally drill run laptop-lost` and `laptop-frozen`, which has validated the options."""
+"""Runner for the failover drills laptop-lost and laptop-frozen. `tally drill run` validates the options and starts it."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ def run_seeds(options: argparse.Namespace) -> int:
 
 
 def choose_faults(options: argparse.Namespace) -> str:
-    """Adds what this system allows to the options. Returns the reason if it cannot do what they ask for."""
+    """Stores the faults that this system can inject in `options`. Returns an error message, or "" if the drill can run."""
     options.namespaces, options.available = False, []
     if options.name != "laptop-lost":
         return "" if options.inject == "all" else "--inject applies only to laptop-lost"

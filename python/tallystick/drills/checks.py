@@ -13,7 +13,7 @@ from .laptops import DrillFailure, Laptop
 
 
 def check_orders(orders: list[Order]) -> None:
-    """`orders` are those of one failover, in which each strategy enters at most once and then exits."""
+    """Checks the orders of one failover for duplicates. Each strategy must enter at most once and then exit."""
     for client_id, count in Counter(order.client_id for order in orders).items():
         if count > 1:
             raise DrillFailure(f"the broker executed order {client_id} {count} times")
@@ -35,7 +35,7 @@ def check_settings(before: Json, after: Json) -> None:
 
 
 def check_dates(laptop: Laptop, cash: Decimal) -> None:
-    """After a wrong date, the journal replays, and no trade is booked in a later month."""
+    """Checks after a clock fault that the journal replays, and that no trade is booked in a later month."""
     laptop.tally("replay", "--verify")
     closing = Decimal(laptop.tally("statement", "ann", "--period", time.strftime("%Y-%m", time.gmtime()))["closing"])
     if closing != cash:
@@ -43,7 +43,7 @@ def check_dates(laptop: Laptop, cash: Decimal) -> None:
 
 
 def check_books(node: str, statement: Json, cash: Decimal) -> None:
-    """The broker holds `cash` and no position."""
+    """Checks that a node's statement matches the broker, which holds `cash` and no position."""
     equity = sum(Decimal(investor["virtual_capital"]) for investor in statement["investors"])
     held = [row["product"] for investor in statement["investors"] for row in investor["subscriptions"]
             if Decimal(row["position"])]

@@ -1,4 +1,4 @@
-"""The rehearsal's mock broker on the real clock, with one-second bars whose price the drill sets."""
+"""Mock broker for the drills. It runs on the real clock, with one-second bars whose price the drill sets."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ CASH = Decimal(100_000)
 
 class RealClock(ShiftedClock):
     def __init__(self) -> None:
-        """It needs no file, because the nodes read the system clock too."""
+        """Skips the base class's shared clock file, because the nodes read the system clock too."""
 
     def now(self) -> int:
         return time.time_ns()
@@ -31,7 +31,7 @@ def flat_bar(opens: int, price: Decimal) -> Bar:
 
 
 class FlatPlan(Plan):
-    """The part of a plan that the broker reads."""
+    """A minimal rehearsal plan with constant prices. It has only the attributes that MockBroker reads."""
 
     def __init__(self) -> None:
         self.bar_length, self.timeframe, self.currency = SECOND, "1s", "USD"

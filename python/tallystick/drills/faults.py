@@ -1,4 +1,7 @@
-"""The faults of a laptop that half works. Each is a generator that breaks something, yields a description, and repairs it."""
+"""Partial failures of a cluster node ("laptop").
+
+Each fault is a generator that injects the failure, yields a description, and repairs it when resumed.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ class Scene:
         return next(one for one in self.cluster.running() if one is not self.laptop)
 
     def offer_leadership(self) -> None:
-        """The laptop may refuse it."""
+        """Tries to transfer leadership to the faulty laptop, which may refuse."""
         with suppress(DrillFailure):
             self.other().tally("cluster", "transfer", "--to", self.laptop.name)
 
@@ -138,7 +141,7 @@ class Kind(NamedTuple):
     alerts: bool = False  # the phone must get an alert even if the stop-loss fires
 
 
-# Two faults are injected in this order, because the first ones need a cluster that works.
+# Combined faults are injected in this order, because the earlier kinds need a healthy cluster.
 KINDS = {
     "slow-join-2": Kind(partial(slow_join, megabits=2)),
     "slow-join-10": Kind(partial(slow_join, megabits=10)),
@@ -163,7 +166,7 @@ def can_combine(names: list[str]) -> bool:
 
 
 def draw_faults(seed: int, names: list[str]) -> list[str]:
-    """Consecutive seeds take the faults in turn. In the first round each is alone, and later most have a second one."""
+    """Picks the faults for a seed. Consecutive seeds cycle through `names`. After the first cycle, most get a second fault."""
     random, first = Random(f"faults {seed}"), names[-seed % len(names)]
     if seed <= len(names) or random.random() < 0.25:
         return [first]

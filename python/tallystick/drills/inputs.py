@@ -14,7 +14,7 @@ from ..rehearsal.adapter import FEATURES, MockAdapter, capabilities
 from ..rehearsal.plan import Json
 from .exchange import STRATEGIES, Exchange
 
-# Both strategies enter when the price rises, and exit only by a stop-loss below the entry. A new leader must know that entry.
+# Both strategies enter when the price rises, and exit only by a stop-loss. A new leader must therefore recover the entry price.
 FILES = {
     "rules.yaml": """\
 strategy: rules

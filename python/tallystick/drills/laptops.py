@@ -1,4 +1,4 @@
-"""A cluster of laptops on this machine. Each has its own directory, and is set up with the commands of the manual."""
+"""A local cluster for failover drills. Each node ("laptop") has its own directory and is set up as the manual describes."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class DrillFailure(RehearsalError):
 
 
 class Laptop:
-    """It has a `link` and a `clock` only if the cluster has a network and clocks."""
+    """One node. `link` and `clock` exist only if the cluster simulates the network and the clocks."""
 
     def __init__(self, cluster: Cluster, name: str, cleanup: ExitStack) -> None:
         self.programs, self.disk, self.name = cluster.programs, cluster.directory / name, name
@@ -65,7 +65,7 @@ class Laptop:
         return ControlClient(self.disk / "data/node.sock")
 
     def health(self) -> Json | None:
-        """The source of `tally status`, which is too costly to run ten times a second. None while the node starts."""
+        """Queries the node's health directly, because `tally status` is too slow for polling. Returns None during startup."""
         try:
             with closing(self.control()) as control:
                 health = control.request("health")
@@ -82,7 +82,7 @@ class Laptop:
         return sum(sizes)
 
     def restart_if_ended(self) -> None:
-        """As systemd does. A crash fails the drill."""
+        """Restarts an exited node as systemd would. A crash fails the drill."""
         code = self.service.process.poll() if self.service.process else None
         self._ended_at = None if code is None else self._ended_at or time.monotonic()
         if code is not None and (code < 0 or code in FINAL_EXIT_CODES):
@@ -91,8 +91,8 @@ class Laptop:
             self.service.start()
 
     def destroy(self) -> None:
-        """Only its logs are kept, for the analysis of a failure."""
-        self.service.freeze(True)  # no process may react to the end of another
+        """Kills the node and deletes its data. Its logs are kept for debugging."""
+        self.service.freeze(True)  # freeze first, so that no process can react to the death of another
         self.service.kill()
         (self.disk / "data/log").rename(self.disk / "log")
         shutil.rmtree(self.disk / "data")
@@ -152,7 +152,7 @@ class Cluster:
         return self.wait("a leader", elected)
 
     def problems(self) -> list[str]:
-        """Everything that keeps the account from being at rest."""
+        """Lists the current problems and position mismatches. The list is empty if the account is healthy."""
         health = self.running()[0].health()
         if not health or not health["accounts"][0]["hosted"]["clock"]:
             return ["there is no leader"]

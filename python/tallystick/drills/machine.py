@@ -1,4 +1,4 @@
-"""The parts of a laptop that can fail by themselves: its disk, its wall clock and its Python installation."""
+"""Fault injection for one node of a failover drill: its disk, its wall clock and its Python installation."""
 
 from __future__ import annotations
 
@@ -34,7 +34,9 @@ def set_free_space(folder: Path, megabytes: int) -> None:
 
 
 class WallClock:
-    """`variables` apply it to a process. Time namespaces cannot shift the wall clock."""
+    """An adjustable wall clock for processes that run with `variables`. It uses LD_PRELOAD, because time namespaces cannot shift
+    the wall clock.
+    """
 
     def __init__(self, disk: Path) -> None:
         self._file, library = disk / "clock-error", disk.with_name("clock_error.so")

@@ -1,6 +1,7 @@
-"""A home network: a bridge with no way out, and a network namespace for each laptop.
+"""A simulated home network for failover drills: an isolated bridge, and a network namespace for each node ("laptop").
 
-The router's addresses also serve the broker and the operator's phone. Only a process from isolated() may build it.
+The mock broker and the alert receiver ("phone") listen on addresses of the bridge. Only a process started through isolated() may
+build the network.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ def isolated(*command: str) -> list[str]:
 
 
 def why_no_namespaces() -> str:
-    """Empty if this system allows everything that the network and the disks need."""
+    """Returns why this system cannot create the simulated network and disks, or "" if it can."""
     try:
         run_tool(*isolated("sh", "-e"), script="""
             ip link add home type bridge; ip link add one type veth peer name two
@@ -53,7 +54,7 @@ class Network:
         if os.readlink("/proc/self/ns/net") == os.environ.get("DRILL_OUTER_NETWORK", os.readlink("/proc/self/ns/net")):
             raise RehearsalError("the drill's network needs a namespace of its own. Use `tally drill run`")
         self.leases = (f"{SUBNET}{host}" for host in itertools.count(100))
-        # Without an address of its own, a bridge takes that of a port, and changes it when the port leaves.
+        # Set a fixed MAC address. Otherwise the bridge borrows one from a port, and changes it when that port is removed.
         run_tool("ip", "-batch", "-", script="link set lo up\nlink add home up address 02:50:50:50:50:50 type bridge\n" + "".join(
             f"address add {address}/24 dev home\n" for address in (ROUTER, BROKER, PHONE)))
 
@@ -85,11 +86,11 @@ class Link:
                  f"address replace {self.address}/24 dev wifi\nroute replace default via {ROUTER}\n")
 
     def disconnect(self) -> None:
-        """The peers are not told."""
+        """Takes the interface down without closing connections, so the peers are not notified."""
         run_tool(*self.enter, "ip", "-batch", "-", script="link set wifi down\naddress flush dev wifi\n")
 
     def delay(self, seconds: float) -> None:
-        """In each direction."""
+        """Adds this latency in each direction."""
         self._delay = seconds
         self._insert_relay()
 
@@ -112,7 +113,7 @@ class Link:
         run_tool("ip", "-batch", "-",
                  script=f"link add name {self.name}-br up master home type veth peer name {uplink}\nlink set dev {uplink} up\n")
         ends = [socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_NONBLOCK) for _ in range(2)]
-        # Off the bridge, these devices would answer for the router's addresses themselves.
+        # Turn off ARP, or these devices, which are not on the bridge, would respond for the router's addresses.
         run_tool("ip", "-batch", "-", script=f"link set dev {self.name} nomaster arp off\nlink set dev {uplink} arp off\n")
         for end, device in zip(ends, (self.name, uplink)):
             end.setsockopt(SOL_PACKET, PACKET_VNET_HDR, 1)  # keeps offloaded checksums and segments valid

@@ -58,7 +58,7 @@ class Session:
 
 
 class Client:
-    """It never reports `disconnected`, so the host must notice a lost broker by itself."""
+    """Forwards requests to the mock broker. It never reports `disconnected`, so the host must detect an outage itself."""
 
     def __init__(self, host: str, port: str, capabilities: str) -> None:
         self._address, self._capabilities = (host, int(port)), json.loads(capabilities)

@@ -1,4 +1,4 @@
-"""The second part of laptop-lost: one or two faults strike while both strategies hold a position, and the prices fall."""
+"""The second part of the laptop-lost drill: injects one or two faults with positions open, then triggers the stop-losses."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from .laptops import Cluster, DrillFailure
 from .phone import SILENCE_SECONDS, Phone
 
 EXIT_SECONDS = 90
-RECOVERY_SECONDS = 400  # a node that found no broker is not ready for five minutes
-# The bounds on a figure, if the fault is alone.
+RECOVERY_SECONDS = 400  # a node that could not reach the broker counts as not ready for five minutes
+# Upper limits on a metric, by fault. They apply only if no other fault is injected.
 TARGETS = {"no-broker": ("exit_seconds", 45), "slow-join-2": ("join_bytes_ratio", 1.5), "slow-join-10": ("join_bytes_ratio", 1.5)}
 
 
@@ -25,7 +25,7 @@ class Outcome:
     events: list[str] = field(default_factory=list)
     faulty_laptops: int = 0
     figures: dict[str, float] = field(default_factory=dict)  # has no exit_seconds if a stop-loss waited for the repair
-    told_by: list[str] = field(default_factory=list)  # the critical alerts on the phone, and "switch" for its silence
+    told_by: list[str] = field(default_factory=list)  # critical alerts received, plus "switch" if the dead man's switch tripped
 
     def check(self) -> None:
         if "exit_seconds" not in self.figures:
@@ -69,13 +69,13 @@ class PartialFailure:
         self.report("  After the repair, the status shows no problem.")
 
     def _await_switch(self) -> None:
-        """Its silence means something only if a healthy account requests it."""
+        """Waits for a ping to the dead man's switch. Missing pings prove nothing unless a healthy account sends them."""
         since = time.monotonic()
         self.cluster.wait("a request to the dead man's switch", lambda: self.phone.switch_requested_at > since)
 
     def _inject(self) -> list[Iterator[str]]:
         names, leader = sorted(self.outcome.faults, key=list(KINDS).index), self.cluster.leader()
-        scenes: dict[str, Scene] = {}  # by the laptop's first name, because a join replaces it
+        scenes: dict[str, Scene] = {}  # by the laptop's original name, because slow-join replaces the laptop
         laptops, repairs, faulty = self.cluster.running(), [], set[str]()
         for name in names:
             candidates = [one for one in laptops if len(set(names)) == len(names) or one.name not in scenes]

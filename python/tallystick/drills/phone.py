@@ -1,4 +1,4 @@
-"""The operator's phone and the dead man's switch, as one web server."""
+"""A mock web server for drills. It receives the operator's phone alerts and the pings to the dead man's switch."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from socketserver import ThreadingTCPServer
 
 from ..rehearsal.plan import Json
 
-REQUEST_SECONDS, SILENCE_SECONDS = 3, 30  # of the switch
+REQUEST_SECONDS, SILENCE_SECONDS = 3, 30  # the switch's ping interval and timeout
 
 
 def shorten_intervals(notifier_file: Path) -> None:
@@ -30,14 +30,14 @@ class Phone(ThreadingTCPServer):
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def setup_options(self, directory: Path) -> list[str]:
-        """For `tally init` and `tally cluster join`."""
+        """Writes the URL files, and returns the matching options for `tally init` and `tally cluster join`."""
         for name in ("phone", "switch"):
             (directory / f"{name}.url").touch(0o600)
             (directory / f"{name}.url").write_text(f"{self.url}/{name}\n")
         return ["--phone", "phone.url", "--dead-mans-switch", "switch.url"]
 
     def alerts(self, *severities: str) -> list[str]:
-        """The rules of those that have arrived. A reminder is no news."""
+        """Returns the rule codes of the received alerts with these severities. Reminders are ignored."""
         rows = [row for message in list(self.notifications) if message["kind"] in ("alert", "node_down")
                 for row in message["alerts"] or [{"rule": message["kind"], "severity": message["severity"]}]]
         return sorted({row["rule"] for row in rows if row["severity"] in severities})
