@@ -40,14 +40,14 @@ bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor) {
                              [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); });
 }
 
-// Their cash is about to change, or another task comes first.
+// True if the investor's cash is about to change, or if a more urgent task, such as insolvency, applies.
 bool is_cash_unsettled(const TreasuryState& treasury, InvestorId investor) {
   const auto index = treasury.account_index.find(investor);
   return index == treasury.account_index.end() || treasury.insolvent.contains(index->second) ||
          treasury.payouts.contains(investor) || treasury.leavers.contains(investor) || has_open_rebalance(treasury, investor);
 }
 
-// The part of `cash` that the plan's active parts lack.
+// The part of `cash` needed to bring the plan's active subscriptions up to their target weights.
 Money cash_above_weight(const Investor::State& state, const InvestmentPlan& plan, Money cash) {
   Money total = cash, invested;
   Ratio weights;
@@ -60,7 +60,7 @@ Money cash_above_weight(const Investor::State& state, const InvestmentPlan& plan
   return std::min(cash, scaled(std::max(total, Money{}), weights, Ratio::whole(1), Rounding::down) - invested);
 }
 
-// It suggests the largest active subscription. Empty if there is none.
+// The advice to invest `amount` in the investor's largest active subscription. Empty if none is active.
 std::string allotment_remedy(const Investor::State& state, InvestorId investor, Money amount) {
   const auto rank = [](const auto& entry) {
     return std::pair(entry.second.terms.active && entry.second.source != delivery_source(), entry.second.allotted);
@@ -76,7 +76,8 @@ std::string allotment_remedy(const Investor::State& state, InvestorId investor, 
       holding.stake.position == Quantity{} ? "" : fmt::format(" and then `tally subscription enter {}`", subscription.text()));
 }
 
-// Without a plan, the rest of a first deposit is free because the operator has chosen the subscriptions' capital.
+// Without a plan, only top-ups count as idle. The rest of a first deposit is cash on purpose, because the operator chose each
+// subscription's capital.
 void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle, TaskList& tasks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   auto awaited = treasury.plans.unposted;
@@ -142,7 +143,7 @@ void add_changed_plan_tasks(const PlanRegister& plans, TaskList& tasks) {
                           names.size() == 1 ? names.front() : "--plan " + std::string(plan.text())));
 }
 
-// A plan chooses among an investor's subscriptions when they join it.
+// A plan adopts existing subscriptions only when the investor joins it, so the advice is to leave the plan and join again.
 std::string taken_name_remedy(const TreasuryState& treasury, InvestorId investor, const Investor::Holding& holding) {
   std::uint64_t number = treasury.subscriptions.size();
   while (treasury.subscription_index.contains(SubscriptionId(fmt::format("part-{}", number)))) ++number;
@@ -160,7 +161,8 @@ std::string taken_name_remedy(const TreasuryState& treasury, InvestorId investor
       investor.text(), replacement, plan_of(treasury, investor)->name.text());
 }
 
-// An investor derives the names of their parts without knowing the other investors' subscriptions.
+// Reports name collisions. The Investor entity generates the names of a plan's subscriptions without seeing other investors'
+// names.
 void add_taken_name_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
   for (const auto& [investor, follower] : treasury.plans.followers)
     for (const auto& [name, holding] : reading.state<Investor>(investor.symbol()).holdings)
@@ -172,7 +174,7 @@ void add_taken_name_tasks(ShardReading& reading, const TreasuryState& treasury, 
                   taken_name_remedy(treasury, investor, holding));
 }
 
-// The withdrawal has its own task if it needs an operator.
+// Reports investments blocked by an open withdrawal. This is only info: a withdrawal that needs an operator has its own task.
 void add_payout_wait_tasks(const TreasuryState& treasury, TaskList& tasks) {
   for (const auto& [investor, payout] : treasury.payouts) {
     const auto is_posted = [&, own = investor](const WaitingInvestment& waiting) {
@@ -185,7 +187,7 @@ void add_payout_wait_tasks(const TreasuryState& treasury, TaskList& tasks) {
   }
 }
 
-// One cancelled order is routine.
+// A single cancelled order is routine, so only repeated refusals count.
 bool retries_refused_sale(const Subscription::State& state) { return is_resizing(state) && state.resize->refusals > 1; }
 
 std::optional<Severity> resize_refusal_severity(const Subscription::State& state) {
@@ -239,7 +241,7 @@ std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, Investo
       if (abs(trade.position) < abs(trade.position - trade.quantity))
         sales.push_back(fmt::format("{} {} {}", trade.quantity < Quantity{} ? "sells" : "buys back", abs(trade.quantity).text(),
                                     trade.product.text()));
-  } catch (const Denied&) {  // the command brings newer prices, or reports the obstacle itself
+  } catch (const Denied&) {  // the command itself uses newer prices, or reports why it is denied
     return command + ", which first shows what it must sell.";
   }
   return command + (sales.empty() ? "." : ", which at the last prices " + first_names(sales) + '.');
@@ -252,7 +254,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   if (!offers_plans(treasury.rules)) return {};  // the remedies would be denied
   TaskList tasks;
   add_taken_name_tasks(reading, treasury, tasks);
-  for (const Severity severity : {Severity::warning, Severity::info})  // so that the limit on rows hides no warning
+  for (const Severity severity : {Severity::warning, Severity::info})  // warnings first, so the row limit hides none
     reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
       if (resize_refusal_severity(state) == severity) tasks.add(refused_resize_task(name.text(), state, severity));
     });
@@ -277,11 +279,11 @@ std::vector<OpenResize> open_resizes(ShardReading& reading) {
   return resizes;
 }
 
-// A halt has its own row in the status, and somebody may have chosen it.
+// A delay caused by a halt is only info, because the halt has its own status row and may be deliberate.
 void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::function<std::int64_t(ProductId, Time)>& open_ns,
                          std::vector<HealthProblem>& rows) {
   TaskList tasks;
-  for (const bool is_halted : {false, true})  // so that the limit on rows hides no warning
+  for (const bool is_halted : {false, true})  // warnings first, so the row limit hides none
     for (const auto& [subscription, product, buys, since, obstacle] : resizes) {
       if (is_halted != (wishes::is_halt(obstacle) || obstacle == Code::DAILY_LOSS_PAUSE)) continue;
       if (!is_halted && open_ns(product, since) < resize_tolerated_ns) continue;

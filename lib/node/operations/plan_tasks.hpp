@@ -1,5 +1,5 @@
-// The tasks for money that is not invested as intended: idle deposits, unpaid fees, changed plans, and the trades of a deposit or
-// a rebalance that were refused or take too long.
+// Operator tasks in the status report for money that is not invested as intended: idle deposits, unpaid fees, changed investment
+// plans, and refused or delayed trades for a deposit or a rebalance.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,7 @@ namespace tally {
 
 std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle);
 
-// A purchase or a sale that has not ended yet.
+// An unfinished purchase or sale that resizes a position.
 struct OpenResize {
   SubscriptionId subscription;
   ProductId product;
@@ -22,11 +22,12 @@ struct OpenResize {
 };
 std::vector<OpenResize> open_resizes(ShardReading& reading);
 
-// `open_ns` is the time for which a product could have been traded since then.
+// Adds a task for each resize that is halted or overdue. `open_ns` returns how long a product has been tradable since a given
+// time.
 void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::function<std::int64_t(ProductId, Time)>& open_ns,
                          std::vector<HealthProblem>& rows);
 
-// For an investor whose free cash is overdrawn. Its remedy names the sales that raise the cash.
+// The task for an investor whose free cash is overdrawn, if any. Its remedy lists the sales that would raise the cash.
 std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol account, InvestorId investor, Time now);
 
 }  // namespace tally

@@ -27,7 +27,7 @@ bool is_intended_gap(const Subscription::State& state, const PositionMismatch& r
   if (awaits_purchase(state) || is_purchase_too_small(state)) return true;  // see plan_tasks.hpp
   if (rule == Code::OPENINGS_STOPPED) return !attempt.halted_by_limit;
   if (rule == Code::BELOW_MIN_LOT) return !is_partial_entry(state);  // otherwise the broker has refused the rest
-  // After an unfinished exit, the trade was that exit, and the source has entered again since.
+  // If an exit was unfinished, the assigned reconciliation break was that exit, and the source has since signalled a new entry.
   if (rule == Code::DRIFT_ASSIGNED)
     return !is_partial_entry(state) && (attempt.exit_side.value != -row.source_direction.value || attempt.reduces_only);
   if (rule == Code::STALE) return state.heard->while_inactive;
@@ -44,7 +44,7 @@ std::string gap_names(const std::vector<const PositionGap*>& group) {
   return group.size() > gap_names_max ? fmt::format("{} and {} more", names, group.size() - gap_names_max) : names;
 }
 
-// A limit would deny the entry again, so the command that works comes first.
+// If a limit denied the entry, a retry would be denied too, so `accept` is suggested first.
 std::string missed_entry_remedy(const PositionMismatch& row, bool is_alone) {
   const std::string whom = is_alone ? std::string(row.subscription.text())
                                     : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
@@ -81,7 +81,7 @@ std::optional<PositionGap> position_gap(const Subscription::State& state, const 
                                         const TradeAttempt& attempt, bool holds) {
   if (state.ended) return std::nullopt;
   if (const Quantity exit = unfinished_exit(state); holds && exit != Quantity{}) {
-    const bool has_intent = attempt.exit_side.value == sign(exit);  // otherwise the exit waits for the cancel of its entry
+    const bool has_intent = attempt.exit_side.value == sign(exit);  // otherwise the entry is still being cancelled
     return PositionGap{GapKind::exit, row,
                        has_intent ? attempt.exit_since : std::max(attempt.last_intent_at, attempt.cancelled_at), exit};
   }
@@ -94,7 +94,7 @@ std::optional<PositionGap> position_gap(const Subscription::State& state, const 
     return missed;
   }
   Time since = enters_at_market(state) ? attempt.entry_since : attempt.last_intent_at + state.entry->patience_ms * ns_per_ms;
-  if (state.stage != Subscription::Stage::none) since = state.heard->at;  // it has no intent yet
+  if (state.stage != Subscription::Stage::none) since = state.heard->at;  // the entry has no intent yet
   return PositionGap{GapKind::waiting_entry, row, since};
 }
 

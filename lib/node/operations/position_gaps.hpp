@@ -1,5 +1,5 @@
-// The differences between wanted and actual positions that nobody has chosen. A cause only explains a difference, so an unknown
-// one never hides it.
+// Position gaps: unintended differences between a subscription's target and actual position. A gap is reported even if its cause
+// is unknown.
 #pragma once
 
 #include <functional>
@@ -18,18 +18,19 @@ struct PositionGap {
   PositionMismatch row{};
   Time since{};
   Quantity exit{};       // the signed quantity that an exit still has to trade
-  std::string remedy{};  // of an exit whose cause has its own
+  std::string remedy{};  // advice specific to the cause of an overdue exit, if any
 };
 
-// None if the difference is somebody's choice or the strategy's design. `holds` is false if the position is dust.
+// Returns nullopt if the difference is deliberate (a user's choice or the strategy's design). `holds` is false if the position is
+// dust.
 std::optional<PositionGap> position_gap(const Subscription::State& state, const PositionMismatch& row,
                                         const TradeAttempt& attempt, bool holds);
 
-// The oldest first.
+// Returns the gaps, oldest first.
 std::vector<PositionGap> position_gaps(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches,
                                        const TradeAttempts& attempts);
 
-// One problem for each kind, source and product. `open_ns` is the time for which a gap could have been traded.
+// Returns one problem per kind, source and product. `open_ns` returns how long the market has been open since a gap arose.
 std::vector<HealthProblem> gap_problems(const std::vector<PositionGap>& gaps,
                                         const std::function<std::int64_t(const PositionGap&)>& open_ns);
 

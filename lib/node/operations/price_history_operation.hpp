@@ -1,7 +1,7 @@
-// The operation price_history: one page of the broker's history.
+// The control operation `price_history`, which returns one page of the broker's historical bars.
 //
-// An account cannot reload or move while an operation runs, so this one waits a second at most. A slower page has the status
-// try_again, and a later request for the same product, interval and start collects it.
+// An account cannot reload or move while an operation runs, so the operation waits at most a second. If the broker is slower, the
+// status is try_again, and a later request for the same product, interval and start collects the page.
 #pragma once
 
 #include "node/core/control/control_server.hpp"

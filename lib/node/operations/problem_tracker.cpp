@@ -10,9 +10,9 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t settling_ns_max = 120 * ns_per_s;
-constexpr std::int64_t settling_tail_ns = outage_alert_after_ms * ns_per_ms;  // after the catch-up
+constexpr std::int64_t settling_tail_ns = outage_alert_after_ms * ns_per_ms;  // grace period after the catch-up ends
 
-// Null unless the tracker raises it.
+// The alert settings for a problem code, or null if the tracker does not raise that alert.
 const ProblemAlert* alert_of_problem(std::string_view code) {
   const ProblemAlert& alert = row_of_code(code).problem.alert;
   return alert.kind == ProblemAlert::Kind::tracked || alert.kind == ProblemAlert::Kind::tracked_after_settling ? &alert : nullptr;
@@ -22,7 +22,7 @@ std::string text_with_remedy(const HealthProblem& problem) {
   return problem.text + (problem.text.ends_with('.') ? " " : ". ") + problem.remedy;
 }
 
-// Keeps the first rows of each code. The last of them tells how many are left out.
+// Keeps the first rows of each code, and appends the number of omitted rows to the last one kept.
 template <class Row, class Key>
 void bound_each_code(std::vector<Row>& rows, Key Row::*code) {
   std::map<Key, std::size_t> totals, kept;
@@ -38,12 +38,13 @@ void bound_each_code(std::vector<Row>& rows, Key Row::*code) {
 
 void ProblemTracker::note_start(Time now) { settling_ = Settling{now, now}; }
 
-// A series of short wakes must not postpone an alert for ever.
+// Repeated short sleeps of the machine must not postpone an alert forever.
 void ProblemTracker::note_wake(Time now) {
   if (!postpones_) settling_ = Settling{now, now, true};
 }
 
-// After a wake, it takes a moment until the lost connection is noticed. After a start, a lost connection is a new fault.
+// After the machine wakes from sleep, a lost connection takes a moment to be noticed. After a start, a lost connection is a new
+// fault and ends the grace period.
 bool ProblemTracker::is_settling(const HostedHealth& health, Time now) {
   if (!settling_) return false;
   const bool lost_again = !settling_->is_wake && settling_->has_connected && health.broker == "disconnected";
@@ -56,7 +57,7 @@ bool ProblemTracker::is_settling(const HostedHealth& health, Time now) {
 }
 
 std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time now) {
-  std::ranges::stable_partition(health.problems, &HealthProblem::is_critical);  // so that the bounds drop none of those
+  std::ranges::stable_partition(health.problems, &HealthProblem::is_critical);  // so that the row limit drops no critical problem
   std::vector<AlertTriggered> alerts;
   const auto before = std::exchange(tracked_, {});
   const bool settling = is_settling(health, now);
@@ -83,7 +84,8 @@ std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time no
       alerts.push_back({RuleId(problem.code), severity, problem.subject, text_with_remedy(problem), now});
     }
   }
-  // With the close-out on, the treasury raises this alert as a warning. An equity near the level must not repeat it.
+  // EQUITY_LOW is raised here only if automatic close-out is off. Otherwise the treasury raises it as a warning. It is remembered
+  // for a day, so that equity hovering around the threshold does not repeat the alert.
   for (const auto& [key, tracked] : before)
     if (key.first == Code::EQUITY_LOW && now - tracked.since < ns_per_day) tracked_.emplace(key, tracked);
   for (const HealthProblem& task : health.tasks)

@@ -1,4 +1,4 @@
-// Follows an account's problems over time. One that lasts raises one alert, and another one when it ends.
+// Tracks an account's health problems over time. A lasting problem raises one alert, and a recovery alert when it ends.
 #pragma once
 
 #include <map>
@@ -10,19 +10,20 @@ namespace tally {
 
 class ProblemTracker {
  public:
-  // Dates the problems, puts the critical ones first and bounds their number. Returns the alerts that are due. Those about the
-  // whole account have no subject.
+  // Sets each problem's start time, puts critical problems first and limits their number. Returns the alerts that are due.
+  // Account-wide alerts have no subject.
   std::vector<AlertTriggered> update(HostedHealth& health, Time now);
 
-  // The catch-up that follows interrupts trading for a moment. For up to two minutes, that raises no critical alert.
+  // Call these when the account starts or the machine wakes from sleep. The catch-up that follows briefly interrupts trading, so
+  // critical alerts about it are postponed for up to two minutes (the settling period).
   void note_start(Time now);
   void note_wake(Time now);
 
  private:
   struct Tracked {
     Time since{};
-    std::optional<Severity> alerted{};  // the highest so far
-    bool warned = false;                // while the alert was postponed
+    std::optional<Severity> alerted{};  // the highest severity raised so far
+    bool warned = false;                // a warning was raised while the alert was postponed
   };
 
   struct Settling {
@@ -35,7 +36,7 @@ class ProblemTracker {
   bool is_settling(const HostedHealth& health, Time now);
 
   std::optional<Settling> settling_;
-  bool postpones_ = false;                                          // an alert that was due in the last update
+  bool postpones_ = false;                                          // the last update postponed an alert
   std::map<std::pair<std::string, std::string>, Tracked> tracked_;  // by code and subject
 };
 

@@ -55,7 +55,7 @@ void StatusFold::fold(const Entry& entry) {
       facts_.period_open_since = closed->seal.to;
     }
   }
-  // The clock of an account that runs on bars is zero until the first one.
+  // If bars drive the account's clock, the clock is zero until the first bar.
   if (facts_.funded && facts_.period_open_since == Time{} && !boundary::is_future(entry.at, entry.recorded_at))
     facts_.period_open_since = entry.at;
   read_ = entry.offset;

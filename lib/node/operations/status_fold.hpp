@@ -1,5 +1,5 @@
-// The facts of the status that are folded from the journal: the open alerts, the kind of venue, the open period and the
-// attempts to trade.
+// The parts of the status report that are derived from the journal: open alerts, the kind of venue, the open accounting period
+// and trade attempts.
 #pragma once
 
 #include "node/operations/idle_deposits.hpp"
@@ -9,16 +9,16 @@
 
 namespace tally {
 
-// When each subscription last noted a crossed stop distance, unless a warning has followed.
+// The time at which each subscription's price last crossed its stop distance. Removed once the warning has been raised.
 using StopCrossings = std::map<SubscriptionId, Time>;
 
 struct StatusFacts {
-  std::optional<bool> simulated{};  // of the venue to which the account last connected
+  std::optional<bool> simulated{};  // whether the most recently connected venue is simulated
   Time newest_alert_at{};
   bool second_approval = false;
   bool funded = false;
   std::string last_closed_period{};
-  Time period_open_since{};        // the end of that period, or else the first time at which the account had money
+  Time period_open_since{};        // the end of the last closed period, or else when the account was first funded
   bool venue_unreachable = false;  // since the last reconciliation
   bool fees_deferred = false;
   TradeAttempts attempts{};
@@ -34,7 +34,7 @@ class StatusFold {
   // Reads the entries that were committed since the last call. The first call starts from the journal's cache.
   void advance(const Journal& journal, Symbol account);
 
-  const AlertGroups& open_alerts() const { return alerts_; }  // their counts are not kept in the cache
+  const AlertGroups& open_alerts() const { return alerts_; }  // the cache does not store the groups' counts
   const StatusFacts& facts() const { return facts_; }
 
  private:

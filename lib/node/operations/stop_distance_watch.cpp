@@ -12,8 +12,9 @@ namespace {
 
 constexpr std::int64_t outside_exit_wait_ns = 60 * ns_per_s;
 
-// A stop-loss measures from the signal's price, and the subscription from its fill. A worse fill may double the distance at most,
-// so that a late entrant is still warned.
+// The position's value at the source's stop level. A strategy's stop-loss is measured from the signal's price, but the
+// subscription's stop distance from its fill price. The distance is at most doubled for a worse fill, so that a subscription that
+// entered late still gets a warning.
 Money value_at_source_stop(const Subscription::State& state, const Signal::State& signal, Money loss) {
   const Money own = cost_basis(state.lots, state.multiplier) - loss;
   const auto openings = signal.openings.find(state.source);
@@ -60,8 +61,8 @@ std::vector<AlertTriggered> StopDistanceWatch::check(const HealthObservations& s
     const std::pair key(position.subscription, position.crossed_at);
     Breach& breach = breaches_[key] = before.contains(key) ? before.at(key) : Breach{mark->at};
     breach.since = std::min(breach.since, mark->at);  // the clock may have been set back
-    if (!breach.turn_at && source_has_seen_price(seen, position.source, breach.since)) breach.turn_at = now;
-    if (!breach.turn_at || read_at - *breach.turn_at < exit_delay || std::exchange(breach.warned, true)) continue;
+    if (!breach.source_saw_at && source_has_seen_price(seen, position.source, breach.since)) breach.source_saw_at = now;
+    if (!breach.source_saw_at || read_at - *breach.source_saw_at < exit_delay || std::exchange(breach.warned, true)) continue;
     warnings.push_back({rules::stop_loss_crossed, Severity::warning, std::string(position.subscription.text()),
                         "the mark price " + mark->price.text() +
                             " is beyond the stop distance. The source has sent no exit and no stop order exists, so the "

@@ -1,8 +1,8 @@
-// The warning that a position stays open beyond its stop distance.
+// Warns when a position stays open beyond its stop distance.
 //
-// The subscription notes the crossing before its source has seen that price, and a stop-loss may be about to exit. So the warning
-// waits until the source's strategy has evaluated the price. Any other source gets a minute. Each position gets one warning, also
-// across restarts.
+// A subscription records the crossing before its signal source has seen that price, and the source's stop-loss may be about to
+// exit. The warning therefore waits until the strategy has evaluated the price, or for one minute with any other source. Each
+// position gets one warning, even across restarts.
 #pragma once
 
 #include <chrono>
@@ -15,7 +15,7 @@ namespace tally {
 
 struct HealthObservations;
 
-// A position that has crossed its stop distance, and that its source still wants.
+// A position that has crossed its stop distance, and for which the source has sent no exit.
 struct CrossedPosition {
   SubscriptionId subscription{};
   Time crossed_at{};
@@ -24,7 +24,7 @@ struct CrossedPosition {
   Quantity quantity{};
   Multiplier multiplier = 1;
   Money value_at_stop{};  // signed
-  Time converted_at{};    // a price up to this time is in other shares
+  Time converted_at{};    // time of the last share conversion, such as a split. Prices up to then are not comparable
 };
 
 std::vector<CrossedPosition> crossed_positions(ShardReading& reading, const StopCrossings& crossings);
@@ -32,7 +32,7 @@ std::vector<CrossedPosition> crossed_positions(ShardReading& reading, const Stop
 class StopDistanceWatch {
  public:
   using Clock = std::chrono::steady_clock;
-  // From the source's turn until its exit is in the journal.
+  // The time allowed for the source's exit to reach the journal after the source has seen the price.
   static constexpr std::chrono::seconds exit_delay{5};
 
   // Returns the warnings that are due. `read_at` is the last time at which `seen.account` was known to be current.
@@ -40,8 +40,8 @@ class StopDistanceWatch {
 
  private:
   struct Breach {
-    Time since{};  // of the first price
-    std::optional<Clock::time_point> turn_at{};
+    Time since{};  // time of the first price beyond the stop
+    std::optional<Clock::time_point> source_saw_at{};
     bool warned = false;
   };
 

@@ -12,7 +12,7 @@
 namespace tally {
 namespace {
 
-// A login without an account reaches all of them, or may still be assigned to any.
+// A login with no account either has access to all accounts or can still be assigned to any of them.
 bool login_covers(const std::string& own, std::string_view account) { return own.empty() || own == account; }
 
 HealthProblem expiring_token_task(const StoredUser& user, const StoredToken& token) {

@@ -1,4 +1,4 @@
-// The tasks and alerts about API tokens that expire soon, and about positions whose provider can no longer send an exit.
+// Status tasks and alerts for API tokens that expire soon, and for positions whose signal provider has no token to send an exit.
 #pragma once
 
 #include "messages/alerts.hpp"
@@ -13,7 +13,7 @@ class TokenWatch {
 
   struct Findings {
     std::vector<HealthProblem> tasks{};
-    std::vector<AlertTriggered> alerts{};  // for the tasks that the previous check did not find
+    std::vector<AlertTriggered> alerts{};  // one for each task that is new since the previous check
   };
   // The account's own strategies need no token. `log` is null if it is unreadable, and then no token works. `now` is the wall
   // clock. Throws Damaged.
@@ -24,7 +24,7 @@ class TokenWatch {
   void load(const UserLog::Contents& log, std::string_view account);
 
   std::optional<UserDirectory> users_;
-  std::set<std::string> sources_with_history_;  // they have, or once had, a provider's token
+  std::set<std::string> sources_with_history_;  // sources that have or once had a provider token
   std::set<std::string> alerted_;
 };
 

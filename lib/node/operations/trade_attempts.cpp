@@ -21,7 +21,7 @@ void begin_attempt(TradeAttempt& attempt, const IntentCreated& intent, Time at) 
   attempt.halted_by_limit = halted_by_limit;
 }
 
-// An entry that waits for a quote shows its side only here.
+// For an entry that waits for a quote, EntryDeferred is the only event that gives its side.
 void defer_attempt(TradeAttempt& attempt, const EntryDeferred& deferred) {
   attempt.entry_continues = deferred.obstacle != Code::DAILY_LOSS_PAUSE;
   const Direction side = attempt_side(deferred.target);
@@ -59,7 +59,7 @@ void TradeAttempts::fold(const Message& event, Time at) {
   } else if (const auto* halt = std::get_if<TradingHalted>(&event); halt && !halt->until) {
     halted_by_limit = halt->by.empty();
     limit_halt_stands = limit_halt_stands || halted_by_limit;
-  } else if (const auto* resumed = std::get_if<TradingRearmed>(&event)) {  // it cancels the entries that came during the halt
+  } else if (const auto* resumed = std::get_if<TradingRearmed>(&event)) {  // cancels entries signalled during the halt
     halted_by_limit = resumed->scope.kind == ScopeKind::account && std::exchange(limit_halt_stands, false);
   } else if (std::holds_alternative<FlattenPositions>(event) || std::holds_alternative<StrategySwitched>(event)) {
     halted_by_limit = false;

@@ -12,15 +12,15 @@ struct TradeAttempt {
   Time exit_since{};
   Time entry_since{};
   Time last_intent_at{};
-  Time cancelled_at{};  // of the last intent
+  Time cancelled_at{};  // when cancellation of the last intent was requested
   Direction exit_side{};
   Direction entry_side{};  // flat if the entry was not sized
   bool reduces_only = false;
-  bool exit_continues = false;  // with the next intent
+  bool exit_continues = false;  // the next intent continues the same attempt
   bool entry_continues = false;
-  bool dry_run = false;          // refused the last order
+  bool dry_run = false;          // dry-run mode refused the last order
   bool halted_by_limit = false;  // a risk limit's halt was in force when the entry ended
-  std::string denial{};          // of the last intent, with the limit. Investors must not see it
+  std::string denial{};          // why the last intent was denied. It reveals the limit, so investors must not see it
 };
 BOOST_DESCRIBE_STRUCT(TradeAttempt, (),
                       (exit_since, entry_since, last_intent_at, cancelled_at, exit_side, entry_side, reduces_only, exit_continues,
@@ -28,7 +28,7 @@ BOOST_DESCRIBE_STRUCT(TradeAttempt, (),
 
 struct TradeAttempts {
   std::map<SubscriptionId, TradeAttempt> subscriptions{};
-  bool halted_by_limit = false;  // the cause of the latest cancellation of entries
+  bool halted_by_limit = false;  // a risk limit's halt caused the latest cancellation of entries
   bool limit_halt_stands = false;
 
   void fold(const Message& event, Time at);

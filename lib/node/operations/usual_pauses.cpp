@@ -14,7 +14,7 @@ constexpr int empty_history_pages_max = 20;
 
 bool has_length(const MarketClosure& closure) { return closure.closed_at < closure.opens_at; }
 
-// The first page that has a bar, or the last one.
+// Returns the first page that has a bar, or else the last page fetched.
 HistoryReply first_history_page(BarTape& tape, ProductId product, Time from) {
   BarQuery query{product, "", from, from + usual_pause_ns_max};
   HistoryReply page = tape.history(query);

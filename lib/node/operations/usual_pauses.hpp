@@ -1,7 +1,7 @@
-// The nights and weekends of markets whose broker reports no hours, inferred from past bars.
+// Regular market closures (nights and weekends), inferred from past bars if the broker reports no trading hours.
 //
-// A pause after a bar is usual for as long as it lasted in both of the two previous weeks. One holiday or outage therefore hides
-// no stall. The result serves only the status. No order or price depends on it.
+// A pause after a bar counts as usual up to the shorter of the same pauses in the two previous weeks. A single holiday or outage
+// therefore cannot mask a stalled feed. Only the status report uses the result. No order or price depends on it.
 #pragma once
 
 #include <chrono>
@@ -14,16 +14,17 @@ namespace tally {
 
 class UsualPauses {
  public:
-  // For each product without hours whose next bar is late. It starts requests to the venue for about a second at most.
+  // Returns the current usual pause of each product that has no trading hours and whose next bar is late. Starts no further venue
+  // requests after about a second.
   std::map<ProductId, MarketClosure> under_way(BarTape& tape, const HealthObservations& seen);
-  // The products with a waiting order whose sessions are hidden in daily or longer bars. Only their weekends show that they
-  // close.
+  // Returns the products with a waiting order whose market has trading sessions that their daily or longer bars do not show. Such
+  // a market is recognized by its weekend gap.
   std::set<ProductId> with_hidden_sessions(BarTape& tape, const HealthObservations& seen);
 
  private:
   using Deadline = std::chrono::steady_clock::time_point;
 
-  struct Run {  // of adjoining bars
+  struct Run {  // a span of contiguous bars
     Time from{};
     Time to{};
   };
@@ -36,12 +37,12 @@ class UsualPauses {
   // The time at which the bar after `last` should open. That is the close of `last` unless a pause is known to follow. No request
   // to the venue starts after `deadline`, and a later call continues the work. `pause` caches the result.
   Time next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline, Pause& pause);
-  bool read_runs(BarTape& tape, Deadline deadline);  // returns whether it has reached the end
+  bool read_runs(BarTape& tape, Deadline deadline);  // returns true at the end of the recorded bars
   std::optional<Time> first_recorded_open(ProductId product, Time from) const;
 
   std::map<ProductId, Pause> pauses_;
   std::map<ProductId, Pause> weekends_;
-  std::map<ProductId, std::deque<Run>> runs_;  // of the last three weeks
+  std::map<ProductId, std::deque<Run>> runs_;  // covers the last three weeks
   std::uint64_t generation_ = 0;
   Offset read_ = 0;
 };
