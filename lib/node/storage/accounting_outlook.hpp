@@ -1,4 +1,4 @@
-// The few facts about an account's accounting that its node needs without reading an entity.
+// A summary of an account's accounting deadlines and settings, which the node can read without loading an entity's state.
 #pragma once
 
 #include <set>
@@ -8,8 +8,8 @@
 namespace tally {
 
 struct AccountingOutlook {
-  std::set<Time> treasury_deadlines;  // that have not been reached
-  std::set<Time> group_deadlines;     // of investors, whose groups allot capital then
+  std::set<Time> treasury_deadlines;  // pending deadlines only
+  std::set<Time> group_deadlines;     // times at which investors' subscription groups allot capital
   bool charges_fees = false;
   bool tracks_transfers = false;
 
@@ -27,7 +27,7 @@ struct AccountingOutlook {
     if (const auto* applied = std::get_if<TransferPolicyApplied>(&event)) tracks_transfers = applied->policy.enabled;
   }
 
-  // Events from which take() rebuilds it.
+  // Returns events from which take() rebuilds this summary.
   std::vector<Message> events() const {
     std::vector<Message> all;
     for (const Time at : treasury_deadlines) all.emplace_back(DeadlineSet{{EntityKind::treasury, {}}, "", at});

@@ -8,14 +8,14 @@
 namespace tally::kept_fold {
 namespace {
 
-// A layout is long, and only ever compared.
+// The key holds only the fold's name. The layout description is long and only needs comparing, so the row stores its hash.
 std::string row_key(Symbol shard, const std::string& what) {
   std::string key = std::string(key_begin) + what.substr(0, what.find('/')) + "/";
   key += shard.text();
   return key;
 }
 
-std::uint64_t meaning_of(const std::string& what) { return state_hash(wire::bytes_of(what)); }
+std::uint64_t fold_schema_hash(const std::string& what) { return state_hash(wire::bytes_of(what)); }
 
 }  // namespace
 
@@ -25,12 +25,12 @@ std::optional<Row> find(const Journal& journal, Symbol shard, const std::string&
   const auto body = stored ? checked_body(key, *stored) : std::nullopt;
   if (!body) return std::nullopt;
   wire::Reader fields(*body);
-  const auto meaning = fields.be<std::uint64_t>();
+  const auto schema_hash = fields.be<std::uint64_t>();
   const auto mark = fields.be<std::uint64_t>();
   Row row;
   row.offset = fields.be<std::uint64_t>();
   const auto state = wire::bytes_of(fields.rest());
-  if (!fields.ok() || meaning != meaning_of(what) || row.offset == 0 || row.offset > journal.committed(shard))
+  if (!fields.ok() || schema_hash != fold_schema_hash(what) || row.offset == 0 || row.offset > journal.committed(shard))
     return std::nullopt;
   const auto last = journal.read(shard, row.offset, 1);
   if (last.empty() || place_mark(*last.front()) != mark) return std::nullopt;
@@ -43,7 +43,7 @@ void keep(const Journal& journal, Symbol shard, const std::string& what, const R
   if (last.empty()) return;
   const std::string key = row_key(shard, what);
   std::string body;
-  wire::append_be(body, meaning_of(what));
+  wire::append_be(body, fold_schema_hash(what));
   wire::append_be(body, place_mark(*last.front()));
   wire::append_be(body, std::uint64_t{row.offset});
   body += wire::text_of(row.state);

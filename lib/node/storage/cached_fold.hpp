@@ -13,7 +13,7 @@ namespace kept_fold {
 
 // A cached state and its position in the journal.
 struct Row {
-  Offset offset = 0;  // of the last entry folded into the state
+  Offset offset = 0;  // the last entry folded into the state
   Bytes state;
 };
 
@@ -21,7 +21,7 @@ struct Row {
 std::optional<Row> find(const Journal& journal, Symbol shard, const std::string& what);
 void keep(const Journal& journal, Symbol shard, const std::string& what, const Row& row);
 
-constexpr std::string_view key_begin = "fold/";  // of its rows in the cache
+constexpr std::string_view key_begin = "fold/";  // key prefix of the cache rows
 constexpr Offset worth_keeping = 1'024;          // minimum number of new entries before the state is cached again
 
 [[gnu::noinline]] inline void add_field_layout(const char* name, void (*add_type)(std::string&), std::string& out) {
@@ -67,7 +67,7 @@ void fold_on(const Journal& journal, Symbol shard, std::string what, Begin begin
     try {
       begin(read_state<State>(row->state));
       before = row->offset;
-    } catch (const StoredError&) {  // another program's, which looked like ours
+    } catch (const StoredError&) {  // the row passed the checks but is from another build, so start from the first entry
     }
   }
   const Offset end = journal.committed(shard);

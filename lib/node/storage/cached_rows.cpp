@@ -12,8 +12,8 @@
 #include "persistence/sha256.hpp"
 #include "persistence/wire.hpp"
 
-// In the file: pieces, each its size, its CRC-32C and its bytes; the last one says what it is all of. Then, as the last bytes,
-// where that one begins.
+// File format: a sequence of chunks, each stored as size, CRC-32C and payload. The last chunk identifies the fold and holds its
+// journal position and state. The file ends with the offset of that last chunk and a checksum of the offset.
 namespace tally {
 namespace fs = std::filesystem;
 namespace {
@@ -34,7 +34,7 @@ bool is_at(const OpenFile& file, const fs::path& path) {
          opened.st_dev == there.st_dev;
 }
 
-// Nothing where there are fewer.
+// Returns nullopt if fewer than `count` bytes can be read.
 std::optional<std::string> bytes_at(const OpenFile& file, std::uint64_t from, std::size_t count) {
   std::string bytes(count, '\0');
   for (std::size_t have = 0; have < count;) {
@@ -52,7 +52,8 @@ std::string tail_at(std::uint64_t place) {
   return tail;
 }
 
-// "orders/1/..." of acct-1: orders-acct-1; what could leave the folder is replaced, and whose it is stands within.
+// The file name, such as "orders-acct-1" for fold "orders/1/..." of shard acct-1. Slashes are replaced to keep the file in the
+// directory. A name collision is harmless, because the hash in the file covers the shard.
 std::string name_of(Symbol shard, const std::string& what) {
   std::string name = what.substr(0, what.find('/')) + '-';
   name += shard.text();
@@ -66,17 +67,17 @@ CachedRows::CachedRows(const fs::path& journal_directory, Symbol shard, const st
     : journal_(journal_directory),
       file_(journal_directory / "cache" / "rows" / name_of(shard, what)),
       shard_(shard),
-      meaning_(state_hash(wire::bytes_of(what + '/' + std::string(shard.text())))) {
+      schema_hash_(state_hash(wire::bytes_of(what + '/' + std::string(shard.text())))) {
   std::error_code none;
   if (fs::exists(file_, none)) try {
       in_ = OpenFile(file_, O_RDONLY);
-    } catch (const std::system_error&) {  // another user's
+    } catch (const std::system_error&) {  // for example, another user owns the file
     }
 }
 
-CachedRows::~CachedRows() { give_up(); }
+CachedRows::~CachedRows() { discard_write(); }
 
-std::optional<std::string> CachedRows::piece_at(Place from, Place to) const {
+std::optional<std::string> CachedRows::chunk_at(Place from, Place to) const {
   const auto head = to - from < head_bytes ? std::nullopt : bytes_at(in_, from, head_bytes);
   if (!head) return std::nullopt;
   wire::Reader fields(*head);
@@ -93,15 +94,16 @@ std::optional<kept_fold::Row> CachedRows::end(const Journal& journal) {
   if (!tail) return std::nullopt;
   const auto place = wire::read_be<std::uint64_t>(tail->data());
   if (*tail != tail_at(place) || place > size - tail_bytes) return std::nullopt;
-  const auto body = piece_at(place, size - tail_bytes);
+  const auto body = chunk_at(place, size - tail_bytes);
   if (!body) return std::nullopt;
   wire::Reader fields(*body);
-  const auto meaning = fields.be<std::uint64_t>();
+  const auto schema_hash = fields.be<std::uint64_t>();
   const auto mark = fields.be<std::uint64_t>();
   kept_fold::Row found;
   found.offset = fields.be<std::uint64_t>();
   const auto state = wire::bytes_of(fields.rest());
-  if (!fields.ok() || meaning != meaning_ || found.offset == 0 || found.offset > journal.committed(shard_)) return std::nullopt;
+  if (!fields.ok() || schema_hash != schema_hash_ || found.offset == 0 || found.offset > journal.committed(shard_))
+    return std::nullopt;
   const auto last = journal.read(shard_, found.offset, 1);
   if (last.empty() || place_mark(*last.front()) != mark) return std::nullopt;
   found.state.assign(state.begin(), state.end());
@@ -111,10 +113,10 @@ std::optional<kept_fold::Row> CachedRows::end(const Journal& journal) {
 
 bool CachedRows::read(const std::function<void(std::span<const std::byte>)>& visit) const {
   for (Place at = 0; at < rows_end_;) {
-    const auto piece = piece_at(at, rows_end_);
-    if (!piece) return false;
-    visit(wire::bytes_of(*piece));
-    at += head_bytes + piece->size();
+    const auto chunk = chunk_at(at, rows_end_);
+    if (!chunk) return false;
+    visit(wire::bytes_of(*chunk));
+    at += head_bytes + chunk->size();
   }
   return true;
 }
@@ -128,9 +130,9 @@ bool CachedRows::read_backwards(const std::function<bool(std::span<const std::by
   }
   if (starts.back() != rows_end_) return false;
   for (std::size_t next = starts.size() - 1; next > 0; --next) {
-    const auto piece = piece_at(starts[next - 1], starts[next]);
-    if (!piece) return false;
-    if (!visit(wire::bytes_of(*piece))) break;
+    const auto chunk = chunk_at(starts[next - 1], starts[next]);
+    if (!chunk) return false;
+    if (!visit(wire::bytes_of(*chunk))) break;
   }
   return true;
 }
@@ -138,29 +140,29 @@ bool CachedRows::read_backwards(const std::function<bool(std::span<const std::by
 bool CachedRows::begin_behind() { return begin(file_, true); }
 bool CachedRows::begin_anew() { return begin(file_.string() + ".new", false); }
 
-bool CachedRows::begin(const fs::path& file, bool behind) {
+bool CachedRows::begin(const fs::path& file, bool appends) {
   const AsOwnerOf owner(journal_);
   try {
     fs::create_directories(file.parent_path());
     OpenFile out(file, O_RDWR | O_CREAT);
     if (!out.try_lock() || !is_at(out, file)) return false;
-    // Of two who read the same rows one adds to them: the other finds another end than he knows.
+    // If two readers loaded the same rows, only the first appends. The second finds that the file's tail has changed.
     const std::uint64_t size = size_of(out);
-    if (behind && (!is_at(in_, file) || size < tail_bytes || bytes_at(out, size - tail_bytes, tail_bytes) != tail_at(rows_end_)))
+    if (appends && (!is_at(in_, file) || size < tail_bytes || bytes_at(out, size - tail_bytes, tail_bytes) != tail_at(rows_end_)))
       return false;
-    if (::ftruncate(out.number(), static_cast<off_t>(behind ? rows_end_ : 0)) != 0) return false;
+    if (::ftruncate(out.number(), static_cast<off_t>(appends ? rows_end_ : 0)) != 0) return false;
     ::lseek(out.number(), 0, SEEK_END);
     out_ = std::move(out);
     written_ = file;
     return true;
-  } catch (const std::system_error&) {  // of the file system, too
+  } catch (const std::system_error&) {  // includes filesystem_error
     return false;
   }
 }
 
-void CachedRows::add(std::span<const std::byte> piece) {
+void CachedRows::add(std::span<const std::byte> chunk) {
   if (out_.number() < 0) return;
-  const std::string_view bytes = wire::text_of(piece);
+  const std::string_view bytes = wire::text_of(chunk);
   std::string head;
   wire::append_be(head, static_cast<std::uint32_t>(bytes.size()));
   wire::append_be(head, piece_checksum(bytes));
@@ -168,7 +170,7 @@ void CachedRows::add(std::span<const std::byte> piece) {
     out_.write(head);
     out_.write(bytes);
   } catch (const std::system_error&) {
-    give_up();
+    discard_write();
   }
 }
 
@@ -177,7 +179,7 @@ void CachedRows::finish(const Journal& journal, const kept_fold::Row& end) {
   if (last.empty() || out_.number() < 0) return;
   const Place place = size_of(out_);
   std::string body;
-  wire::append_be(body, meaning_);
+  wire::append_be(body, schema_hash_);
   wire::append_be(body, place_mark(*last.front()));
   wire::append_be(body, std::uint64_t{end.offset});
   body += wire::text_of(end.state);
@@ -188,11 +190,11 @@ void CachedRows::finish(const Journal& journal, const kept_fold::Row& end) {
     if (written_ != file_) fs::rename(written_, file_);
     out_ = OpenFile();
   } catch (const std::system_error&) {
-    give_up();
+    discard_write();
   }
 }
 
-void CachedRows::give_up() {
+void CachedRows::discard_write() {
   if (out_.number() < 0) return;
   std::error_code ignored;
   fs::remove(written_, ignored);

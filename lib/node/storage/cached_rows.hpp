@@ -26,33 +26,33 @@ class CachedRows {
   std::optional<kept_fold::Row> end(const Journal& journal);
   // Visits each chunk up to end(). Returns false at the first corrupt chunk. Propagates exceptions from `visit`.
   bool read(const std::function<void(std::span<const std::byte>)>& visit) const;
-  // The same from the last chunk to the first, for as long as `visit` returns true.
+  // Like read(), but from the last chunk to the first, for as long as `visit` returns true.
   bool read_backwards(const std::function<bool(std::span<const std::byte>)>& visit) const;
 
-  // Start a write that appends after end(), or that replaces all rows. They return false if another writer is active or the user
-  // lacks permission. A write that is not finished is discarded.
+  // begin_behind() starts a write that appends after end(). begin_anew() starts one that replaces all rows. Both return false if
+  // another writer is active or the user lacks permission. An unfinished write is discarded.
   bool begin_behind();
   bool begin_anew();
-  void add(std::span<const std::byte> piece);
+  void add(std::span<const std::byte> chunk);
   void finish(const Journal& journal, const kept_fold::Row& end);
 
  private:
-  using Place = std::uint64_t;  // in the file
+  using Place = std::uint64_t;  // byte offset in the file
 
-  std::optional<std::string> piece_at(Place from, Place to) const;
-  bool begin(const std::filesystem::path& file, bool behind);
-  void give_up();
+  std::optional<std::string> chunk_at(Place from, Place to) const;
+  bool begin(const std::filesystem::path& file, bool appends);
+  void discard_write();
 
   const std::filesystem::path journal_, file_;
   const Symbol shard_;
-  const std::uint64_t meaning_;
+  const std::uint64_t schema_hash_;
   OpenFile in_, out_;
-  std::filesystem::path written_;  // through `out_`
+  std::filesystem::path written_;  // the path of `out_`
   Place rows_end_ = 0;
 };
-using KeptRows = CachedRows;  // released name
+using KeptRows = CachedRows;  // former name, kept for compatibility
 
-// Lets a reader skip old rows: it needs only the newest `count` rows that match. It may still receive more, and others.
+// A hint that the reader needs only the newest `count` matching rows. It may still receive older or non-matching rows.
 template <class Row>
 struct NewestRows {
   std::size_t count = 0;  // 0: all rows
@@ -65,7 +65,7 @@ struct RowProducer {
   using Emit = std::function<void(Row&&)>;
 
   std::function<bool(const State&)> accepts;   // whether a cached state belongs to the fold's input
-  std::function<void(State, Offset)> resume;   // from a state cached at that entry; if it throws StoredError, it changes nothing
+  std::function<void(State, Offset)> resume;   // restores a state cached at that offset. Changes nothing if it throws StoredError
   std::function<Offset(const Emit&)> advance;  // folds the remaining entries, and returns their number
   std::function<State()> state;
   std::size_t rows_per_chunk = 1'024;
@@ -128,8 +128,8 @@ void read_history(const Journal& journal, const std::filesystem::path& journal_d
   if (*writes) cache.finish(journal, {last, store_state<State>(producer.state())});
 }
 
-// read_history for a fold over one shard. Returns the last entry covered. `fold` provides know(State), known() and
-// fold(entry, std::vector<Row>&), which appends the entry's rows.
+// read_history for a fold over one shard. Returns the last entry covered. `fold` provides know(State) to restore its state,
+// known() to return it, and fold(entry, std::vector<Row>&) to append an entry's rows.
 template <class State, class Row, class Fold, class Visit>
 Offset tell_history(const Journal& journal, const std::filesystem::path& journal_directory, Symbol shard, std::string what,
                     Fold& fold, Visit visit, const NewestRows<Row>& newest = {}, std::size_t rows_per_chunk = 1'024) {

@@ -9,7 +9,7 @@ namespace tally {
 namespace {
 
 struct ValuationIndex {
-  std::vector<std::pair<Offset, Time>> closings{};  // with the ends of their days
+  std::vector<std::pair<Offset, Time>> closings{};  // journal offset and day end of each ClosingMarksRecorded
   std::map<ProductId, std::pair<Time, Offset>> newest_marks{};
   std::set<Time> flows{};
 };
@@ -49,7 +49,7 @@ void for_each_closing_in_force(const Journal& journal, Symbol account, Time now,
   std::set<Offset> needed;
   for (const auto& [product, newest] : index.newest_marks) needed.insert(newest.second);
   std::pair<Time, Offset> last_day{};
-  bool needs_all = false;  // a wrongly dated day hides which one had the newest mark before it
+  bool needs_all = false;  // a future-dated record has displaced a product's newest valid mark from the index
   for (const auto& [offset, day_end] : index.closings) {
     if (boundary::is_future(day_end, now))
       needs_all = needs_all || needed.contains(offset);

@@ -1,4 +1,4 @@
-// The closing marks in an account's journal, found without reading all of it again.
+// Indexed access to the closing marks (end-of-day prices) in an account's journal, without rereading the whole journal.
 #pragma once
 
 #include <functional>
@@ -8,15 +8,15 @@
 
 namespace tally {
 
-// Visits those that were committed after entry `after`, in the journal's order. Returns the last visited entry, or `after`.
+// Visits the records committed after entry `after`, in journal order. Returns the offset of the last one visited, or `after`.
 Offset for_each_closing(const Journal& journal, Symbol account, Offset after,
                         const std::function<void(const ClosingMarksRecorded&)>& visit);
 
-// Visits only those that hold the newest day or a product's newest mark, in the journal's order. Days after `now` do not count.
+// Visits only the records that hold the newest day or a product's newest mark, in journal order. Ignores days after `now`.
 void for_each_closing_in_force(const Journal& journal, Symbol account, Time now,
                                const std::function<void(const ClosingMarksRecorded&)>& visit);
 
-// The times at which investors' capital moved. Statements value these and the ends of days.
+// The times of investors' capital flows. Statements need a valuation at these times and at each day end.
 std::set<Time> flow_times(const Journal& journal, Symbol account);
 
 }  // namespace tally

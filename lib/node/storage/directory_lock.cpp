@@ -15,11 +15,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto patience = 10s;
+constexpr auto directory_lock_timeout = 10s;
 
 std::filesystem::path file_of(const DataDirectory& data) { return data.path / "starting"; }
 
-// Of the open file, not of the process: two nodes of one process differ, too.
+// Used for OFD locks, which belong to the open file and not to the process, so two nodes in one process also exclude each other.
 struct flock whole_file(short type) {
   struct flock lock {};
   lock.l_type = type;
@@ -33,7 +33,7 @@ DirectoryLock::DirectoryLock(const DataDirectory& data)
     : file_(::open(file_of(data).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)) {
   if (file_ < 0) throw std::system_error(errno, std::generic_category(), file_of(data).string());
   struct flock lock = whole_file(F_WRLCK);
-  for (const auto until = std::chrono::steady_clock::now() + patience; ::fcntl(file_, F_OFD_SETLK, &lock) != 0;) {
+  for (const auto until = std::chrono::steady_clock::now() + directory_lock_timeout; ::fcntl(file_, F_OFD_SETLK, &lock) != 0;) {
     if (std::chrono::steady_clock::now() > until) {
       ::close(file_);
       throw Unreachable("another node is already starting on " + data.path.string() + ". Use that node, or stop it first");
@@ -48,9 +48,9 @@ bool DirectoryLock::is_taken(const DataDirectory& data) {
   const int file = ::open(file_of(data).c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return false;
   struct flock lock = whole_file(F_RDLCK);
-  const bool asked = ::fcntl(file, F_OFD_GETLK, &lock) == 0;
+  const bool queried = ::fcntl(file, F_OFD_GETLK, &lock) == 0;
   ::close(file);
-  return asked && lock.l_type != F_UNLCK;
+  return queried && lock.l_type != F_UNLCK;
 }
 
 }  // namespace tally

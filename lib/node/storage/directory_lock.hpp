@@ -20,6 +20,6 @@ class DirectoryLock {
  private:
   int file_;
 };
-using NodeTurn = DirectoryLock;  // released name
+using NodeTurn = DirectoryLock;  // former name, kept for compatibility
 
 }  // namespace tally

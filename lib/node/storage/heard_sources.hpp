@@ -1,4 +1,4 @@
-// Which signal sources an account has heard of: a subscription to another one is probably a slip.
+// The signal sources that an account has seen, used to warn about a probable typo in a subscription's source. Thread-safe.
 #pragma once
 
 #include <mutex>
@@ -12,9 +12,9 @@ namespace tally {
 class HeardSources {
  public:
   void know(const std::set<SignalSourceId>& sources);
-  void take(const Entry& committed);  // any thread, as all calls
+  void take(const Entry& committed);
 
-  // Empty where it was heard of; else one line that says so, with those that were.
+  // Returns a one-line warning that lists the known sources, or an empty string if `source` is known.
   std::string doubt(SignalSourceId source) const;
   std::set<SignalSourceId> all() const;
 
@@ -23,7 +23,7 @@ class HeardSources {
   std::set<SignalSourceId> sources_;
 };
 
-// The source that speaks in an input, if one does.
+// The source of a signal or of an adopted strategy version. Returns nullopt for any other input.
 std::optional<SignalSourceId> source_in(const Message& input);
 
 }  // namespace tally

@@ -15,27 +15,27 @@ namespace {
 
 using CheckClock = std::chrono::steady_clock;
 
-constexpr Offset entries_between_notes = 65'536;  // of how far it got
+constexpr Offset scrub_save_interval = 65'536;  // progress is saved at this interval
 
-// Of this thread alone: it runs, and reads, where nobody else wants to.
-void yield_to_everybody() {
-  constexpr int of_a_process = 1, idle_class = 3 << 13;
+// Gives the calling thread the lowest CPU and I/O priority.
+void lower_scrubber_priority() {
+  constexpr int ioprio_who_process = 1, idle_class = 3 << 13;
   const auto self = static_cast<id_t>(::syscall(SYS_gettid));
   ::setpriority(PRIO_PROCESS, self, 19);
-  ::syscall(SYS_ioprio_set, of_a_process, self, idle_class);
+  ::syscall(SYS_ioprio_set, ioprio_who_process, self, idle_class);
 }
 
-std::string note_key(Symbol shard) { return "log-check/" + std::string(shard.text()); }
+std::string scrub_progress_key(Symbol shard) { return "log-check/" + std::string(shard.text()); }
 
-Offset noted(const Journal& journal, Symbol shard) {
-  const std::string key = note_key(shard);
+Offset load_scrub_progress(const Journal& journal, Symbol shard) {
+  const std::string key = scrub_progress_key(shard);
   const auto row = journal.cache().read(key);
   const auto body = row ? checked_body(key, *row) : std::nullopt;
   return body ? wire::Reader(*body).be<std::uint64_t>() : 0;
 }
 
-void note(const Journal& journal, Symbol shard, Offset checked) {
-  const std::string key = note_key(shard);
+void save_scrub_progress(const Journal& journal, Symbol shard, Offset checked) {
+  const std::string key = scrub_progress_key(shard);
   std::string body;
   wire::append_be(body, std::uint64_t{checked});
   const CacheRow row{key, checked_value(key, body)};
@@ -44,8 +44,11 @@ void note(const Journal& journal, Symbol shard, Offset checked) {
 
 }  // namespace
 
-JournalScrubber::JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told, Pace pace)
-    : journal_(std::move(journal)), told_(std::move(told)), pace_(pace), due_(CheckClock::now() + pace.before_first) {
+JournalScrubber::JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback on_damage, Pace settings)
+    : journal_(std::move(journal)),
+      on_damage_(std::move(on_damage)),
+      settings_(settings),
+      due_(CheckClock::now() + settings.before_first) {
   worker_.start({.name = "journal-scrubber",
                  .step = [this] { step(); },
                  .silence_limit = std::chrono::hours(1),  // it runs only while the machine is otherwise idle
@@ -70,9 +73,9 @@ std::vector<MetricFamilyOf> JournalScrubber::metrics() const {
 
 void JournalScrubber::step() {
   if (CheckClock::now() >= due_) {
-    yield_to_everybody();
+    lower_scrubber_priority();
     pass(worker_.stop_token());
-    due_ = CheckClock::now() + pace_.between;
+    due_ = CheckClock::now() + settings_.between;
   }
   worker_.wake_after(due_ - CheckClock::now());
 }
@@ -80,29 +83,29 @@ void JournalScrubber::step() {
 void JournalScrubber::pass(const std::stop_token& stop) {
   for (const Symbol shard : journal_->shards()) {
     const Offset end = journal_->committed(shard);
-    Offset from = noted(*journal_, shard) + 1;
+    Offset from = load_scrub_progress(*journal_, shard) + 1;
     if (from > end) from = 1;
-    for (Offset unnoted = 0; from <= end;) {
-      const Offset to = std::min(end, from + pace_.piece - 1);
+    for (Offset unsaved = 0; from <= end;) {
+      const Offset to = std::min(end, from + settings_.piece - 1);
       const auto began = CheckClock::now();
       if (!read_piece(shard, from, to)) break;
-      unnoted += to - from + 1;
+      unsaved += to - from + 1;
       from = to + 1;
-      if (unnoted >= entries_between_notes || from > end) {
-        note(*journal_, shard, from > end ? 0 : to);
-        unnoted = 0;
+      if (unsaved >= scrub_save_interval || from > end) {
+        save_scrub_progress(*journal_, shard, from > end ? 0 : to);
+        unsaved = 0;
       }
-      if (!pause(stop, (CheckClock::now() - began) * pace_.rest)) return;
+      if (!pause(stop, (CheckClock::now() - began) * settings_.rest)) return;
     }
   }
 }
 
-// False where something is damaged: what lies behind it is read again once it was mended.
+// Returns false on corruption. The entries after it are checked by a later pass, once it has been repaired.
 bool JournalScrubber::read_piece(Symbol shard, Offset from, Offset to) {
   try {
     for_each_entry(*journal_, shard, from, to, [](const Entry&) {});
   } catch (const JournalDamaged& damage) {
-    found(damage);
+    report_damage(damage);
     return false;
   }
   std::lock_guard lock(mutex_);
@@ -112,13 +115,13 @@ bool JournalScrubber::read_piece(Symbol shard, Offset from, Offset to) {
   return true;
 }
 
-void JournalScrubber::found(const JournalDamaged& damage) {
+void JournalScrubber::report_damage(const JournalDamaged& damage) {
   {
     std::lock_guard lock(mutex_);
     if (std::exchange(seen_[damage.shard].damaged_at, damage.offset) == damage.offset) return;
   }
   spdlog::error("{}. Run tally journal verify and see docs/operations.md#recovery", damage.what());
-  if (told_) told_(damage);
+  if (on_damage_) on_damage_(damage);
 }
 
 bool JournalScrubber::pause(const std::stop_token& stop, std::chrono::nanoseconds time) {

@@ -28,36 +28,36 @@ class JournalScrubber {
     std::chrono::milliseconds between{std::chrono::hours(24)};  // from one pass to the next
   };
   using DamageCallback = std::function<void(const JournalDamaged&)>;  // called on the scrubber's thread
-  using Told = DamageCallback;                                        // released name
+  using Told = DamageCallback;                                        // former name, kept for compatibility
 
-  JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told)
-      : JournalScrubber(std::move(journal), std::move(told), Pace{}) {}
-  JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told, Pace pace);
+  JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback on_damage)
+      : JournalScrubber(std::move(journal), std::move(on_damage), Pace{}) {}
+  JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback on_damage, Pace settings);
   ~JournalScrubber();
 
   std::vector<MetricFamilyOf> metrics() const;
 
  private:
   struct Seen {
-    Offset checked = 0;     // of this pass
-    Offset damaged_at = 0;  // 0: nothing is known to be
+    Offset checked = 0;     // the last entry verified in this pass
+    Offset damaged_at = 0;  // 0 if no corruption is known
   };
 
   void step();
   void pass(const std::stop_token& stop);
   bool read_piece(Symbol shard, Offset from, Offset to);
-  void found(const JournalDamaged& damage);
+  void report_damage(const JournalDamaged& damage);
   bool pause(const std::stop_token& stop, std::chrono::nanoseconds time);
 
   const std::shared_ptr<const Journal> journal_;
-  const DamageCallback told_;
-  const Pace pace_;
+  const DamageCallback on_damage_;
+  const Pace settings_;
   mutable std::mutex mutex_;
   std::condition_variable_any wake_;
   std::map<Symbol, Seen> seen_;
-  std::chrono::steady_clock::time_point due_;  // of the next pass
-  Worker worker_;                              // last: everything else is there when it starts
+  std::chrono::steady_clock::time_point due_;  // when the next pass starts
+  Worker worker_;                              // declared last, because its thread uses the other members
 };
-using LogCheck = JournalScrubber;  // released name
+using LogCheck = JournalScrubber;  // former name, kept for compatibility
 
 }  // namespace tally

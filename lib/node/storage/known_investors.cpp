@@ -17,7 +17,7 @@ bool is_typo_of(std::string_view written, std::string_view name) {
     std::erase_if(kept, [](unsigned char c) { return std::isdigit(c) == 0; });
     return kept;
   };
-  if (digits(written) != digits(name)) return false;  // numbered investors
+  if (digits(written) != digits(name)) return false;  // names such as client1 and client2 are not typos
   if (distance == 2) return longer >= 9 || std::ranges::is_permutation(written, name);
   return distance == 1 && longer >= (written.size() == name.size() ? 5 : 4);
 }

@@ -1,5 +1,5 @@
-// The names of an account's investors: a new one that is nearly one of them is probably a slip. Among very many every name is
-// near another, so of such an account nothing is said, and no more are kept.
+// The names of an account's investors, used to warn that a new name is probably a typo. With many investors, every name resembles
+// another, so the check stops and no more names are stored at `names_max`. Thread-safe.
 #pragma once
 
 #include <mutex>
@@ -15,9 +15,9 @@ class KnownInvestors {
   static constexpr std::size_t names_max = 256;
 
   void know(const std::set<InvestorId>& investors);
-  void take(const Entry& committed);  // any thread, as all calls
+  void take(const Entry& committed);
 
-  // Empty where it is known, or like none that is; else one line that names the nearest.
+  // Returns a one-line warning with the most similar name. Empty if the investor is known or resembles no known name.
   std::string doubt(InvestorId investor) const;
 
  private:
@@ -25,10 +25,10 @@ class KnownInvestors {
   std::set<InvestorId> investors_;
 };
 
-// The investor of whose name `written` is probably a typo, or empty. Short names such as dan and jan are often different people.
+// Returns the name that `written` probably misspells, or an empty string. Short names such as dan and jan count as different.
 std::string similar_investor(std::string_view written, const std::set<InvestorId>& investors);
 
-// Adds whoever paid in or out, while there is room.
+// Adds the investor of a deposit or withdrawal, unless the set already has `names_max` names.
 void note_investor(std::set<InvestorId>& investors, const InvestorLedgerUpdated& paid);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// The investors that an event makes known: whoever deposits or withdraws, and the recipients of fees.
+// Collects the investors named in an event: those who deposit or withdraw, and the recipients of fees.
 #pragma once
 
 #include "node/storage/known_investors.hpp"

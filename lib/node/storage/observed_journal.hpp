@@ -9,7 +9,7 @@ namespace tally {
 
 class ObservedJournal : public Journal {
  public:
-  // `journal` outlives it.
+  // `journal` must outlive this object.
   ObservedJournal(const Journal& journal, std::function<void(std::size_t)> observe)
       : journal_(journal), observe_(std::move(observe)) {}
 

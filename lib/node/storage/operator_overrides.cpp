@@ -15,9 +15,9 @@ T kept(const T& before, const T& now, const T& in_force) {
   return now == before ? in_force : now;
 }
 
-Budgets budgets_of(const ChangeBudgets& said) {
+Budgets budgets_of(const ChangeBudgets& configured) {
   Budgets budgets;
-  for (const BudgetChange& one : said.budgets)
+  for (const BudgetChange& one : configured.budgets)
     if (one.weight) budgets.insert_or_assign(one.source, *one.weight);
   return budgets;
 }
@@ -39,18 +39,18 @@ std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeL
     keep.equity_limits.*(member.pointer) =
         kept(before.equity_limits.*(member.pointer), now.equity_limits.*(member.pointer), state.equity_limits.*(member.pointer));
   });
-  const auto picker_key = [](const ChangeLimits& said) { return said.picker_key.value_or(PickerKey::account); };
+  const auto picker_key = [](const ChangeLimits& configured) { return configured.picker_key.value_or(PickerKey::account); };
   if (picker_key(before) == picker_key(now) && picker_key(now) != state.picker_key) keep.picker_key = state.picker_key;
-  const bool as_said = limits_as_text(keep.limits, picker_key(keep)) == limits_as_text(now.limits, picker_key(now));
-  return as_said && keep.equity_limits == now.equity_limits ? std::nullopt : std::optional(keep);
+  const bool matches_profile = limits_as_text(keep.limits, picker_key(keep)) == limits_as_text(now.limits, picker_key(now));
+  return matches_profile && keep.equity_limits == now.equity_limits ? std::nullopt : std::optional(keep);
 }
 
 std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now) {
   const Budgets old = budgets_of(before), fresh = budgets_of(now);
   ChangeBudgets keep{fresh_key(), OperatorId(set_by_hand)};
   const auto keep_one = [&](SignalSourceId source) {
-    const auto said = weight_in(fresh, source), in_force = weight_in(state.budgets, source);
-    if (said == weight_in(old, source) && said != in_force) keep.budgets.push_back({source, in_force});
+    const auto configured = weight_in(fresh, source), in_force = weight_in(state.budgets, source);
+    if (configured == weight_in(old, source) && configured != in_force) keep.budgets.push_back({source, in_force});
   };
   for (const auto& [source, weight] : state.budgets) keep_one(source);
   for (const auto& [source, weight] : fresh)

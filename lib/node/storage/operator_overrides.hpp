@@ -15,7 +15,7 @@ struct StartingPoint;
 // previous and current settings. Returns nothing if no override applies.
 std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeLimits& before, const ChangeLimits& now);
 std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now);
-// Either of these, for any command of a profile.
+// Calls limits_to_keep() or budgets_to_keep(), depending on the type of the profile's command.
 std::optional<Message> overrides_to_keep(const RiskState& state, const StartingPoint& point, const Message& command);
 
 // Whether the list has terms for the same kind of fee, investor and source.

@@ -12,11 +12,12 @@
 namespace tally {
 namespace {
 
-// Of a node that was killed, what its tables lack: more takes longer to read each time than to write there once.
+// A killed node leaves data that is not yet flushed to RocksDB's tables. Above this size, flushing it once is faster than
+// replaying it on every read-only open.
 constexpr std::uint64_t untabled_bytes_max = std::uint64_t{8} << 20;
 
 template <class Open>
-auto told(const DataDirectory& data, Open open) {
+auto with_journal_errors_translated(const DataDirectory& data, Open open) {
   const auto damaged = [](const JournalError& damage) {
     return Damaged(std::string(damage.what()) + ". Run tally journal verify");
   };
@@ -45,7 +46,7 @@ std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, std:
 
 std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, RocksDbOptions options) {
   const AsOwnerOf owner(data.path);
-  return told(data, [&]() -> std::shared_ptr<RocksDbJournal> {
+  return with_journal_errors_translated(data, [&]() -> std::shared_ptr<RocksDbJournal> {
     return {new RocksDbJournal(data.journal(), options), [path = data.path](RocksDbJournal* journal) {
               const AsOwnerOf its_owner(path);
               delete journal;
@@ -57,7 +58,7 @@ std::shared_ptr<const Journal> open_resting_journal(const DataDirectory& data) {
   if (untabled_bytes(data.journal()) > untabled_bytes_max && may_write(data.journal() / "data") &&
       has_room_to_flush(data.journal()))
     open_own_journal(data, 0);
-  return told(data, [&] { return std::make_shared<const ReadOnlyJournal>(data.journal()); });
+  return with_journal_errors_translated(data, [&] { return std::make_shared<const ReadOnlyJournal>(data.journal()); });
 }
 
 }  // namespace tally

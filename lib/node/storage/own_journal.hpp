@@ -1,4 +1,4 @@
-// A data directory's journal, opened by this process: to write it, or only to read it.
+// Opens a data directory's journal in this process, for writing or read-only.
 #pragma once
 
 #include "node/config/data_directory.hpp"
@@ -6,12 +6,13 @@
 
 namespace tally {
 
-// Throws Unreachable where another process writes it, Damaged, and JournalError where it is no journal.
+// Opens for writing. Throws Unreachable if another process is writing, Damaged on corruption, and JournalError if the directory
+// holds no journal.
 std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, std::uint64_t disk_reserve_bytes);
 std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, RocksDbOptions options);
 
-// For commands that only read, while no node runs: it records nothing, changes nobody's rights, and works where this user may
-// read and no more. Throws as the other does.
+// Opens read-only, for commands that run while the node is stopped. It records nothing, changes no file permissions, and needs
+// only read access. Throws like open_own_journal().
 std::shared_ptr<const Journal> open_resting_journal(const DataDirectory& data);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// Stored forms of types that only caches hold. Include it before the state that has them is stored or read.
+// Serialization of types that occur only in caches. Include this header before storing or reading a state that contains them.
 #pragma once
 
 #include <bit>
@@ -29,7 +29,7 @@ struct StoredForm<std::unordered_map<Key, Value>> {
   }
 };
 
-// As an entry, which states the message's type and version.
+// A message is wrapped in a journal entry, because that format records its type and version.
 template <>
 struct StoredForm<Message> {
   static void store(const Message& message, StoreWriter& out) {

@@ -1,4 +1,4 @@
-// The changes to users that wait for a second operator.
+// User changes that await a second operator's approval.
 #pragma once
 
 #include "node/storage/users/user_log.hpp"

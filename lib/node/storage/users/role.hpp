@@ -17,7 +17,7 @@ enum class Reach : std::uint8_t {
 };
 
 struct Rights {
-  std::string_view role;  // as it is written
+  std::string_view role;  // the role's name
   Reach sees = Reach::nothing;
   Reach changes = Reach::nothing;
 };

@@ -12,7 +12,7 @@ namespace tally {
 
 std::string random_hex(std::size_t bytes) {
   std::vector<std::byte> random(bytes);
-  if (getrandom(random.data(), random.size(), 0) != static_cast<ssize_t>(random.size()))  // whole, up to 256 bytes
+  if (getrandom(random.data(), random.size(), 0) != static_cast<ssize_t>(random.size()))  // no short reads up to 256 bytes
     throw std::runtime_error("cannot generate a secret: getrandom() failed");
   return to_hex(random);
 }

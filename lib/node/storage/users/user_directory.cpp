@@ -19,7 +19,7 @@ bool has_version(const std::vector<std::string>& versions, const std::string& ve
 
 bool is_secret_named(const std::string& hash, std::string_view id) { return id_of_secret(hash) == id_of_secret(id); }
 
-// A new link replaces the previous one, and a new role or password ends it.
+// A new invitation or reset link replaces the previous one. A change of role or password invalidates it.
 void replace_link(StoredUser& user, const UserRecord& record) {
   user.link = record.extension.link;
   user.link_issuer = record.credential;
@@ -109,7 +109,7 @@ bool UserDirectory::has_valid_link(const StoredUser& user, Time now) const {
          (user.link_issuer->token.empty() || issuer->token(user.link_issuer->token));
 }
 
-// A user without an account reaches all of them, or may later be assigned to any.
+// A user with no account either has access to all accounts or can later be assigned to any of them.
 bool UserDirectory::requires_second_factor(const StoredUser& user) const {
   return user.account.empty() ? !second_factor_accounts_.empty() : second_factor_accounts_.contains(user.account);
 }
@@ -161,7 +161,7 @@ bool UserDirectory::change(StoredUser& user, const UserRecord& record) {
     case AuditEvent::login:
       if (!has_version(user.password_versions, record.version) || !passes_second_factor(user, record)) return false;
       user.last_login = std::max(user.last_login, std::optional(record.at));
-      // Below the floor, the logout of this session may have been archived already.
+      // If the login is older than the archive threshold, its logout may already be archived, so no session is opened.
       if (record.clock < log_->activity_floor || std::ranges::any_of(user.sessions, is_target)) return true;
       if (user.sessions.size() >= sessions_max) user.sessions.erase(user.sessions.begin());
       user.sessions.push_back({record.target, record.at, record.at});

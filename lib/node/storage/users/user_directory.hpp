@@ -26,7 +26,7 @@ struct StoredSession {
 };
 
 struct SecondFactor {
-  std::string id{};               // of the record that enabled it
+  std::string id{};               // the id of the record that enabled it
   SecondFactorSecrets secrets{};  // without the recovery codes that were used
   std::int64_t last_step = 0;     // codes up to this time step are spent
   int failures = 0;               // consecutive wrong codes
@@ -46,7 +46,8 @@ struct StoredUser {
   std::optional<UserCredential> link_issuer{};  // none for the command line
   std::vector<StoredToken> tokens{};
   std::vector<StoredSession> sessions{};
-  // The ids of the records that have defined the user since the role, and since the password, last changed. Never empty.
+  // The ids of the records that have defined the user since the last role change and the last password change, respectively.
+  // Never empty.
   std::vector<std::string> role_versions{}, password_versions{};
 
   bool is_active_operator() const { return role == Role::operator_ && password; }
@@ -60,7 +61,7 @@ inline bool passes_second_factor(const StoredUser& user, const UserRecord& recor
   return !user.second_factor || record.extension.checked_factor == user.second_factor->id;
 }
 
-// A user's own tokens follow the user. An operator's restricted token has an account of its own.
+// An investor's or provider's token uses the user's account. An operator's restricted token has its own.
 inline const std::string& account_of_token(const StoredUser& user, const StoredToken& token) {
   return is_account_bound(user.role) ? user.account : token.account;
 }
@@ -69,16 +70,16 @@ Role stored_role(const std::string& text);  // throws Damaged
 
 class UserDirectory {
  public:
-  static constexpr std::size_t sessions_max = 16;  // of one user; the oldest ends
+  static constexpr std::size_t sessions_max = 16;  // per user. A further login ends the oldest session
 
   explicit UserDirectory(UserLog::Contents log);
 
   const UserLog::Contents& log() const { return log_; }
   const std::map<std::string, StoredUser, std::less<>>& users() const { return users_; }
   const StoredUser* find(std::string_view name) const;
-  std::size_t operators() const;  // who can log in
+  std::size_t operators() const;  // counts only operators who can log in
   bool is_valid(const UserCredential& credential) const;
-  // A link ends early if the operator or the token that issued it loses access.
+  // An invitation or reset link also becomes invalid if the operator or token that issued it loses access.
   bool has_valid_link(const StoredUser& user, Time now) const;
 
   const std::set<std::string>& second_factor_accounts() const { return second_factor_accounts_; }

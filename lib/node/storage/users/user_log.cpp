@@ -167,8 +167,8 @@ void UserLog::merge(const std::vector<UserRecord>& records) {
   write_new(records);
 }
 
-// The file is renamed only after its records are durable. An earlier release must not find it, because it has no later
-// revocations.
+// people.json is renamed only after its records are durable. The rename hides it from earlier releases, which would otherwise use
+// it and miss later revocations.
 void UserLog::migrate() {
   const std::filesystem::path file = legacy_people_file(data_);
   if (!std::filesystem::exists(file)) return;
@@ -216,7 +216,7 @@ void UserLog::write(const std::vector<UserRecord>& records) {
   }
 }
 
-// Each user's newest login stays, for the time of their last login.
+// Each user's newest login stays in the log, because it supplies the last-login time.
 void UserLog::archive_activity() {
   const Contents contents = refresh();
   if (contents->activity <= activity_max_ + activity_max_ / 4) return;

@@ -20,10 +20,10 @@ using UserRecordPtr = std::shared_ptr<const UserRecord>;
 struct UserLogContents {
   std::string epoch;                   // contents with the same epoch differ only by appended records
   std::vector<UserRecordPtr> records;  // in the order of the file
-  std::size_t activity = 0;            // how many of them are activity
+  std::size_t activity = 0;            // the number of login and session records (UserRecord::is_activity)
   std::int64_t newest_clock = 0;
   std::int64_t activity_floor = 0;  // activity with a lower clock is due for the archive, and its sessions have ended
-  std::uint64_t digest = 0;         // of the set of ids
+  std::uint64_t digest = 0;         // order-independent checksum of the record ids
 };
 
 std::filesystem::path user_log_file(const DataDirectory& data);
@@ -72,7 +72,7 @@ class UserLog {
   std::mutex mutex_;    // guards what follows
   Stamp seen_;
   std::string header_;      // differs each time the file is replaced
-  std::size_t length_ = 0;  // of the complete lines; a crash may leave an incomplete one after them
+  std::size_t length_ = 0;  // bytes in complete lines. A crash may leave a partial line after them
   Contents contents_;
   std::string damage_;  // why the file is invalid; empty if it is valid
 };

@@ -37,15 +37,15 @@ struct StoredToken {
   Time made;
   Time expires;
   std::optional<std::string> parent{};  // the id of the token that created this one
-  std::string account{};                // of an investor's or provider's token; stored in the record's extension
+  std::string account{};                // set for investor and provider tokens. Stored in the record's extension
 };
 BOOST_DESCRIBE_STRUCT(StoredToken, (), (hash, what, role, of, made, expires, parent))
 
 // The credential with which a change was requested through the API.
 struct UserCredential {
   std::string user;
-  std::string version;  // of that user, when the change was made
-  std::string token;    // its id; empty for a password or session
+  std::string version;  // the user's version when the change was made
+  std::string token;    // the token's id, or empty for a password or session
 };
 BOOST_DESCRIBE_STRUCT(UserCredential, (), (user, version, token))
 
@@ -79,7 +79,7 @@ BOOST_DESCRIBE_ENUM(AuditEvent, login, logout, login_failed, session_used, user_
 // An invitation or reset link, with which a user sets a password once.
 struct StoredLink {
   std::string hash{};
-  std::string code_hash{};  // of the confirmation code that the approver received; empty if there was no approval
+  std::string code_hash{};  // hash of the confirmation code given to the approver. Empty if there was no approval
   Time expires{};
   bool removes_second_factor = false;
 };
@@ -106,8 +106,8 @@ BOOST_DESCRIBE_ENUM(AccessChangeKind, invite, reset_password, reset_password_and
 
 inline constexpr const char* all_tokens = "all";
 
-// The kinds of notes. A note changes no user, and is in the log because that reaches every node without a quorum. Its kind is
-// stored in `role` and its content in `target`, under an event that earlier releases replicate and ignore.
+// The kinds of notes. A note changes no user. It uses the user log only because that log replicates to every node without a
+// quorum. Its kind is stored in `role` and its content in `target`, under an event that earlier releases replicate and ignore.
 inline constexpr const char* proxy_note = "proxy";
 inline constexpr const char* delivery_note = "delivery";
 inline constexpr const char* delivery_settled_note = "delivery-settled";
@@ -119,14 +119,15 @@ struct AccessChange {
   std::string role{};
   std::string of{};
   std::string account{};
-  // assign_account: the id of an operator's restricted token, or empty for the user. A reset: all_tokens, to revoke them.
+  // For assign_account, the id of an operator's restricted token, or empty to assign the user. For a reset, `all_tokens` also
+  // revokes the user's tokens.
   std::string token{};
 };
 BOOST_DESCRIBE_STRUCT(AccessChange, (), (kind, user, role, of, account, token))
 
 struct AccessRequest {
   AccessChange change{};
-  std::string link_hash{};  // of the link that the requester received, which works only after the approval
+  std::string link_hash{};  // hash of the link given to the requester, which works only after approval
   Time expires{};
 };
 BOOST_DESCRIBE_STRUCT(AccessRequest, (), (change, link_hash, expires))
@@ -136,10 +137,10 @@ struct UserRecordExtension {
   std::optional<AuditEvent> event{};  // only in the file: the real event of a record that is stored as `imported`
   std::optional<std::string> account{};
   std::optional<StoredLink> link{};
-  std::optional<std::string> used_link{};  // its hash
+  std::optional<std::string> used_link{};  // hash of the link that was used
   std::optional<SecondFactorSecrets> second_factor{};
   std::optional<std::string> checked_factor{};  // the id of the second factor against which a code was checked
-  std::optional<std::int64_t> totp_step{};      // of an accepted code
+  std::optional<std::int64_t> totp_step{};      // the time step of an accepted code
   std::optional<AccessRequest> request{};
   std::optional<std::string> decides{};  // the id of the request that this record approves or rejects
 };
@@ -153,7 +154,7 @@ struct UserRecord {
   AuditEvent event = AuditEvent::imported;
   std::string user;
   std::string by;
-  std::string address;  // of the client; empty for the command line
+  std::string address;  // the client's address, or empty for the command line
   std::string node;     // empty outside a cluster
   std::string text;     // a sentence for the audit log
   std::string version;  // login, token_created: the id of the user's newest user_added, role_changed or password_changed
@@ -163,10 +164,10 @@ struct UserRecord {
   std::optional<PasswordHash> password;
   std::optional<StoredToken> token;
   std::optional<UserCredential> credential;
-  std::optional<Time> last_login;  // of an imported user
+  std::optional<Time> last_login;  // set for an imported user
   UserRecordExtension extension{};
 
-  // Activity is archived when there is too much of it. Changes stay in the log.
+  // Login and session records ("activity") are archived when there are too many. Changes to users stay in the log.
   bool is_activity() const { return event <= AuditEvent::session_used; }
 };
 BOOST_DESCRIBE_STRUCT(UserRecord, (),

@@ -1,4 +1,4 @@
-// The request that a process makes of its node after it has changed the user log.
+// Triggers replication of the user log after this process has changed it.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace tally {
 
-// Has the node send the log to the other nodes now. Returns the names of those that have not confirmed it, which is all of them
-// if the node is stopped, and none outside a cluster.
+// Requests that the local node send the log to its peers now. Returns the peers that have not confirmed. That is every peer if
+// the node is stopped, and none outside a cluster.
 std::vector<std::string> sync_user_log(const DataDirectory& data);
 
 }  // namespace tally
