@@ -1,4 +1,4 @@
-// The splits and dividends of an account's journal, for its strategies.
+// The corporate actions (splits and dividends) in an account's journal, as input for its strategies.
 //
 // A dividend counts only if it was recorded by the middle of its ex-date. Brokers report most of them weeks later, and a replay
 // must not show a strategy program more than it saw the first time.
@@ -20,13 +20,13 @@ struct ActionLog {
   };
 
   Offset read = 0;
-  std::map<std::uint64_t, strategy::CorporateAction> actions;  // by the number of the fact
+  std::map<std::uint64_t, strategy::CorporateAction> actions;  // keyed by FactRecorded::number
 
-  // Takes the entry after `read`, and appends what it changes.
+  // Applies the entry that follows offset `read`, and appends the resulting changes.
   void take(const Entry& entry, std::vector<Change>& changes);
-  // Takes all committed entries after `read`.
+  // Applies all committed entries after offset `read`.
   std::vector<Change> follow(const Journal& journal, Symbol account);
-  // Identifies the actions up to `until` that affect the state of this version.
+  // A hash of the actions up to `until` that affect this strategy version's state.
   std::string digest(const StrategyVersionAdopted& version, Time until) const;
 };
 

@@ -27,7 +27,7 @@ void AnchorBuilder::schedule(const strategy::CorporateAction& action, bool withd
   if (!withdrawn) splits_.push_back(action);
 }
 
-// As in the strategy, the middle of a bar decides on which side of a split it lies.
+// As in the strategy engine, a bar's midpoint decides whether it is before or after a split.
 void AnchorBuilder::apply_splits(Source& source, const BarObserved& bar) const {
   const std::int64_t length = bar.closed_at - bar.opened_at;
   const Time middle = bar.opened_at + length / 2, previous = source.last_middle.value_or(middle + -length);

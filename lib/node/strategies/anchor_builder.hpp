@@ -1,4 +1,4 @@
-// The anchor bars of a strategy version, from the bars that a node receives.
+// Resamples incoming bars into a strategy's base timeframe (its "anchor"), for each of its roles (named product slots).
 //
 // A bar of the anchor's length passes through, and replaces the shorter bars of its period. Shorter bars are combined. A combined
 // bar is complete when a later bar of any role opens. It is also complete when a bar closes at its end, unless the product's
@@ -18,7 +18,7 @@ class AnchorBuilder {
   // Unfinished bars are kept if the anchor and the zone stay the same.
   void adopt(const StrategyVersionAdopted& version);
 
-  // A split converts the unfinished bar of its period. Other actions are ignored.
+  // Registers a split, which adjusts the unfinished bar of its period. Other corporate actions are ignored.
   void schedule(const strategy::CorporateAction& action, bool withdrawn = false);
 
   // Appends the anchor bars that are complete with this bar, in time order. Returns false if a role cannot use its length.
@@ -44,7 +44,7 @@ class AnchorBuilder {
     std::vector<std::uint32_t> roles;
     Combiner combiner;
     bool has_anchor_bars = false;
-    std::optional<Time> last_middle{};  // of the last bar that was combined since the start
+    std::optional<Time> last_middle{};  // midpoint of the last bar combined since start-up
   };
 
   bool is_anchor_length(std::int64_t length) const;

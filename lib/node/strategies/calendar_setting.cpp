@@ -21,11 +21,11 @@ std::uint32_t calendar_minute(const std::filesystem::path& file, std::string_vie
 void for_rows_of_market(TableFile& rows, const std::filesystem::path& file, const std::string& market,
                         const std::function<void()>& take) {
   const auto column = market.empty() ? rows.column("market") : rows.required_column("market");
-  std::string meant = market;
+  std::string selected = market;
   bool found = false;
   while (rows.next()) {
-    if (column && meant.empty()) meant = rows.cell(*column);
-    if (!column || rows.cell(*column) == meant)
+    if (column && selected.empty()) selected = rows.cell(*column);
+    if (!column || rows.cell(*column) == selected)
       found = true, take();
     else if (market.empty())
       throw std::runtime_error(file.string() + " lists several markets. Choose one with calendar.market");

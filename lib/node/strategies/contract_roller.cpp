@@ -7,7 +7,7 @@
 namespace tally {
 namespace {
 
-// Bars that close at that time, and what is said of them, come first: no bar closes at the very moment of a look.
+// Roll checks run just after their scheduled time, so that bars closing at that time, and their signals, come first.
 constexpr std::int64_t after_bars_ns = ns_per_ms;
 
 std::filesystem::file_time_type written_at(const std::filesystem::path& file) {
@@ -28,11 +28,12 @@ void ContractRoller::add(SignalSourceId strategy, const ContractBinding& binding
   roles_.back().state.underlying = binding.underlying;
 }
 
-// ---- what is recorded
+// ---- recorded facts
 
-bool ContractRoller::takes(const StrategyIntent& said) const {
-  return std::ranges::any_of(
-      roles_, [&](const Role& one) { return one.strategy == said.strategy && one.binding.underlying == said.product; });
+bool ContractRoller::takes(const StrategyIntent& strategy_intent) const {
+  return std::ranges::any_of(roles_, [&](const Role& one) {
+    return one.strategy == strategy_intent.strategy && one.binding.underlying == strategy_intent.product;
+  });
 }
 
 void ContractRoller::fold(SignalSourceId strategy, const Message& fact) {
@@ -50,15 +51,15 @@ void ContractRoller::forget() {
   for (Role& role : roles_) {
     role.state = {};
     role.state.underlying = role.binding.underlying;
-    role.looked = {};
+    role.checked_at = {};
   }
 }
 
-// ---- at work
+// ---- live operation
 
 void ContractRoller::go_on(Time now) {
   for (Role& role : roles_) {
-    if (role.looked > now + ns_per_day) role.looked = now;  // the clock was corrected
+    if (role.checked_at > now + ns_per_day) role.checked_at = now;  // the clock was corrected
     while (step(role, now)) {
     }
   }
@@ -81,23 +82,23 @@ void ContractRoller::record(Role& role, const std::vector<Message>& facts, Time 
   for (const Message& fact : facts) fold(role.strategy, fact);
 }
 
-// False where nothing can be done now.
+// Takes one step. Returns false if no step is possible now.
 bool ContractRoller::step(Role& role, Time now) {
   const strategy::ContractRole& state = role.state;
-  const bool wishes = state.wish && state.wish->direction.value != 0;
-  if (state.choice == strategy::ContractChoice::none && (state.told.value == 0 || wishes)) return false;
+  const bool wants_position = state.wish && state.wish->direction.value != 0;
+  if (state.choice == strategy::ContractChoice::none && (state.told.value == 0 || wants_position)) return false;
   if (state.choice == strategy::ContractChoice::rejected && state.told.value == 0) return false;
   const strategy::ContractOutlook outlook{!state.contract.empty() && role.rule->ends(state.contract.text(), now),
                                           strategy::waits(state) && ports_.is_priced(state.next, now)};
   const strategy::ContractStep next = next_step(state, subscribers(role), outlook);
-  if (const auto* asked = std::get_if<strategy::ChooseContract>(&next)) {
-    if (ports_.is_late && ports_.is_late(role.strategy, asked->at, now))
-      record(
-          role,
-          {InstrumentRejected{state.underlying, role.rule->text(), asked->at, RuleId("LATE"), "the entry signal is too old", {}}},
-          now);
+  if (const auto* selection = std::get_if<strategy::ChooseContract>(&next)) {
+    if (ports_.is_late && ports_.is_late(role.strategy, selection->at, now))
+      record(role,
+             {InstrumentRejected{
+                 state.underlying, role.rule->text(), selection->at, RuleId("LATE"), "the entry signal is too old", {}}},
+             now);
     else
-      choose(role, asked->at, now);
+      choose(role, selection->at, now);
   } else if (const auto* define = std::get_if<strategy::DefineContract>(&next)) {
     ProductDefined product = product_of(role.binding, define->contract);
     product.contract = role.rule->terms_of(define->contract.text());
@@ -105,9 +106,9 @@ bool ContractRoller::step(Role& role, Time now) {
     record(role, {std::move(product)}, now);
   } else if (const auto* move = std::get_if<ChangeSubscription>(&next)) {
     record(role, {*move}, now);
-  } else if (const auto* say = std::get_if<strategy::SayDirection>(&next)) {
-    record(role, {strategy::signal_of_step(say->intent), say->intent}, now);
-    role.looked = now;
+  } else if (const auto* signal_step = std::get_if<strategy::SayDirection>(&next)) {
+    record(role, {strategy::signal_of_step(signal_step->intent), signal_step->intent}, now);
+    role.checked_at = now;
   } else {
     return false;
   }
@@ -115,11 +116,11 @@ bool ContractRoller::step(Role& role, Time now) {
 }
 
 void ContractRoller::choose(Role& role, Time at, Time now) {
-  std::visit([&](const auto& answer) { record(role, {answer}, now); }, role.rule->meant(at));
+  std::visit([&](const auto& outcome) { record(role, {outcome}, now); }, role.rule->meant(at));
 }
 
-// As the hour has it and not whoever looks: somebody else who looks for the same reason says the same.
-Time ContractRoller::Role::look_before(Time now) const {
+// Uses the scheduled time and not the actual time of the check, so that any node that runs the check chooses the same contract.
+Time ContractRoller::Role::last_scheduled_check(Time now) const {
   const Zone& zone = rule->zone();
   const std::int64_t after_midnight = binding.look_ns + after_bars_ns;
   const Time today{zone.day_start(now.ns) + after_midnight};
@@ -131,8 +132,8 @@ std::optional<Time> ContractRoller::Role::next_look() const {
   if ((state.told.value == 0 && !state.interrupted) || is_choosing) return std::nullopt;
   const Zone& zone = rule->zone();
   const std::int64_t after_midnight = binding.look_ns + after_bars_ns;
-  const Time today{zone.day_start(looked.ns) + after_midnight};
-  return looked < today ? today : Time{zone.day_end(looked.ns) + after_midnight};
+  const Time today{zone.day_start(checked_at.ns) + after_midnight};
+  return checked_at < today ? today : Time{zone.day_end(checked_at.ns) + after_midnight};
 }
 
 std::optional<Time> ContractRoller::next_look() const {
@@ -146,9 +147,9 @@ void ContractRoller::look(Time now) {
   for (Role& role : roles_) {
     const auto due = role.next_look();
     if (!due || *due > now) continue;
-    const Time at = role.look_before(now);
+    const Time at = role.last_scheduled_check(now);
     if (role.state.interrupted || !role.rule->stays(role.state.contract.text(), at)) choose(role, at, now);
-    role.looked = now;
+    role.checked_at = now;
   }
 }
 

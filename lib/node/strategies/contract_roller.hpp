@@ -38,7 +38,7 @@ class ContractRoller {
   // ---- recorded facts
 
   // Whether the intent concerns the underlying of a role that trades contracts.
-  bool takes(const StrategyIntent& said) const;
+  bool takes(const StrategyIntent& strategy_intent) const;
   // Applies a fact recorded for the strategy. Call in journal order. Unrelated facts are ignored.
   void fold(SignalSourceId strategy, const Message& fact);
   void forget();
@@ -51,7 +51,7 @@ class ContractRoller {
   bool waits() const;
   // Time of the next roll check, or nothing if no role has a position.
   std::optional<Time> next_look() const;
-  void look(Time now);
+  void look(Time now);  // runs the roll checks that are due
 
   // The product under which the strategy sees a bar: the underlying, for a bar of the selected future. Returns nothing if the
   // strategy does not read the bar.
@@ -65,10 +65,10 @@ class ContractRoller {
     ContractBinding binding;
     std::shared_ptr<const instruments::ContractRule> rule;
     strategy::ContractRole state;
-    Time looked;                              // or when something was said in a contract
-    std::filesystem::file_time_type written;  // the chain that the rule was made of
+    Time checked_at;                          // time of the last roll check or signal
+    std::filesystem::file_time_type written;  // modification time of the chain file behind `rule`
 
-    Time look_before(Time now) const;  // the last one that was due by then
+    Time last_scheduled_check(Time now) const;  // the latest roll check due by `now`
     std::optional<Time> next_look() const;
   };
 
@@ -80,6 +80,6 @@ class ContractRoller {
   Ports ports_;
   std::vector<Role> roles_;
 };
-using ContractDesk = ContractRoller;  // released name
+using ContractDesk = ContractRoller;  // former name, kept for compatibility
 
 }  // namespace tally

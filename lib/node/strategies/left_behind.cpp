@@ -5,13 +5,13 @@
 
 namespace tally {
 
-std::vector<std::string> left_behind(const Journal& journal, Symbol account, std::set<SignalSourceId> were,
-                                     const std::vector<SignalSourceId>& are) {
-  for (const SignalSourceId strategy : are) were.erase(strategy);
+std::vector<std::string> left_behind(const Journal& journal, Symbol account, std::set<SignalSourceId> former,
+                                     const std::vector<SignalSourceId>& current) {
+  for (const SignalSourceId strategy : current) former.erase(strategy);
   std::vector<std::string> lines;
-  if (were.empty()) return lines;
+  if (former.empty()) return lines;
   ShardReading(journal, account).for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (state.position == Quantity{} || !were.contains(state.source)) return;
+    if (state.position == Quantity{} || !former.contains(state.source)) return;
     const std::string strategy(state.source.text());
     lines.push_back("strategy '" + strategy + "' is no longer in the profile, but " + std::string(key.text()) + " still holds " +
                     state.position.text() + ' ' + std::string(state.product.text()) +

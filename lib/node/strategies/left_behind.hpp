@@ -1,4 +1,4 @@
-// Positions of strategies that a profile names no longer: nobody closes them.
+// Warnings about orphaned positions. Their strategy was removed from the profile, so no signal will close them.
 #pragma once
 
 #include <set>
@@ -9,8 +9,9 @@
 
 namespace tally {
 
-// One line for each such position, with what to do. `were`: all that ever ran on the account; `are`: those that run now.
-std::vector<std::string> left_behind(const Journal& journal, Symbol account, std::set<SignalSourceId> were,
-                                     const std::vector<SignalSourceId>& are);
+// Returns one line per position, with a remedy. `former` lists every strategy that ever ran on the account, and `current` those
+// that run now.
+std::vector<std::string> left_behind(const Journal& journal, Symbol account, std::set<SignalSourceId> former,
+                                     const std::vector<SignalSourceId>& current);
 
 }  // namespace tally

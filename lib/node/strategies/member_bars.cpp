@@ -15,57 +15,58 @@ std::int64_t length_of_interval(const std::string& interval) {
 }  // namespace
 
 std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const Learn& learn, const Record& record) {
-  std::vector<StrategyIntent> said;
+  std::vector<StrategyIntent> emitted;
   std::vector<AnchorBar> anchors;
-  // An unfinished anchor bar comes before the facts that were recorded after its close.
+  // Complete a pending anchor (base timeframe) bar before applying any journal event recorded after its close.
   if (builder_.combines(bar)) builder_.pass(bar.opened_at, anchors);
-  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
+  for (const AnchorBar& anchor : anchors) take_anchor(anchor, emitted);
   const bool is_warm_up = bar.closed_at <= began_after_;
   if (!is_warm_up) {
-    end_passed_moment(said);
+    end_passed_moment(emitted);
     take_due(bar.closed_at.ns, learn);
-    if (!live_ && said.empty()) between_bars(learn, record);  // a new version is recorded after the intents of the previous one
+    if (!live_ && emitted.empty())
+      between_bars(learn, record);  // a new version is recorded after the intents of the previous one
     if (strategy_.damping()) missed_.see(bar);
   }
   anchors.clear();
   const bool has_usable_length = builder_.take(bar, anchors);
   if (!has_usable_length && !is_warm_up) ++other_bars;
   bool was_evaluated = true;
-  for (const AnchorBar& anchor : anchors) was_evaluated = take_anchor(anchor, said);
+  for (const AnchorBar& anchor : anchors) was_evaluated = take_anchor(anchor, emitted);
   note_supply(bar, has_usable_length, was_evaluated);
   follow_damping();
-  return said;
+  return emitted;
 }
 
 std::vector<StrategyIntent> StrategyMember::close_steps(Time time) {
-  std::vector<StrategyIntent> said;
+  std::vector<StrategyIntent> emitted;
   std::vector<AnchorBar> anchors;
   builder_.pass(time, anchors);
-  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
-  if (strategy_.moment() <= time.ns) end_passed_moment(said);
+  for (const AnchorBar& anchor : anchors) take_anchor(anchor, emitted);
+  if (strategy_.moment() <= time.ns) end_passed_moment(emitted);
   follow_damping();
-  return said;
+  return emitted;
 }
 
-void StrategyMember::end_passed_moment(std::vector<StrategyIntent>& said) {
+void StrategyMember::end_passed_moment(std::vector<StrategyIntent>& emitted) {
   if (strategy_.between_moments() || strategy_.moment() > builder_.passed().ns) return;
   strategy_.end_moment();
-  said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
+  emitted.insert(emitted.end(), strategy_.intents().begin(), strategy_.intents().end());
 }
 
 // Returns false if the bar came too late for the rules.
-bool StrategyMember::take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& said) {
+bool StrategyMember::take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& emitted) {
   const bool is_late = strategy_.is_late(anchor);
   if (is_late && anchor.closed_at <= std::max(began_after_, repeats_until_).ns) return true;
   if (is_late && live_) {
     const bool was_evaluated = strategy_.take_late(anchor);
-    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
+    emitted.insert(emitted.end(), strategy_.intents().begin(), strategy_.intents().end());
     return was_evaluated;
   }
   if (anchor.closed_at > strategy_.moment()) ++state_.steps;
   for (std::span<const AnchorBar> left(&anchor, 1); !left.empty();) {
     left = left.subspan(strategy_.advance(left));
-    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
+    emitted.insert(emitted.end(), strategy_.intents().begin(), strategy_.intents().end());
     if (strategy_.intents().empty()) break;
   }
   return !is_late;
@@ -78,7 +79,7 @@ void StrategyMember::follow_damping() {
   damping->forget_missed();
 }
 
-// A feed may send several lengths, so one unusable bar after usable ones is no stall.
+// A feed may send several bar lengths, so a single unusable bar after usable ones does not count as a stall.
 void StrategyMember::note_supply(const BarObserved& bar, bool has_usable_length, bool was_evaluated) {
   const auto found = supply_.find(bar.product);
   if (found == supply_.end()) return;

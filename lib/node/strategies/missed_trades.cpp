@@ -70,7 +70,7 @@ json::value MissedTrades::checkpoint() const {
 
 MissedTrades MissedTrades::resumed(const json::value& state) {
   MissedTrades trades;
-  if (state.is_null()) return trades;  // kept by a program that knew no models
+  if (state.is_null()) return trades;  // the checkpoint is from a release without models
   for (const json::value& row : state.at("over").as_array())
     trades.sums_[by_of(row)] = {row.at("openings").to_number<std::uint64_t>(), 0, row.at("moved").to_number<double>()};
   for (const json::value& row : state.at("open").as_array())

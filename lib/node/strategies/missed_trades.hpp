@@ -1,5 +1,5 @@
-// What openings that a model withheld would have brought: how far the price went from the bar that decided to the one at which
-// the rules were through with it, as a share of the price, before costs. For people; no amount is made of it.
+// The hypothetical returns of entries that a model suppressed. Each return is the relative price move from the entry bar to the
+// bar at which the rules would have exited, before costs. It is for display only and never used in accounting.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -14,24 +14,24 @@ namespace tally {
 class MissedTrades {
  public:
   struct Sum {
-    std::uint64_t openings = 0;  // over and open
+    std::uint64_t openings = 0;  // suppressed entries, both finished and still open
     std::uint64_t open = 0;
-    double moved = 0;  // above 0: they would have earned it; open ones at the last price
+    double moved = 0;  // sum of returns. Positive means missed profit. Open trades use the last price
   };
   struct By {
-    Symbol model;       // strategy::short_name() of it
-    bool live = false;  // withheld; else they would have been
+    Symbol model;       // the model's strategy::short_name()
+    bool live = false;  // false in shadow mode, in which entries are counted but not suppressed
     auto operator<=>(const By&) const = default;
   };
 
-  // Each bar, before what was missed in its moment is taken.
+  // Call for every bar, before take() for the same time step.
   void see(const BarObserved& bar);
   void take(const std::vector<strategy::Missed>& missed);
 
   Sum of(const By& by) const;
 
   boost::json::value checkpoint() const;
-  static MissedTrades resumed(const boost::json::value& state);  // of null: none; throws where it is no state
+  static MissedTrades resumed(const boost::json::value& state);  // empty if `state` is null. Throws if it is invalid
 
  private:
   struct Seen {
@@ -48,7 +48,7 @@ class MissedTrades {
 
   std::map<ProductId, std::pair<Seen, Seen>> seen_;  // the last bar, and the one before
   std::map<std::string, Open> open_;                 // by role
-  std::map<By, Sum> sums_;                           // of those that are over
+  std::map<By, Sum> sums_;                           // finished trades only
 };
 
 }  // namespace tally

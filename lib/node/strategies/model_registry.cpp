@@ -11,7 +11,7 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t book_kept_ns = 7 * ns_per_day;  // a moment is judged long before
+constexpr std::int64_t book_kept_ns = 7 * ns_per_day;  // a time step is evaluated long before its advice is dropped
 
 bool has_sides(const ModelAdopted& adopted) {
   try {
@@ -33,27 +33,27 @@ advice::ModelPtr ModelRegistry::load(const ModelHash& hash) const {
   return model ? model : load_model(directory_, hash);
 }
 
-// ---- from what was recorded to where it was
+// ---- recovery from the journal
 
 void ModelRegistry::forget() {
   book_->forget();
   named_.clear();
   keys_.clear();
   known_until_ = newest_ = Time{INT64_MIN};
-  told_.clear();
+  unrecorded_.clear();
 }
 
 void ModelRegistry::known_until(Time closed_at) { known_until_ = std::max(known_until_, closed_at); }
 
 void ModelRegistry::take_fact(const Message& fact) {
   if (const auto* given = std::get_if<AdviceGiven>(&fact)) {
-    Named& named = named_[given->model];
+    ModelSlot& named = named_[given->model];
     named.known_until = std::max(named.known_until, given->anchor_closed_at);
     named.said.insert_or_assign(given->product, *given);
-    write_down(named, *given);
+    add_to_book(named, *given);
   } else if (const auto* switched = std::get_if<ModelSwitched>(&fact)) {
     keys_.insert(std::string(switched->key.text()));
-    Named& named = named_[switched->model];
+    ModelSlot& named = named_[switched->model];
     named.known_until = std::max(named.known_until, switched->after);
     named.mode = switched->mode;
     named.switched_by = switched->by;
@@ -61,19 +61,20 @@ void ModelRegistry::take_fact(const Message& fact) {
     if (named.mode == ModelMode::off) named.advisers.clear(), named.kept.clear();
   } else if (const auto* adopted = std::get_if<ModelAdopted>(&fact)) {
     keys_.insert(std::string(adopted->key.text()));
-    Named& named = named_[adopted->model];
+    ModelSlot& named = named_[adopted->model];
     named.known_until = std::max(named.known_until, adopted->after);
-    const bool another = named.line.empty() || named.line.back().hash != adopted->hash;
-    const bool gone_back = another && named.line.size() > 1 && named.line[named.line.size() - 2].hash == adopted->hash;
-    if (gone_back) named.line.pop_back();
-    if (gone_back || !another) named.line.pop_back();
-    named.line.push_back(*adopted);
-    if (another) named.since = adopted->after;
+    const bool is_new_model = named.adoptions.empty() || named.adoptions.back().hash != adopted->hash;
+    const bool is_rollback =
+        is_new_model && named.adoptions.size() > 1 && named.adoptions[named.adoptions.size() - 2].hash == adopted->hash;
+    if (is_rollback) named.adoptions.pop_back();
+    if (is_rollback || !is_new_model) named.adoptions.pop_back();
+    named.adoptions.push_back(*adopted);
+    if (is_new_model) named.since = adopted->after;
     named.mode = adopted->mode;
     named.switched_by = {};
     named.why_switched.clear();
     named.sides = has_sides(*adopted);
-    if (!another) return;
+    if (!is_new_model) return;
     named.advisers.clear();
     named.kept.clear();
     named.file = nullptr;
@@ -81,9 +82,9 @@ void ModelRegistry::take_fact(const Message& fact) {
   }
 }
 
-void ModelRegistry::look_for_file(Named& named) const {
-  if (named.file || named.line.empty()) return;
-  const ModelHash& hash = named.line.back().hash;
+void ModelRegistry::look_for_file(ModelSlot& named) const {
+  if (named.file || named.adoptions.empty()) return;
+  const ModelHash& hash = named.adoptions.back().hash;
   try {
     named.file = load(hash);
     named.trouble =
@@ -108,8 +109,8 @@ ModelRegistry::State ModelRegistry::state() const {
   State state;
   state.keys.assign(keys_.begin(), keys_.end());
   for (const auto& [name, named] : named_) {
-    if (named.line.empty()) continue;
-    state.facts.insert(state.facts.end(), named.line.begin(), named.line.end());
+    if (named.adoptions.empty()) continue;
+    state.facts.insert(state.facts.end(), named.adoptions.begin(), named.adoptions.end());
     std::get<ModelAdopted>(state.facts.back()).after = named.since;
     if (!named.why_switched.empty())
       state.facts.emplace_back(
@@ -124,26 +125,26 @@ ModelRegistry::State ModelRegistry::state() const {
 void ModelRegistry::restore(const State& kept) {
   for (const Message& fact : kept.facts) take_fact(fact);
   keys_ = {kept.keys.begin(), kept.keys.end()};
-  for (const State::AtWork& at_work : kept.advisers) named_[at_work.model].kept[at_work.product] = at_work.bytes;
+  for (const State::AtWork& saved : kept.advisers) named_[saved.model].kept[saved.product] = saved.bytes;
 }
 
 void ModelRegistry::restore(const State::AtWork& adviser) {
-  Named& named = named_[adviser.model];
-  if (!named.line.empty() && named.mode != ModelMode::off && adviser.bytes.starts_with(named.line.back().hash.text()))
+  ModelSlot& named = named_[adviser.model];
+  if (!named.adoptions.empty() && named.mode != ModelMode::off && adviser.bytes.starts_with(named.adoptions.back().hash.text()))
     named.kept[adviser.product] = adviser.bytes;
 }
 
-// ---- at work
+// ---- live operation
 
 advice::FeatureSetPtr ModelRegistry::cold_features(const std::string& model, ProductId product) const {
   const auto found = named_.find(model);
   if (found == named_.end()) return nullptr;
-  const Named& named = found->second;
+  const ModelSlot& named = found->second;
   const bool has_state = named.advisers.contains(product) || named.kept.contains(product);
   return named.file && named.mode != ModelMode::off && !has_state ? named.file->features() : nullptr;
 }
 
-advice::Adviser* ModelRegistry::adviser_of(Named& named, ProductId product, const Past& past) const {
+advice::Adviser* ModelRegistry::adviser_of(ModelSlot& named, ProductId product, const Past& past) const {
   if (!named.file || named.mode == ModelMode::off) return nullptr;
   const auto known = named.advisers.find(product);
   if (known != named.advisers.end()) return &known->second;
@@ -163,8 +164,8 @@ advice::Adviser* ModelRegistry::adviser_of(Named& named, ProductId product, cons
 
 void ModelRegistry::take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known) {
   const auto found = named_.find(model);
-  if (found == named_.end() || found->second.line.empty()) return;
-  Named& named = found->second;
+  if (found == named_.end() || found->second.adoptions.empty()) return;
+  ModelSlot& named = found->second;
   advice::Adviser* const adviser = adviser_of(named, bar.product, past);
   std::optional<Ratio> confidence;
   if (adviser) {
@@ -172,15 +173,15 @@ void ModelRegistry::take(const std::string& model, const BarObserved& bar, const
     if (another_strategy_reads_it_too || bar.closed_at - bar.opened_at != adviser->model().features()->anchor_ns()) return;
     confidence = adviser->take(bar.closed_at.ns, bar_of(bar), bar.closed_at > named.since);
   }
-  if (!adviser) named.kept.erase(bar.product);  // a bar has passed that the state knows nothing of
+  if (!adviser) named.kept.erase(bar.product);  // the saved state has missed this bar
   if (bar.closed_at <= std::max(known_until_, named.known_until)) return;
   if (!adviser && named.mode != ModelMode::off && !all_known) return;
-  say(named, bar, confidence);
-  if (adviser && named.mode == ModelMode::live) step_back(named, bar);
+  emit_advice(named, bar, confidence);
+  if (adviser && named.mode == ModelMode::live) demote_if_degraded(named, bar);
 }
 
-void ModelRegistry::say(Named& named, const BarObserved& bar, std::optional<Ratio> confidence) {
-  const ModelAdopted& adopted = named.line.back();
+void ModelRegistry::emit_advice(ModelSlot& named, const BarObserved& bar, std::optional<Ratio> confidence) {
+  const ModelAdopted& adopted = named.adoptions.back();
   const AdviceGiven given{
       adopted.model, adopted.hash, adopted.features, bar.product, bar.closed_at, confidence, named.mode != ModelMode::live};
   const auto last = named.said.find(bar.product);
@@ -189,20 +190,20 @@ void ModelRegistry::say(Named& named, const BarObserved& bar, std::optional<Rati
   if (!silent && confidence == last->second.confidence && given.shadow == last->second.shadow && given.hash == last->second.hash)
     return;
   named.said.insert_or_assign(bar.product, given);
-  write_down(named, given);
+  add_to_book(named, given);
   book_->forget_before(bar.closed_at.ns - book_kept_ns);
-  told_.emplace_back(given);
+  unrecorded_.emplace_back(given);
 }
 
-void ModelRegistry::write_down(const Named& named, const AdviceGiven& given) {
+void ModelRegistry::add_to_book(const ModelSlot& named, const AdviceGiven& given) {
   book_->write(given.model, given.product,
                {given.anchor_closed_at.ns, given.confidence, !given.shadow, named.sides, strategy::short_name(given.hash)});
 }
 
-void ModelRegistry::step_back(Named& named, const BarObserved& bar) {
+void ModelRegistry::demote_if_degraded(ModelSlot& named, const BarObserved& bar) {
   const auto doubt = named.advisers.at(bar.product).doubt();
   if (!doubt) return;
-  const ModelAdopted& adopted = named.line.back();
+  const ModelAdopted& adopted = named.adoptions.back();
   ModelSwitched switched;
   switched.key =
       IdempotencyKey("doubt-" + std::string(strategy::short_name(adopted.hash).text()) + '-' + std::to_string(bar.closed_at.ns));
@@ -212,38 +213,38 @@ void ModelRegistry::step_back(Named& named, const BarObserved& bar) {
   switched.after = bar.closed_at;
   spdlog::warn("model {} was switched to shadow mode: {}", switched.model, switched.reason);
   take_fact(switched);
-  told_.emplace_back(std::move(switched));
+  unrecorded_.emplace_back(std::move(switched));
 }
 
-// ---- people
+// ---- operator requests
 
-const ModelRegistry::Named& ModelRegistry::named(const std::string& model) const {
+const ModelRegistry::ModelSlot& ModelRegistry::named(const std::string& model) const {
   const auto found = named_.find(model);
-  if (found != named_.end() && !found->second.line.empty()) return found->second;
+  if (found != named_.end() && !found->second.adoptions.empty()) return found->second;
   throw NotFound("no model has been adopted under the name '" + model + "'. Check the name, or adopt a model first");
 }
 
-// It would step back at the next bar.
-void ModelRegistry::refuse_doubtful(const Named& named, const ModelHash& hash) const {
-  if (named.line.back().hash != hash) return;
+// Denies live mode for a model that would fall back to shadow mode at the next bar.
+void ModelRegistry::refuse_doubtful(const ModelSlot& named, const ModelHash& hash) const {
+  if (named.adoptions.back().hash != hash) return;
   for (const auto& [product, adviser] : named.advisers)
     if (const auto doubt = adviser.doubt())
       throw Denied("DOUBTFUL: the model would immediately fall back to shadow mode: " + *doubt + " (" +
                    std::string(product.text()) + ")");
 }
 
-ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
-  std::vector<ModelHash> meant = models_like(directory_, wish.hash);
-  for (const ModelHash& hash : models_like(bundled_, wish.hash))
-    if (std::ranges::count(meant, hash) == 0) meant.push_back(hash);
-  if (meant.empty())
-    throw NotFound("no model in " + directory_.string() + "/ on this node has a hash that starts with '" + wish.hash + "'");
-  if (meant.size() > 1)
-    throw BadRequest("hash prefix '" + wish.hash + "' matches " + std::to_string(meant.size()) +
+ModelAdopted ModelRegistry::adoption(const ModelRequest& request) const {
+  std::vector<ModelHash> matches = models_like(directory_, request.hash);
+  for (const ModelHash& hash : models_like(bundled_, request.hash))
+    if (std::ranges::count(matches, hash) == 0) matches.push_back(hash);
+  if (matches.empty())
+    throw NotFound("no model in " + directory_.string() + "/ on this node has a hash that starts with '" + request.hash + "'");
+  if (matches.size() > 1)
+    throw BadRequest("hash prefix '" + request.hash + "' matches " + std::to_string(matches.size()) +
                      " models. Specify a longer prefix");
   advice::ModelPtr model;
   try {
-    model = load(meant.front());
+    model = load(matches.front());
   } catch (const advice::ModelError& error) {
     throw Damaged(error.what());
   }
@@ -253,41 +254,41 @@ ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
     throw Denied("NO_EDGE: " + (facts.why.empty() ? "the model did no better than chance on out-of-sample bars" : facts.why));
   if (const auto& columns = model->features()->definition().columns; !columns.empty())
     throw Denied("NEEDS_COLUMN: the model reads column '" + columns.front() + "', which is not available on a running node");
-  if (const auto known = named_.find(wish.model);
-      wish.mode == ModelMode::live && known != named_.end() && !known->second.line.empty())
+  if (const auto known = named_.find(request.model);
+      request.mode == ModelMode::live && known != named_.end() && !known->second.adoptions.empty())
     refuse_doubtful(known->second, model->hash());
-  return {wish.key,  wish.by,     wish.model, model->hash(), model->features()->hash(), model->label().text(),
-          wish.mode, wish.reason, newest_};
+  return {request.key,           request.by,   request.model,  model->hash(), model->features()->hash(),
+          model->label().text(), request.mode, request.reason, newest_};
 }
 
-ModelSwitched ModelRegistry::switching(const ModelRequest& wish) const {
-  const Named& named = this->named(wish.model);
-  if (wish.mode == ModelMode::live) refuse_doubtful(named, named.line.back().hash);
-  const std::string reason = wish.reason.empty() ? "switched manually" : wish.reason;
-  return {wish.key, wish.by, wish.model, wish.mode, reason, newest_};
+ModelSwitched ModelRegistry::switching(const ModelRequest& request) const {
+  const ModelSlot& named = this->named(request.model);
+  if (request.mode == ModelMode::live) refuse_doubtful(named, named.adoptions.back().hash);
+  const std::string reason = request.reason.empty() ? "switched manually" : request.reason;
+  return {request.key, request.by, request.model, request.mode, reason, newest_};
 }
 
-ModelAdopted ModelRegistry::rollback(const ModelRequest& wish) const {
-  const Named& named = this->named(wish.model);
-  if (named.line.size() < 2) throw Denied("NO_MODEL_BEFORE: '" + wish.model + "' has no previous model to roll back to");
-  ModelAdopted before = named.line[named.line.size() - 2];
-  before.key = wish.key;
-  before.by = wish.by;
+ModelAdopted ModelRegistry::rollback(const ModelRequest& request) const {
+  const ModelSlot& named = this->named(request.model);
+  if (named.adoptions.size() < 2) throw Denied("NO_MODEL_BEFORE: '" + request.model + "' has no previous model to roll back to");
+  ModelAdopted before = named.adoptions[named.adoptions.size() - 2];
+  before.key = request.key;
+  before.by = request.by;
   before.mode = named.mode;
   before.after = newest_;
-  before.reason = "rolled back from " + std::string(strategy::short_name(named.line.back().hash).text()) +
-                  (wish.reason.empty() ? "" : ": " + wish.reason);
+  before.reason = "rolled back from " + std::string(strategy::short_name(named.adoptions.back().hash).text()) +
+                  (request.reason.empty() ? "" : ": " + request.reason);
   return before;
 }
 
 std::vector<ModelStatus> ModelRegistry::standing() const {
   std::vector<ModelStatus> all;
   for (const auto& [name, named] : named_) {
-    if (named.line.empty()) continue;
+    if (named.adoptions.empty()) continue;
     ModelStatus row;
-    row.adopted = named.line.back();
+    row.adopted = named.adoptions.back();
     row.adopted.mode = named.mode;
-    if (named.line.size() > 1) row.before = named.line[named.line.size() - 2].hash;
+    if (named.adoptions.size() > 1) row.before = named.adoptions[named.adoptions.size() - 2].hash;
     row.switched_by = named.switched_by;
     row.why_switched = named.why_switched;
     row.file = named.file;

@@ -34,7 +34,7 @@ struct ModelRequest {
   OperatorId by;
   std::string reason;
 };
-using ModelWish = ModelRequest;  // released name
+using ModelWish = ModelRequest;  // former name, kept for compatibility
 
 // A model's state for one product.
 struct ModelAtWork {
@@ -52,7 +52,7 @@ struct ModelStatus {
   std::string trouble;              // why it is not available
   std::vector<ModelAtWork> products;
 };
-using ModelStanding = ModelStatus;  // released name
+using ModelStanding = ModelStatus;  // former name, kept for compatibility
 
 class ModelRegistry {
  public:
@@ -77,7 +77,7 @@ class ModelRegistry {
   // ---- recovery from the journal
   void forget();
   void take_fact(const Message& fact);  // ModelAdopted, ModelSwitched, AdviceGiven, in their order
-  void known_until(Time closed_at);     // another fact was recorded for that bar
+  void known_until(Time closed_at);     // marks the advice up to this bar as already recorded
   void restore(const State& kept);
   void restore(const State::AtWork& adviser);  // ignored if another model has been adopted since
   State state() const;
@@ -85,28 +85,30 @@ class ModelRegistry {
 
   // ---- live operation
   void see(Time closed_at) { newest_ = std::max(newest_, closed_at); }  // call for every bar
-  // Processes a bar for the dampers that use `model`. `all_known` means that the backlog of bars has been evaluated.
+  // Processes a bar for the dampers (entry filters) that use `model`. `all_known` means that the backlog of bars has been
+  // evaluated.
   void take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known);
   // The features of `model` if it is evaluated here and has no state for the product yet. Otherwise null.
   advice::FeatureSetPtr cold_features(const std::string& model, ProductId product) const;
   void warm_up(const std::string& model, ProductId product, const Past& past) { adviser_of(named_.at(model), product, past); }
   // Facts to record, in order. Call forget_told() after recording them.
-  const std::vector<Message>& told() const { return told_; }
-  void forget_told() { told_.clear(); }
+  const std::vector<Message>& told() const { return unrecorded_; }
+  void forget_told() { unrecorded_.clear(); }
 
   // ---- operator requests. Each returns a fact to record and then pass to take_fact(), or throws Denied, NotFound or BadRequest.
-  ModelAdopted adoption(const ModelRequest& wish) const;
-  ModelSwitched switching(const ModelRequest& wish) const;
-  ModelAdopted rollback(const ModelRequest& wish) const;
+  ModelAdopted adoption(const ModelRequest& request) const;
+  ModelSwitched switching(const ModelRequest& request) const;
+  ModelAdopted rollback(const ModelRequest& request) const;
   bool was_done(const IdempotencyKey& key) const { return keys_.contains(std::string(key.text())); }
 
   std::vector<ModelStatus> standing() const;
 
  private:
-  struct Named {
-    std::vector<ModelAdopted> line;  // those that can be gone back to; the last one is meant
-    Time since;                      // bars that close later are its own: adopted again in another mode it goes on
-    Time known_until{INT64_MIN};     // the bar of its newest recorded fact. Another model's worker may be further
+  struct ModelSlot {
+    std::vector<ModelAdopted> adoptions;  // rollback history. The last one is current
+    Time since;  // the current model applies to bars that close later. Adopting it again in another mode does not reset this
+    // Close of the bar of this model's newest recorded fact. Another model's worker may be further ahead.
+    Time known_until{INT64_MIN};
     ModelMode mode = ModelMode::off;
     OperatorId switched_by;
     std::string why_switched;
@@ -114,27 +116,27 @@ class ModelRegistry {
     advice::ModelPtr file;
     std::string trouble;
     std::map<ProductId, advice::Adviser> advisers;
-    std::map<ProductId, std::string> kept;  // states of advisers
-    std::map<ProductId, AdviceGiven> said;  // last
+    std::map<ProductId, std::string> kept;  // adviser checkpoints that are not resumed yet
+    std::map<ProductId, AdviceGiven> said;  // the latest advice
   };
-  const Named& named(const std::string& model) const;
-  void refuse_doubtful(const Named& named, const ModelHash& hash) const;
+  const ModelSlot& named(const std::string& model) const;
+  void refuse_doubtful(const ModelSlot& named, const ModelHash& hash) const;
   advice::ModelPtr load(const ModelHash& hash) const;
-  void look_for_file(Named& named) const;
-  advice::Adviser* adviser_of(Named& named, ProductId product, const Past& past) const;
-  void say(Named& named, const BarObserved& bar, std::optional<Ratio> confidence);
-  void write_down(const Named& named, const AdviceGiven& given);
-  void step_back(Named& named, const BarObserved& bar);
+  void look_for_file(ModelSlot& named) const;
+  advice::Adviser* adviser_of(ModelSlot& named, ProductId product, const Past& past) const;
+  void emit_advice(ModelSlot& named, const BarObserved& bar, std::optional<Ratio> confidence);
+  void add_to_book(const ModelSlot& named, const AdviceGiven& given);
+  void demote_if_degraded(ModelSlot& named, const BarObserved& bar);
 
   std::filesystem::path directory_;
   std::filesystem::path bundled_;
   std::shared_ptr<strategy::AdviceBook> book_ = std::make_shared<strategy::AdviceBook>();
-  std::map<std::string, Named> named_;
+  std::map<std::string, ModelSlot> named_;
   std::set<std::string> keys_;
   Time known_until_{INT64_MIN};
   Time newest_{INT64_MIN};  // close of the last bar taken
-  std::vector<Message> told_;
+  std::vector<Message> unrecorded_;
 };
-using ModelDesk = ModelRegistry;  // released name
+using ModelDesk = ModelRegistry;  // former name, kept for compatibility
 
 }  // namespace tally

@@ -18,7 +18,7 @@ json::array rows_of(const std::vector<advice::Reliability>& tenths) {
   return rows;
 }
 
-// How it was trained, and what came of it on bars that it had not seen.
+// The model's training details and out-of-sample results.
 json::object trained(const advice::Model& model) {
   const advice::ModelFacts& facts = model.facts();
   return {{"label", facts.label},    {"from", facts.from.ns},
@@ -28,7 +28,7 @@ json::object trained(const advice::Model& model) {
           {"why", facts.why},        {"reliability", rows_of(facts.reliability)}};
 }
 
-// What it sees of the market now: of each feature the tenth of its values in training, 0 the lowest.
+// The current market regime: each feature's value and its decile in the training data, with 0 the lowest.
 json::array regime(const advice::Adviser& adviser) {
   json::array features;
   const std::span<const double> row = adviser.row();
@@ -43,16 +43,16 @@ json::array regime(const advice::Adviser& adviser) {
   return features;
 }
 
-json::object row_of(const ModelAtWork& at_work) {
-  json::object row{{"product", at_work.product.text()}};
-  if (at_work.said) {
-    if (at_work.said->confidence) row["confidence"] = at_work.said->confidence->text();
-    row["since"] = at_work.said->anchor_closed_at.ns;
+json::object row_of(const ModelAtWork& product_state) {
+  json::object row{{"product", product_state.product.text()}};
+  if (product_state.said) {
+    if (product_state.said->confidence) row["confidence"] = product_state.said->confidence->text();
+    row["since"] = product_state.said->anchor_closed_at.ns;
   }
-  if (!at_work.adviser) return row;
-  row["regime"] = regime(*at_work.adviser);
-  if (const auto doubt = at_work.adviser->doubt()) row["doubt"] = *doubt;
-  if (const advice::LiveScore* score = at_work.adviser->score()) {
+  if (!product_state.adviser) return row;
+  row["regime"] = regime(*product_state.adviser);
+  if (const auto doubt = product_state.adviser->doubt()) row["doubt"] = *doubt;
+  if (const advice::LiveScore* score = product_state.adviser->score()) {
     row["answers"] = score->answers();
     row["loss"] = score->loss();
     row["loss_of_base_rate"] = score->loss_of_base_rate();
@@ -61,7 +61,7 @@ json::object row_of(const ModelAtWork& at_work) {
   return row;
 }
 
-// Of the model that is meant now.
+// The entries of one strategy that the current model suppressed, or would have suppressed in live mode.
 json::object row_of(const StrategyMember& member, Symbol model) {
   const MissedTrades::Sum withheld = member.missed().of({model, true}), would = member.missed().of({model, false});
   return {{"strategy", member.name().text()},  {"least", member.damper()->least.text()}, {"withheld", withheld.openings},
@@ -71,12 +71,12 @@ json::object row_of(const StrategyMember& member, Symbol model) {
 
 }  // namespace
 
-json::array model_rows(const ModelRegistry& desk, const std::vector<const StrategyMember*>& strategies) {
+json::array model_rows(const ModelRegistry& registry, const std::vector<const StrategyMember*>& strategies) {
   json::array rows;
-  for (const ModelStatus& standing : desk.standing()) {
+  for (const ModelStatus& standing : registry.standing()) {
     const ModelAdopted& adopted = standing.adopted;
     json::array products, damped;
-    for (const ModelAtWork& at_work : standing.products) products.push_back(row_of(at_work));
+    for (const ModelAtWork& product_state : standing.products) products.push_back(row_of(product_state));
     for (const StrategyMember* member : strategies)
       if (member->damper() && member->damper()->model == adopted.model)
         damped.push_back(row_of(*member, strategy::short_name(adopted.hash)));

@@ -1,4 +1,4 @@
-// The models of an account as `tally model list --json`, the API and the console tell them.
+// JSON rows for an account's models, used by `tally model list --json`, the API and the console.
 #pragma once
 
 #include <boost/json/array.hpp>
@@ -10,7 +10,7 @@ namespace tally {
 
 class StrategyMember;
 
-// A row a model. What only its file knows is there where the file is; what has no value is left out.
-boost::json::array model_rows(const ModelRegistry& desk, const std::vector<const StrategyMember*>& strategies);
+// Returns one row per model. Training details appear only if the model file is on this node. Fields without a value are omitted.
+boost::json::array model_rows(const ModelRegistry& registry, const std::vector<const StrategyMember*>& strategies);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// The signals that a live account receives for a backlog of strategy intents, and the time for which an entry stays valid.
+// Nets a backlog of strategy intents into the signals to send to a live account, and computes when an entry signal expires.
 #pragma once
 
 #include <deque>
@@ -13,15 +13,17 @@ namespace tally {
 
 struct WaitingIntent {
   StrategyIntent intent{};
-  Time bar_end{};                       // when its anchor bar was known to be complete
-  std::optional<MarkCaptured> close{};  // of that bar, for an entry. A role that trades contracts may read another product
+  Time bar_end{};  // when the bar that produced the intent was known to be complete
+  // That bar's close, for an entry. If the strategy trades contracts, the bar may be of another product.
+  std::optional<MarkCaptured> close{};
 };
 
-// For each intent of one strategy, whether it is sent. At most one per product is: the first exit if the product ends flat, and
-// otherwise the last entry. None is sent if the product ends in the direction that the account already has in `signalled`.
-// If the recording is interrupted, the remaining intents lead to the same positions.
+// Returns, for each intent of one strategy, whether to send it. At most one intent per product is sent: the first exit if the
+// product ends flat, and otherwise the last entry. None is sent if the final direction equals the one in `signalled`. If
+// recording is interrupted, netting the remaining intents leads to the same positions.
 std::vector<bool> net_signals(const std::deque<WaitingIntent>& intents, const std::map<ProductId, Direction>& signalled);
-// A protective stop may have closed that position meanwhile. So if `has_stop`, the last entry is sent, and the account decides.
+// As above, but if `has_stop`, the last entry is sent even if its direction is unchanged. A protective stop may have closed the
+// position in the meantime, so the account decides.
 std::vector<bool> net_signals(const std::deque<WaitingIntent>& intents, const std::map<ProductId, Direction>& signalled,
                               const std::function<bool(ProductId)>& has_stop);
 

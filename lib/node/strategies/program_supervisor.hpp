@@ -12,7 +12,7 @@ namespace tally {
 class ProgramSupervisor {
  public:
   static constexpr std::int64_t first_pause_ms = 1'000;
-  static constexpr std::int64_t longest_pause_ms = 300'000;  // the pause starts over after the program has run this long
+  static constexpr std::int64_t longest_pause_ms = 300'000;  // the back-off resets after the program has run this long
 
   // Starts the program if that is due, and returns the intents of the time steps that were waiting.
   std::vector<StrategyIntent> supervise(Strategy& strategy, std::int64_t now_ms);

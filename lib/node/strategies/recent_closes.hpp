@@ -1,7 +1,7 @@
-// The last closes of the bars that a strategy has taken, to find the price on which it decided an entry.
+// The most recent bar closes that a strategy has received, used to find the price at which it decided on an entry.
 //
-// An intent may appear some bars after its own: its anchor bar may be complete only with the next bar, and a program that is
-// restarted responds late.
+// An intent may appear several bars after the bar that caused it. A resampled bar may be complete only when the next bar arrives,
+// and a restarted program responds late.
 #pragma once
 
 #include <deque>
@@ -16,7 +16,7 @@ class RecentCloses {
  public:
   static constexpr std::size_t closes_max = 16;  // for each product
 
-  // `role` is the product as the strategy knows it.
+  // `role` is the product that the strategy sees. For a futures contract's bar, that is the underlying.
   void take(ProductId role, const BarObserved& bar) {
     std::deque<Close>& closes = closes_[role];
     if (!closes.empty() && bar.closed_at < closes.back().at) return;
@@ -24,7 +24,7 @@ class RecentCloses {
     closes.push_back({bar.product, bar.close, bar.closed_at});
   }
 
-  // The last one up to `at`, unless it is forgotten.
+  // Returns the last close at or before `at`, or nullopt if none is retained.
   std::optional<MarkCaptured> as_of(ProductId role, Time at) const {
     if (const auto found = closes_.find(role); found != closes_.end())
       for (const Close& close : std::views::reverse(found->second))
@@ -42,7 +42,7 @@ class RecentCloses {
   std::map<ProductId, std::deque<Close>> closes_;
 };
 
-// Adds the SignalPriced of `signal`, if that needs one and `close` is a price of its product.
+// Appends a SignalPriced event if `signal` has a stop ratio, is not a roll, and `close` is a price of its product.
 inline void add_signal_price(SendSignal signal, const std::optional<MarkCaptured>& close, std::vector<Message>& messages) {
   if (close && close->product == signal.product && signal.stop_loss_ratio && !signal.roll)
     messages.emplace_back(SignalPriced{signal.key, signal.source, signal.product, close->price, close->at});

@@ -19,7 +19,7 @@ RuleLines rule_lines(const std::string& text) {
     }
     if (const auto every = lines.extract("*"); every && root["universe"].IsDefined())
       for (const auto& role : root["universe"]) lines.try_emplace(role.Scalar(), every.mapped());
-  } catch (const YAML::Exception&) {  // half written just now: its mistakes are told elsewhere
+  } catch (const YAML::Exception&) {  // the file may be half written. Its errors are reported elsewhere
     return {};
   }
   return lines;

@@ -1,4 +1,4 @@
-// Where each rule stands in a strategy file, for whoever shows which one decided.
+// The line number of each rule in a strategy file, used to show which rule triggered a signal.
 #pragma once
 
 #include <map>
@@ -6,9 +6,9 @@
 
 namespace tally {
 
-using RuleLines = std::map<std::string, std::map<std::string, std::size_t>>;  // role, rule ("long"): line, from 1
+using RuleLines = std::map<std::string, std::map<std::string, std::size_t>>;  // role -> rule ("long") -> 1-based line
 
-// Empty where the text has no rules, or is no YAML.
+// Returns an empty map if the text has no rules or is not valid YAML.
 RuleLines rule_lines(const std::string& text);
 
 }  // namespace tally

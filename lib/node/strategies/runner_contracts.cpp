@@ -1,4 +1,4 @@
-// The part of StrategyWorker that connects the roles that trade contracts to the account (contract_roller.hpp).
+// The part of StrategyWorker that connects futures and option contract rolling (contract_roller.hpp) to the account.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -8,9 +8,9 @@
 
 namespace tally {
 
-void StrategyWorker::open_desk(const std::vector<StrategySetting>& settings) {
+void StrategyWorker::create_roller(const std::vector<StrategySetting>& settings) {
   if (std::all_of(settings.begin(), settings.end(), [](const StrategySetting& one) { return one.contracts.empty(); })) return;
-  desk_.emplace(ContractRoller::Ports{
+  roller_.emplace(ContractRoller::Ports{
       [this](SignalSourceId strategy, std::vector<Message> facts, Time now) {
         if (auto* signal = std::get_if<SendSignal>(&facts.front()); signal && signal->direction.value != 0 && ports_.live) {
           const Slot& slot = *slot_of(strategy);
@@ -30,41 +30,41 @@ void StrategyWorker::open_desk(const std::vector<StrategySetting>& settings) {
       },
       [this](SignalSourceId strategy, Time wanted, Time now) {
         const Slot& slot = *slot_of(strategy);
-        // A live account expires the entry itself, and so lists it and can enter it late.
+        // A live account expires the entry itself, so that it can list the missed entry and an operator can still enter it.
         return !ports_.live && now > expiry_of(slot, slot.member.strategy().product(0), wanted);
       }});
   for (std::size_t i = 0; i < settings.size(); ++i)
     for (const ContractBinding& binding : settings[i].contracts)
-      desk_->add(slots_[i]->member.name(), binding, contract_rule_of(binding));
+      roller_->add(slots_[i]->member.name(), binding, contract_rule_of(binding));
 }
 
-void StrategyWorker::restore_desk() {
-  if (!desk_) return;
-  desk_->forget();
+void StrategyWorker::restore_roller() {
+  if (!roller_) return;
+  roller_->forget();
   account_.reset();
   for (const auto& slot : slots_)
     for_each_contract_fact(*ports_.journal, ports_.account, slot->member.name(),
-                           [&](const Message& fact) { desk_->fold(slot->member.name(), fact); });
+                           [&](const Message& fact) { roller_->fold(slot->member.name(), fact); });
 }
 
 // A step that fails is tried again after the next bar, or in a second.
 void StrategyWorker::trade_contracts() {
-  if (!desk_ || !is_settled()) return;
+  if (!roller_ || !is_settled()) return;
   const Time now = ports_.now();
   std::string why;
   try {
-    if (const auto look = desk_->next_look(); look && *look <= now && !doubts_clock()) desk_->look(now);
-    desk_->go_on(now);
+    if (const auto look = roller_->next_look(); look && *look <= now && !is_checking_clock()) roller_->look(now);
+    roller_->go_on(now);
   } catch (const OutcomeUnknown& error) {
     start_over(error.what());
   } catch (const std::exception& error) {
     why = error.what();
   }
-  if (!why.empty() && why != desk_trouble_) spdlog::warn("strategies: a role cannot trade its contract now: {}", why);
-  desk_trouble_ = why;
+  if (!why.empty() && why != roller_error_) spdlog::warn("strategies: a role cannot trade its contract now: {}", why);
+  roller_error_ = why;
 }
 
-// As of the committed journal, which includes the consequences of every signal that was acknowledged.
+// Reads the strategy's subscriptions from the committed journal, which includes the effects of every acknowledged signal.
 std::vector<strategy::Subscriber> StrategyWorker::subscribers(SignalSourceId strategy) {
   const Offset end = ports_.journal->committed(ports_.account);
   if (!account_ || account_read_ != end) account_ = std::make_unique<ShardReading>(*ports_.journal, ports_.account);

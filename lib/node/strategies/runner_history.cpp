@@ -1,5 +1,5 @@
-// The part of StrategyWorker that supplies past bars: the warm-up of versions and models, and the bars that a new venue journal
-// lacks. Downloads run in the background, and wake the workers when they end.
+// The part of StrategyWorker that supplies past bars: for the warm-up of strategy versions and models, and to fill gaps in the
+// tape (the venue's journal of bars). Downloads run in the background, and wake the workers when they end.
 #include <algorithm>
 
 #include "files/time_text.hpp"
@@ -34,7 +34,7 @@ bool StrategyWorker::load_history(Slot& slot) {
 WarmUpBars StrategyWorker::past_bars(Slot& slot, const WarmUpRequest& request) {
   std::vector<BarObserved> recorded;
   Offset from = 1;
-  if (ports_.has_history && request.until.ns > 0) {  // a stock exchange trades in one hour in six
+  if (ports_.has_history && request.until.ns > 0) {  // look back 6 times the span: a stock exchange is open 1/6 of the time
     const Time last = std::min(request.until, slot.member.oldest_entry().value_or(request.until));
     const std::int64_t span_ns = std::min(request.span_ns + bars::bar_length_of(request.anchor) + ns_per_day, last.ns / 6);
     from = tape_offset_at(*ports_.bars, last + -6 * span_ns, tape_end_);
@@ -72,7 +72,7 @@ WarmUpBars StrategyWorker::warm_up_bars(Slot& slot, const WarmUpRequest& request
   return history;
 }
 
-// Starts the version of a changed file once its history is there. The previous version runs until then.
+// Starts the new version of a changed strategy file once its history has been fetched. The previous version runs until then.
 bool StrategyWorker::update_version(Slot& slot) {
   StrategyMember& member = slot.member;
   slot.is_updating = false;
@@ -91,7 +91,7 @@ bool StrategyWorker::update_version(Slot& slot) {
     refusal_ = "the account refused a new strategy version: " + std::string(refusal.what());
     return false;
   }
-  if (has_skipped_bars) {  // the new anchor may be able to use them
+  if (has_skipped_bars) {  // the new base timeframe may be able to use them
     member.resume_by_time(Time{INT64_MIN});
     slot.next = 1;
     slot.may_have_gap = true;
@@ -167,7 +167,7 @@ bool StrategyWorker::fetch_gap(Slot& slot) {
   return true;
 }
 
-// If the tape and the history both have a bar, the tape's comes first and counts.
+// If both the tape and the downloaded history have a bar, the tape's bar is processed first and takes precedence.
 void StrategyWorker::take_gap(Slot& slot, Time before) {
   for (; !slot.gap.empty() && slot.gap.front().closed_at < before; slot.gap.pop_front())
     take(slot, slot.gap.front(), std::nullopt);

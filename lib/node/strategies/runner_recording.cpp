@@ -25,7 +25,7 @@ std::string describe_missed(const StrategyIntent& intent) {
 
 }  // namespace
 
-// These return false if the account refuses an entry. It is offered again later.
+// The record functions return false if the account refuses the journal entry. The write is retried later.
 bool StrategyWorker::record_intents() {
   refusal_.clear();
   return std::ranges::all_of(slots_, [&](const auto& slot) { return record_intents(*slot); });
@@ -60,10 +60,10 @@ bool StrategyWorker::record_intents(Slot& slot) {
 
 // A live entry is sent even if it has expired, because the account then exits the other side and lists the missed entry.
 bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
-  lock_switches(slot).unlock();  // the account denies an entry that a later switch overtakes
+  lock_switches(slot).unlock();  // if the strategy is switched off after this, the account denies the entry
   StrategyMember& member = slot.member;
   const auto& [intent, bar_end, close] = slot.intents.front();
-  const bool of_contract = desk_ && desk_->takes(intent), is_entry = intent.direction.value != 0;
+  const bool of_contract = roller_ && roller_->takes(intent), is_entry = intent.direction.value != 0;
   const Time expiry = expiry_of(slot, intent.product, bar_end);
   const bool is_late = is_net && is_entry && ports_.now() > expiry;
   SendSignal signal = strategy::signal_of(intent);
@@ -84,7 +84,7 @@ bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
   models_.forget_told();
   if (sends) member.take_signal(signal);
   if (of_contract) slot.contract_intents[intent.role] = slot.intents.front();
-  if (of_contract) desk_->fold(intent.strategy, intent);
+  if (of_contract) roller_->fold(intent.strategy, intent);
   if (is_late) {
     ++member.late_openings;
     spdlog::warn("strategy {}: skipped an entry signal in {} because it is {} s late", intent.strategy.text(),
@@ -93,8 +93,8 @@ bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
   return true;
 }
 
-// Exits each position that the strategy no longer wants. There is one if its intent waits behind an entry that the account
-// refuses, or if an earlier release dropped a late reversal.
+// Exits each position that the strategy no longer targets. This happens if the exit intent is queued behind a journal entry that
+// the account refuses, or if an earlier release dropped a late reversal.
 void StrategyWorker::send_missing_exits(Slot& slot) {
   StrategyMember& member = slot.member;
   std::map<ProductId, Direction> unwanted = member.signalled();
@@ -114,7 +114,7 @@ void StrategyWorker::send_missing_exits(Slot& slot) {
   }
 }
 
-// The advice for bars that led to no intent.
+// Records the model advice for bars that produced no intent.
 bool StrategyWorker::record_advice() {
   if (!models_.told().empty() && !try_record(models_.told(), models_producer, "model advice")) return false;
   models_.forget_told();

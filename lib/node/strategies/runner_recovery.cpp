@@ -29,12 +29,13 @@ EntryPtr shortened_entry(const EntryPtr& entry) {
 
 }  // namespace
 
-// Returns false if the tape's end is unknown, or if the journal has entries that are not committed yet.
+// Returns false if the end of the tape (the venue's journal of bars) is unknown, or if the account's journal has uncommitted
+// entries.
 bool StrategyWorker::begin() {
   generation_ = ports_.bars->generation();
   const auto end = ports_.bars->end();
   if (!end) {
-    say_trouble("the venue has not yet reported its bars. Check that the venue or broker process is running");
+    set_pause_reason("the venue has not yet reported its bars. Check that the venue or broker process is running");
     return false;
   }
   if (!settled_log_) settled_log_ = ports_.journal->end(ports_.account);
@@ -47,7 +48,8 @@ bool StrategyWorker::begin() {
     recover(nullptr, FactLookback::all);
   for (const std::lock_guard lock(switch_mutex_); const auto& slot : slots_)
     slot->switches.keys.insert(slot->member.switch_keys().begin(), slot->member.switch_keys().end());
-  // A first version ignores all bars up to the start, so that date must be right. A new strategy has no exits to delay.
+  // A first version ignores all bars before its start time, so wait for the clock check. A new strategy has no exits that this
+  // could delay.
   if (unchecked_start_ && std::ranges::all_of(slots_, [](const auto& slot) { return slot->member.is_new(); })) return false;
   adopt_first();
   for (const auto& slot : slots_)
@@ -56,8 +58,8 @@ bool StrategyWorker::begin() {
       if (outcome.unknown) throw_if_not_recorded(outcome);
       if (outcome.accepted) slot->member.take_fact(*version);
     }
-  restore_desk();
-  kept_at_ = is_cached ? std::min(cached->taken, *end) : 0;
+  restore_roller();
+  cached_at_ = is_cached ? std::min(cached->taken, *end) : 0;
   refusal_.clear();
   begun_ = true;
   return true;
@@ -97,7 +99,7 @@ bool StrategyWorker::recover(const StrategyCheckpoint* cached, FactLookback look
       models_.known_until(intent->anchor_closed_at);
     if (is_model_fact(fact)) models_.take_fact(fact);
   }
-  std::multimap<std::int64_t, Slot*> by_time;  // strategies may share a model, whose newest state counts
+  std::multimap<std::int64_t, Slot*> by_time;  // if strategies share a model, its newest state is restored last
   for (const auto& slot : slots_) {
     if (!recover(*slot, facts, cached)) return false;
     by_time.emplace(slot->member.strategy().moment(), slot.get());
@@ -215,7 +217,7 @@ void StrategyWorker::adopt_first() {
   }
 }
 
-void StrategyWorker::keep_place() {
+void StrategyWorker::cache_checkpoint() {
   if (slots_.empty() || !is_settled() || !models_.told().empty()) return;
   const Slot& first = *slots_.front();
   if (std::ranges::any_of(slots_, [&](const auto& slot) { return slot->next != first.next; })) return;
@@ -226,7 +228,7 @@ void StrategyWorker::keep_place() {
   StrategyCheckpoint checkpoint{std::max(facts_, actions_.read), first.next - 1, first.last, {}, models_.state(), actions_};
   for (const auto& slot : slots_) checkpoint.members.push_back(slot->member.checkpoint());
   keep_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), checkpoint, is_alone_ ? "" : name_);
-  kept_at_ = checkpoint.taken;
+  cached_at_ = checkpoint.taken;
 }
 
 std::string StrategyWorker::packed_state(Slot& slot) {

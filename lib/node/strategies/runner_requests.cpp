@@ -29,7 +29,7 @@ bool StrategyWorker::switch_strategy(SignalSourceId strategy, bool running, cons
   return true;
 }
 
-// Needs both locks. A recovery may already have found a switch in the journal.
+// Requires `mutex_` and `switch_mutex_`. Recovery may already have applied a pending on/off switch from the journal.
 void StrategyWorker::apply_switches(Slot& slot) {
   if (!begun_) return;
   for (StrategySwitched& fact : std::exchange(slot.switches.pending, {})) {
@@ -49,18 +49,18 @@ std::unique_lock<std::mutex> StrategyWorker::lock_switches(Slot& slot) {
   return lock;
 }
 
-void StrategyWorker::change_model(ModelChange change, const ModelRequest& wish) {
-  // ThreadSanitizer does not know the timed lock of the steady clock.
+void StrategyWorker::change_model(ModelChange change, const ModelRequest& request) {
+  // Uses the system clock, because ThreadSanitizer does not support timed locks on the steady clock.
   const std::unique_lock lock(mutex_, std::chrono::system_clock::now() + std::chrono::seconds(3));
   if (!lock) throw TryAgain("BUSY: " + name_ + " is evaluating bars. Try again in a moment");
-  worker_.wake();  // it may have to recover, or to warm up the model
+  worker_.wake();  // the worker may have to recover or warm up the model
   if (!begun_ || !follow_journal() ||
       std::ranges::any_of(slots_, [](const auto& slot) { return slot->stage != Slot::Stage::current; }))
     throw TryAgain("the model history is still loading. Try again in a moment");
-  if (models_.was_done(wish.key)) return;
-  const Message fact = change == ModelChange::adopt         ? Message(models_.adoption(wish))
-                       : change == ModelChange::switch_over ? Message(models_.switching(wish))
-                                                            : Message(models_.rollback(wish));
+  if (models_.was_done(request.key)) return;
+  const Message fact = change == ModelChange::adopt         ? Message(models_.adoption(request))
+                       : change == ModelChange::switch_over ? Message(models_.switching(request))
+                                                            : Message(models_.rollback(request));
   const Outcome outcome = recorded({fact}, models_producer);
   if (outcome.unknown) start_over("a model change may or may not have been recorded");
   throw_if_not_recorded(outcome);
@@ -98,7 +98,7 @@ void StrategyWorker::poll_files(bool as_filed) {
     if (as_filed) slot->warm_up_due = Time{INT64_MIN};
   }
   models_.look_for_files();
-  if (desk_) desk_->reload();
+  if (roller_) roller_->reload();
 }
 
 // ---- status
@@ -124,7 +124,7 @@ StrategyProgress StrategyWorker::progress_of(const Slot& slot) const {
   for (auto& product : progress.products) product.last_bar = std::max(product.last_bar, started_at_);
 
   if (!begun_ && !ports_.bars->end()) return in_state(State::catching_up, "waiting for the venue's bars");
-  if (!trouble_.empty()) return in_state(State::paused, trouble_);
+  if (!pause_reason_.empty()) return in_state(State::paused, pause_reason_);
   if (!begun_) return in_state(State::catching_up, "loading its state");
   if (!member.program_failure().empty()) return in_state(State::paused, member.program_failure());
   const BarProgress venue = ports_.bars->progress();
@@ -135,7 +135,7 @@ StrategyProgress StrategyWorker::progress_of(const Slot& slot) const {
     return in_state(State::catching_up, "evaluating missed bars", slot.next - 1, tape_end_);
   if (std::string cause = member.unusable_bars(ports_.has_feeds ? "" : venue.interval); !cause.empty())
     return in_state(State::stalled, std::move(cause));
-  if (ports_.live && !doubts_clock() && boundary::is_future(member.version().after, ports_.now()))
+  if (ports_.live && !is_checking_clock() && boundary::is_future(member.version().after, ports_.now()))
     return in_state(State::stalled, "it ignores all bars up to " + iso_time(member.version().after) +
                                         ". If the node's clock is right now, add the strategy again under a new name");
   if (const auto shortfall = member.shortfall())
@@ -163,7 +163,7 @@ StrategyStatus StrategyWorker::status_of(Slot& slot) const {
 
 void StrategyWorker::publish() {
   const std::lock_guard lock(switch_mutex_);
-  Report next{.trouble = trouble_, .judged = is_settled() && models_.told().empty() ? tape_end_ : 0};
+  Report next{.trouble = pause_reason_, .judged = is_settled() && models_.told().empty() ? tape_end_ : 0};
   std::vector<const StrategyMember*> members;
   for (const auto& slot : slots_) {
     const StrategyMember& member = *members.emplace_back(&slot->member);

@@ -1,4 +1,4 @@
-// The origin of a strategy that a node loads from its unpacked bundle.
+// The original location of a strategy file that a node loads from its unpacked bundle (the account's configuration files).
 #pragma once
 
 #include <filesystem>
@@ -11,11 +11,11 @@ namespace tally {
 class StrategyFileSource {
  public:
   std::string name;                    // the file's path in the profile
-  std::filesystem::path local_folder;  // of the operator's own copy, which may be missing or different
+  std::filesystem::path local_folder;  // the operator's own copy, which may be missing or different
 };
 
-// A program runs in the operator's folder if its files there are those of its version, because that folder may also hold its
-// virtual environment or its data. Otherwise it runs in the unpacked bundle.
+// A program runs in the operator's folder if the files there match its version, because that folder may also hold its virtual
+// environment or data. Otherwise it runs in the unpacked bundle.
 strategy::EvaluatorFactory evaluator_factory(const StrategySetting& setting, const ProgramOwner& owner = {});
 
 // Whether `version` was adopted from the same files and settings.

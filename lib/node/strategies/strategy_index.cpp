@@ -16,20 +16,21 @@ namespace {
 
 using NewestAdvice = std::map<std::pair<std::string, ProductId>, Offset>;  // by model and product
 
-// An entry from which a recovery can read.
+// A journal entry from which recovery can start reading.
 struct RecoveryStart {
   Offset entry = 0;
-  Time through{};         // of a checkpoint
-  NewestAdvice advice{};  // before it
+  Time through{};         // the bar time that the entry's checkpoint covers
+  NewestAdvice advice{};  // the newest advice before the entry
 };
 BOOST_DESCRIBE_STRUCT(RecoveryStart, (), (entry, through, advice))
 
 struct IndexedStrategy {
   RecoveryStart first{};
   std::deque<RecoveryStart> checkpoints{};
-  std::map<ProductId, SendSignal> signals{};  // the newest
+  std::map<ProductId, SendSignal> signals{};  // the newest signal per product
   std::set<ProductId> underlyings{};
-  // Each of these facts overwrites what the previous one of its kind and subject has set in a role.
+  // Events about contract rolling. Each supersedes the previous one of the same kind and subject, so only the newest offset is
+  // kept.
   std::map<std::pair<std::string, Symbol>, Offset> contract_facts{};
 
   void add_checkpoint(RecoveryStart start) {
@@ -110,7 +111,7 @@ struct StrategyIndex {
 };
 BOOST_DESCRIBE_STRUCT(StrategyIndex, (), (strategies, model_changes, advice, last_intent, actions))
 
-// It includes the entries that are not committed yet.
+// Returns the index, including journal entries that are not committed yet.
 StrategyIndex strategy_index(const Journal& journal, Symbol account) {
   auto index = folded<StrategyIndex>(journal, account, "strategy-index/1",
                                      [](StrategyIndex& known, const Entry& entry) { known.fold(entry); });

@@ -27,7 +27,7 @@ struct StrategyProgress {
   struct Product {
     ProductId product{};
     Time last_bar{};          // the close of its last usable bar, or the start of the runner if that is later
-    std::int64_t bar_ns = 0;  // the length of that bar, or of the anchor
+    std::int64_t bar_ns = 0;  // the length of that bar, or else the strategy's base timeframe
   };
 
   SignalSourceId strategy{};
@@ -41,7 +41,7 @@ struct StrategyProgress {
   std::int64_t anchor_ns = 0;
   std::vector<Product> products{};
   std::shared_ptr<const strategy::Program> program{};                 // null until it has started
-  std::optional<std::chrono::steady_clock::time_point> down_since{};  // of its program or its worker
+  std::optional<std::chrono::steady_clock::time_point> down_since{};  // when its program or worker failed
 
   bool is_stopped() const { return state == State::paused || state == State::stalled; }
   std::string_view state_name() const {

@@ -1,4 +1,5 @@
-// One strategy in a StrategyWorker, with its place in the tape and everything that it waits for. Only the worker includes this.
+// The per-strategy state of a StrategyWorker: its position in the tape (the venue's journal of bars) and its pending work. Only
+// the worker includes this header.
 #pragma once
 
 #include "node/strategies/net_signals.hpp"
@@ -27,24 +28,24 @@ struct StrategyCursor {
   enum class Stage : std::uint8_t { loading, replaying, current };
 
   Stage stage = Stage::loading;
-  bool is_reading = false;  // it waits for no history, and has room for intents
-  Offset next = 1;          // of the tape
-  EntryPtr last{};          // the last entry that it took
+  bool is_reading = false;  // its history is loaded, and its intent queue has room
+  Offset next = 1;          // the next tape offset to read
+  EntryPtr last{};          // the last tape entry processed
   bool may_have_gap = true;
-  int gap_retries = 2;            // if the download fails for every product
+  int gap_retries = 2;            // retries left if the download fails for every product
   std::deque<BarObserved> gap{};  // missed bars from the broker's history, by time
   std::deque<WaitingIntent> intents{};
   std::optional<Time> warm_up_due = Time{INT64_MIN};  // when to look for more history
   bool is_updating = false;                           // a new version or a second warm-up waits for history
   bool warm_up_failed = false;
   std::string warm_up_problem{};
-  std::vector<ModelRegistry::State::AtWork> advisers{};  // of its checkpoint, during the recovery
+  std::vector<ModelRegistry::State::AtWork> advisers{};  // model states from the checkpoint, held during recovery
   Time checkpointed{INT64_MIN};
   std::vector<StrategyPosition> checkpointed_positions{};
   bool needs_full_checkpoint = false;
   bool has_new_intents = false;                             // since the last checkpoint
-  RecentCloses closes{};                                    // on the live clock
-  std::map<std::string, WaitingIntent> contract_intents{};  // the last one of each role that trades contracts
+  RecentCloses closes{};                                    // filled only on a live clock
+  std::map<std::string, WaitingIntent> contract_intents{};  // the last intent of each role that trades contracts
 
   void add_intent(const StrategyIntent& intent, Time bar_end) {
     const bool is_entry = intent.direction.value != 0;
@@ -67,7 +68,8 @@ struct StrategyWorker::Slot : StrategyCursor {
   bool gap_download_is_stale = false;
   CheckpointBudget state_budget, position_budget;
   bool is_oversized = false;
-  std::map<Code, std::uint64_t> warned_versions;  // by the warning's code, so that a recovery does not repeat it
+  // The last version that raised each warning, so that recovery does not repeat it.
+  std::map<Code, std::uint64_t> warned_versions;
   std::optional<Clock::time_point> down_since;
 
   struct Switches {

@@ -1,4 +1,4 @@
-// The step of StrategyWorker, and its way through the tape. The files runner_*.cpp have its other jobs.
+// The main loop of StrategyWorker, which reads the tape (the venue's journal of bars). Its other parts are in runner_*.cpp.
 #include "node/strategies/strategy_worker.hpp"
 
 #include <spdlog/spdlog.h>
@@ -18,16 +18,17 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds look_every{1'000};
-constexpr std::chrono::milliseconds offer_again{50};   // an entry that the account has refused
-constexpr std::chrono::seconds late_splits_every{30};  // the account's journal does not wake a strategy
+constexpr std::chrono::milliseconds strategy_poll_interval{1'000};
+constexpr std::chrono::milliseconds record_retry_delay{50};  // retry delay after the account refuses a journal entry
+constexpr std::chrono::seconds split_poll_interval{30};      // polled, because journal writes do not wake the worker
 constexpr std::size_t waiting_advice_max = 10'000;
 
 std::int64_t steady_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch()).count();
 }
 
-// A broker may keep fewer bars than an outage has lasted. In a market that closes, that cannot be told from a closure.
+// Whether bars are missing before `bar` because an outage outlasted the broker's history. Markets that close are skipped, because
+// such a gap looks like a closure.
 bool follows_lost_history(const StrategyMember& member, const BarObserved& bar, const StrategyRunner::Ports& ports) {
   constexpr std::int64_t lost_bars_min = 100;
   if (!ports.has_history || member.signalled().empty()) return false;
@@ -62,16 +63,16 @@ StrategyWorker::StrategyWorker(const std::vector<StrategySetting>& settings, con
     polls_ = polls_ || !setting.source;
   }
   if (!ports_.live) name_ = "strategies";
-  if (doubts_clock()) unchecked_start_ = Clock::now();
+  if (is_checking_clock()) unchecked_start_ = Clock::now();
   started_at_ = ports_.now();
-  open_desk(settings);
+  create_roller(settings);
   publish();
 }
 
 StrategyWorker::~StrategyWorker() {
   worker_.stop();
   try {
-    keep_place();
+    cache_checkpoint();
   } catch (const std::exception& error) {
     spdlog::warn("{}: cannot cache its state: {}", name_, error.what());
   }
@@ -81,7 +82,7 @@ void StrategyWorker::start() {
   worker_.start({.name = name_,
                  .account = std::string(ports_.account.text()),
                  .step = [this] { run(); },
-                 .interval = polls_ ? look_every : late_splits_every,
+                 .interval = polls_ ? strategy_poll_interval : split_poll_interval,
                  .restart = [this] { restart(); },
                  .consequence = "its stop-losses do not fire",
                  .critical = true});
@@ -113,16 +114,16 @@ StrategyWorker::Slot* StrategyWorker::slot_of(SignalSourceId strategy) {
 void StrategyWorker::start_over(const std::string& why) {
   begun_ = false;
   settled_log_.reset();
-  say_trouble(why);
+  set_pause_reason(why);
 }
 
-void StrategyWorker::say_trouble(const std::string& why) {
-  if (why == trouble_) return;
+void StrategyWorker::set_pause_reason(const std::string& why) {
+  if (why == pause_reason_) return;
   if (!why.empty())
     spdlog::warn("{}: bar evaluation is paused: {}", name_, why);
   else
     spdlog::info("{}: evaluating bars", name_);
-  trouble_ = why;
+  pause_reason_ = why;
 }
 
 void StrategyWorker::run() {
@@ -132,7 +133,7 @@ void StrategyWorker::run() {
     try {
       const std::lock_guard lock(mutex_);
       const bool reloads = begun_ && reload_requested_.exchange(false);
-      if (reloads || (begun_ && Clock::now() - polled_at_ >= look_every / 2)) poll_files(reloads);
+      if (reloads || (begun_ && Clock::now() - polled_at_ >= strategy_poll_interval / 2)) poll_files(reloads);
     } catch (const std::exception& error) {  // the strategies keep their versions
       spdlog::warn("{}: cannot check the strategy files for changes: {}", name_, error.what());
     }
@@ -146,7 +147,7 @@ void StrategyWorker::run() {
 void StrategyWorker::restart() {
   const std::lock_guard lock(mutex_);
   has_failed_ = true;
-  start_over(trouble_.empty() ? "its worker has failed, and is restarted" : trouble_);
+  start_over(pause_reason_.empty() ? "its worker has failed, and is restarted" : pause_reason_);
   publish();
 }
 
@@ -158,22 +159,22 @@ bool StrategyWorker::is_waiting(Slot& slot) const {
 }
 
 void StrategyWorker::set_timer() {
-  if (begun_ ? !refusal_.empty() || reload_requested_ : settled_log_.has_value()) return worker_.wake_after(offer_again);
-  if (!is_settled() || !trouble_.empty() || ports_.bars->progress().phase != BarPhase::live || awaits_backlog_ ||
-      doubts_clock() || (desk_ && (desk_->waits() || !desk_trouble_.empty())) ||
+  if (begun_ ? !refusal_.empty() || reload_requested_ : settled_log_.has_value()) return worker_.wake_after(record_retry_delay);
+  if (!is_settled() || !pause_reason_.empty() || ports_.bars->progress().phase != BarPhase::live || awaits_backlog_ ||
+      is_checking_clock() || (roller_ && (roller_->waits() || !roller_error_.empty())) ||
       std::ranges::any_of(slots_, [this](const auto& slot) { return is_waiting(*slot); }))
-    return worker_.wake_after(look_every);
+    return worker_.wake_after(strategy_poll_interval);
   const auto wake_at = [this, now = ports_.now()](std::optional<Time> at) {
     if (ports_.live && at > now) worker_.wake_after(std::chrono::nanoseconds(*at - now));
   };
-  if (desk_) wake_at(desk_->next_look());
+  if (roller_) wake_at(roller_->next_look());
   for (const auto& slot : slots_) wake_at(slot->member.period_end());
 }
 
-bool StrategyWorker::doubts_clock() const { return ports_.live && clock_status().verdict == ClockVerdict::checking; }
+bool StrategyWorker::is_checking_clock() const { return ports_.live && clock_status().verdict == ClockVerdict::checking; }
 
 void StrategyWorker::correct_start() {
-  if (!ports_.live || doubts_clock()) return;
+  if (!ports_.live || is_checking_clock()) return;
   if (const auto start = std::exchange(unchecked_start_, std::nullopt))
     started_at_ = ports_.now() + (*start - Clock::now()).count();
   started_at_ = std::min(started_at_, ports_.now());
@@ -185,7 +186,7 @@ bool StrategyWorker::is_settled() const {
          });
 }
 
-// On a clock of bars the caller evaluates, which saves two thread switches for each bar.
+// If bars drive the clock, the caller's thread evaluates them, which saves two thread switches per bar.
 void StrategyWorker::settle() {
   if (ports_.live) {
     worker_.flush(wait_left());
@@ -195,11 +196,11 @@ void StrategyWorker::settle() {
     while (!worker_.stopping() && step()) {
     }
   } catch (const std::exception&) {
-    worker_.wake();  // which recovers, or reports the failure
+    worker_.wake();  // the worker thread recovers or reports the failure
   }
 }
 
-// Takes the next piece of the tape. Returns false if there is nothing more to do now.
+// Processes the next chunk of the tape. Returns false if there is nothing more to do now.
 bool StrategyWorker::step() {
   std::unique_lock lock(mutex_);
   worker_.beat();
@@ -216,14 +217,14 @@ bool StrategyWorker::step() {
     } else {
       has_more = from ? finish_backlog() : had_begun && !begun_;
     }
-    if (begun_) say_trouble(refusal_);
+    if (begun_) set_pause_reason(refusal_);
   } catch (const TapeUnavailable& error) {  // nothing has changed, or take() has requested a recovery
     if (!lock) lock.lock();
-    say_trouble(error.what());
+    set_pause_reason(error.what());
   } catch (const std::exception& error) {
     if (!lock) lock.lock();
-    start_over(worker_.stopping() ? trouble_ : error.what());
-    if (!worker_.stopping() && !dynamic_cast<const Failure*>(&error)) {  // a refusal or a lost leadership is no defect
+    start_over(worker_.stopping() ? pause_reason_ : error.what());
+    if (!worker_.stopping() && !dynamic_cast<const Failure*>(&error)) {  // a refusal or lost leadership is not a bug
       publish();
       throw;
     }
@@ -237,7 +238,7 @@ std::optional<Offset> StrategyWorker::prepare() {
   correct_start();
   if (switch_in_doubt_.exchange(false)) start_over("a strategy switch may or may not have been recorded");
   if (begun_ && generation_ != ports_.bars->generation()) {
-    keep_place();
+    cache_checkpoint();
     start_over("the venue's journal was replaced, so the strategies resume by bar time");
   }
   if (!begun_ && !begin()) return std::nullopt;
@@ -264,7 +265,7 @@ std::optional<Offset> StrategyWorker::prepare() {
   return begun_ ? from : std::nullopt;
 }
 
-// Another thread may have taken a part of the piece meanwhile. Returns false if the account refused an intent.
+// Another thread may have processed part of the chunk in the meantime. Returns false if the account refused an intent.
 bool StrategyWorker::take_piece(const BarTape::Piece& piece, Offset from) {
   if (ports_.bars->progress().phase != BarPhase::live) return false;
   const auto reads = [&](const Slot& slot, Offset offset) { return slot.is_reading && from <= slot.next && slot.next <= offset; };
@@ -285,12 +286,12 @@ bool StrategyWorker::take_piece(const BarTape::Piece& piece, Offset from) {
   }
   for (const auto& slot : slots_)
     if (reads(*slot, piece.through)) slot->next = piece.through + 1;
-  if (piece.through >= kept_at_ + StrategyRunner::keep_every) keep_place();
+  if (piece.through >= cached_at_ + StrategyRunner::keep_every) cache_checkpoint();
   return piece.through >= from;
 }
 
 std::optional<BarObserved> StrategyWorker::as_read_by(const Slot& slot, BarObserved bar) const {
-  const auto product = desk_ ? desk_->read_as(slot.member.name(), bar) : bar.product;
+  const auto product = roller_ ? roller_->read_as(slot.member.name(), bar) : bar.product;
   if (!product) return std::nullopt;
   bar.product = *product;
   return bar;
@@ -317,7 +318,7 @@ void StrategyWorker::take(Slot& slot, const BarObserved& bar, const std::optiona
       slot.add_intent(intent, slot.member.completed_at(intent));
     }
   } catch (...) {
-    begun_ = false;  // half taken is of no use
+    begun_ = false;  // the bar was only partly applied, so recover from the journal
     throw;
   }
 }
@@ -376,7 +377,7 @@ bool StrategyWorker::has_all_bars(const Slot& slot, Time period_end) const {
   constexpr std::int64_t quiet_ns = ns_per_day / 24;  // a closed market may still trade after hours
   if (!ports_.live) return period_end <= periods_closed_;
   const Time now = ports_.now();
-  if (now < period_end || doubts_clock() || !ports_.closures || !ports_.last_bar) return false;
+  if (now < period_end || is_checking_clock() || !ports_.closures || !ports_.last_bar) return false;
   return std::ranges::all_of(slot.member.products(), [&](const StrategyProgress::Product& one) {
     const LastBar last = ports_.last_bar(one.product);
     return last.length_ns > 0 && last.closed_at <= slot.member.last_bar() && now - last.closed_at >= quiet_ns &&
@@ -401,7 +402,8 @@ TapePlace StrategyWorker::place_of(const Entry& entry) const {
   return tape_place_of(entry.producer).value_or(TapePlace{std::string(ports_.bars->shard().text()), entry.offset});
 }
 
-// Called after bars were read and before they are taken. False if an action concerns bars that were already taken.
+// Applies new corporate actions and model changes. Call it after reading bars and before evaluating them. Returns false if an
+// action affects bars that were already evaluated.
 bool StrategyWorker::follow_journal() {
   std::vector<ActionLog::Change> changes;
   if (const Offset end = ports_.journal->committed(ports_.account); end > actions_.read)

@@ -1,7 +1,8 @@
 // A supervised worker that evaluates some of an account's strategies, usually one. Only StrategyRunner uses it.
 //
-// It has its own position in the tape and its own view of the models, and recovers from the journal by itself. It holds `mutex_`
-// while a program runs, so the status is published and the kill switch has its own lock. Lock `mutex_` first.
+// It has its own position in the tape (the venue's journal of bars) and its own view of the models, and recovers from the
+// account's journal by itself. It holds `mutex_` while a strategy program runs. To avoid waiting for that, the status is a
+// published snapshot and the kill switch has its own lock. Lock `mutex_` first.
 #pragma once
 
 #include <boost/json/array.hpp>
@@ -24,12 +25,12 @@ class StrategyWorker {
     boost::json::array models{};
     std::set<std::string> used_models{};
     std::string trouble{};
-    Offset judged = 0;
+    Offset judged = 0;  // the tape is fully evaluated up to this offset
     bool runs_program = false;
     bool is_updating = false;  // a new version or a warm-up waits for history
   };
 
-  // `ports` outlives it. `is_alone`: the account has no other worker.
+  // `ports` must outlive the worker. `is_alone` means that the account has no other worker.
   StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_alone);
   ~StrategyWorker();
   StrategyWorker(const StrategyWorker&) = delete;
@@ -43,7 +44,7 @@ class StrategyWorker {
 
   std::shared_ptr<const Report> report() const { return report_.get(); }
   bool is_silent() const;
-  // It has been behind for so long that nobody waits for it any more. That happens only on a live clock.
+  // Whether the worker has lagged for so long that settle() no longer waits for it. This happens only on a live clock.
   bool is_overdue() const { return ports_.live && wait_left().count() <= 0; }
 
   // See StrategyRunner.
@@ -51,7 +52,7 @@ class StrategyWorker {
   std::optional<Time> next_period_end() const;
   void close_periods(Time end);
   bool switch_strategy(SignalSourceId strategy, bool running, const IdempotencyKey& key, OperatorId by);
-  void change_model(ModelChange change, const ModelRequest& wish);
+  void change_model(ModelChange change, const ModelRequest& request);
 
  private:
   struct Slot;  // strategy_slot.hpp
@@ -59,7 +60,7 @@ class StrategyWorker {
   void run();
   void restart();
   void set_timer();
-  bool doubts_clock() const;
+  bool is_checking_clock() const;
   void correct_start();
   bool is_waiting(Slot& slot) const;
   std::chrono::milliseconds wait_left() const;
@@ -75,7 +76,7 @@ class StrategyWorker {
   bool follow_journal();
   bool is_settled() const;
   void start_over(const std::string& why);
-  void say_trouble(const std::string& why);
+  void set_pause_reason(const std::string& why);
   Slot* slot_of(SignalSourceId strategy);
 
   // runner_recovery.cpp
@@ -88,7 +89,7 @@ class StrategyWorker {
   void replay_facts(Slot& slot, const StrategyFacts& recorded, std::size_t from, const RecordedCheckpoints::One* positions);
   void seek(Slot& slot, const StrategyCheckpoint& checkpoint);
   void adopt_first();
-  void keep_place();
+  void cache_checkpoint();
   std::string packed_state(Slot& slot);
   void record_checkpoint(Slot& slot);
 
@@ -119,8 +120,8 @@ class StrategyWorker {
   Time expiry_of(const Slot& slot, ProductId product, Time bar_end) const;
 
   // runner_contracts.cpp
-  void open_desk(const std::vector<StrategySetting>& settings);
-  void restore_desk();
+  void create_roller(const std::vector<StrategySetting>& settings);
+  void restore_roller();
   void trade_contracts();
   std::vector<strategy::Subscriber> subscribers(SignalSourceId strategy);
 
@@ -135,7 +136,7 @@ class StrategyWorker {
   const Ports& ports_;
   const bool is_alone_;
   std::string name_;
-  bool polls_;  // nobody announces a change of its files, or the commit of a bar in the node's own venue
+  bool polls_;  // set if changes to strategy files, or new bars of the node's own venue, must be polled for
 
   Published<Report> report_;
   std::atomic<Clock::time_point> behind_since_{};  // zero if it is up to date
@@ -147,25 +148,25 @@ class StrategyWorker {
   std::mutex switch_mutex_;
   std::condition_variable reported_;
 
-  mutable std::timed_mutex mutex_;  // of all that follows
+  mutable std::timed_mutex mutex_;  // guards the members below
   ModelRegistry models_;
   std::vector<std::unique_ptr<Slot>> slots_;
   bool begun_ = false;                 // it has recovered from the journal
   std::optional<Offset> settled_log_;  // the recovery waits until the journal is committed up to here
   Offset facts_ = 0;                   // its state reflects the journal up to here
-  std::uint64_t generation_ = 0;       // of the tape, to which all its offsets here belong
-  Offset known_end_ = 0;               // of the tape, at the start
+  std::uint64_t generation_ = 0;       // the tape generation to which the offsets below belong
+  Offset known_end_ = 0;               // the tape's end at recovery
   Offset tape_end_ = 0;
   bool awaits_backlog_ = false;  // the venue has announced bars that are not on the tape yet
-  Offset kept_at_ = 0;
+  Offset cached_at_ = 0;
   Time periods_closed_{INT64_MIN};
   ActionLog actions_;
-  std::optional<ContractRoller> desk_;     // if a role trades contracts
-  std::unique_ptr<ShardReading> account_;  // for the desk
+  std::optional<ContractRoller> roller_;   // set if a strategy trades futures or option contracts
+  std::unique_ptr<ShardReading> account_;  // the account's state, read for `roller_`
   Offset account_read_ = 0;
-  std::string desk_trouble_;
+  std::string roller_error_;
   std::string refusal_;  // why the account refused the last intent or advice
-  std::string trouble_;
+  std::string pause_reason_;
   std::chrono::steady_clock::time_point polled_at_;
   Time started_at_{};
   std::optional<Clock::time_point> unchecked_start_;  // until the node has checked the clock that gave started_at_

@@ -16,7 +16,7 @@ std::int64_t bounded_span(double span_ns, const strategy::Program& program) {
 }  // namespace
 
 std::int64_t warm_up_span(const strategy::Program& program, WarmUpDepth depth) {
-  constexpr double optional_bars_max = 100'000;  // anchor bars; a long download delays the first signal
+  constexpr double optional_bars_max = 100'000;  // in the base timeframe. A long download delays the first signal
   double span = 0;
   for (const strategy::HistoryNeed& need : strategy::history_needs(program)) {
     const strategy::Stream& stream = program.streams[need.stream];

@@ -19,26 +19,26 @@ struct WarmUpRequest {
 enum class WarmUpDepth : std::uint8_t { needed, wanted };  // see strategy::HistoryNeed
 
 // The trading time whose bars a program reads, or 0 if it reads only the current bar. It is bounded by warm_up_bars_max.
-inline constexpr std::int64_t warm_up_bars_max = 2'000'000;  // of all roles
+inline constexpr std::int64_t warm_up_bars_max = 2'000'000;  // total over all products
 std::int64_t warm_up_span(const strategy::Program& program, WarmUpDepth depth = WarmUpDepth::wanted);
 // `oldest_entry` extends the span, so that a version that adds exits finds the prices of the open positions.
 WarmUpRequest warm_up_request(const StrategyVersionAdopted& version, std::optional<Time> oldest_entry);
 
 struct WarmUpBars {
   WarmUpBars() = default;
-  // Implicit, because a StrategyMember::Learn of an earlier release returns anchor bars.
+  // Implicit, for compatibility with StrategyMember::Learn callbacks that return anchor (base timeframe) bars.
   WarmUpBars(std::vector<AnchorBar> anchor_bars) : combined(std::move(anchor_bars)) {}
 
   std::vector<AnchorBar> combined{};
-  std::vector<BarObserved> bars{};  // by time, and not adjusted for the splits that the account's journal has
-  Time adjusted_at{INT64_MIN};      // they may be adjusted for other splits up to this time
+  std::vector<BarObserved> bars{};  // in time order, and not adjusted for splits that are in the account's journal
+  Time adjusted_at{INT64_MIN};      // the bars may be adjusted for other splits up to this time
   std::string problem{};            // why a source gave no bars
   bool is_temporary = false;        // the broker may have more later
   bool has_bad_file = false;
-  std::string price_jump{};  // one that looks like an unknown split
+  std::string price_jump{};  // describes a price jump that looks like an unknown split
   std::string flaws{};       // the broker's bars that were repaired or skipped
 
-  // The anchor bars up to the version's `after`. `builder` must be new, and is left with the unfinished ones.
+  // Returns the anchor bars up to `version.after`. `builder` must be new, and afterwards holds the unfinished bars.
   std::vector<AnchorBar> anchors(const StrategyVersionAdopted& version, AnchorBuilder& builder) const;
 };
 
@@ -50,7 +50,8 @@ struct WarmUpShortfall {
   std::string text{};  // "12 of 200 bars", with the timeframe and the product if the strategy has several
 };
 
-// The stream that is furthest from having enough bars, if any. `steps` are the time steps that a strategy program has had.
+// Returns the bar stream that is furthest from having enough bars, if any. `steps` counts the time steps that a strategy program
+// has received.
 std::optional<WarmUpShortfall> warm_up_shortfall(const Strategy& strategy, std::span<const strategy::HistoryNeed> needs,
                                                  std::uint64_t steps);
 

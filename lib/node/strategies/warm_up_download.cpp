@@ -18,7 +18,7 @@ bool is_fraction_of(const std::string& interval, std::int64_t length_ns) {
 
 }  // namespace
 
-// The middle of a bar decides, because sources cut their days at different hours.
+// Compares bar midpoints, because data sources start their days at different hours.
 void extend_series(std::vector<BarObserved>& series, std::span<const BarObserved> other) {
   if (series.empty()) return series.assign(other.begin(), other.end());
   const Time first = series.front().opened_at, last = series.back().closed_at;
@@ -51,7 +51,8 @@ bool WarmUpDownload::poll() {
   return true;
 }
 
-// A stock exchange trades on two days in three, and in one hour in six.
+// The span is widened by 3/2, or by 6 if intraday bars fall short, because a stock exchange is open on about two thirds of all
+// days and for a sixth of all hours.
 std::optional<BarQuery> WarmUpDownload::query_for(ProductId product) {
   constexpr std::int64_t long_weekend_ns = 5 * ns_per_day;
   const bool is_intraday = anchor_ns_ < ns_per_day, has_shorter_bars = is_fraction_of(live_interval_, anchor_ns_);
@@ -89,7 +90,7 @@ void WarmUpDownload::take_replies() {
     HistoryReply& whole = replies_[queries_[i].product];
     if (!part.error.empty() || whole.status != QueryStatus::ok) whole.error = part.error;
     whole.status = part.status;
-    if (part.status != QueryStatus::ok) continue;  // its first pages alone would leave a hole
+    if (part.status != QueryStatus::ok) continue;  // a partial download would leave a gap
     whole.adjusted = whole.adjusted || part.adjusted;
     extend_series(whole.bars, part.bars);
     std::erase_if(whole.bars, [&](const BarObserved& bar) { return bar.closed_at > request_.until; });

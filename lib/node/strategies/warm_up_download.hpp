@@ -1,8 +1,9 @@
-// The broker's history for one warm-up. It is fetched in the background, in up to four rounds:
-//   1. bars of the anchor's length, or daily bars for a longer anchor;
-//   2. bars of the live length, if the broker does not have those;
-//   3. earlier bars, if the market was closed for much of the time;
-//   4. the shorter live bars of the unfinished anchor bar.
+// A background download of the broker's history for one warm-up. The "anchor" is the strategy's base timeframe. There are up to
+// four rounds:
+// 1. Bars of the anchor's length, or daily bars for a longer anchor.
+// 2. Bars of the live feed's length, if round 1 returned none.
+// 3. Earlier bars, if the market was closed for much of the time.
+// 4. The shorter live bars that make up the unfinished anchor bar.
 #pragma once
 
 #include "node/strategies/warm_up_bars.hpp"
@@ -10,7 +11,7 @@
 
 namespace tally {
 
-// Adds the bars of `other` that lie before or after `series`. Both are of one product, and ascending.
+// Adds the bars of `other` that precede or follow `series`. Both must be of one product and in time order.
 void extend_series(std::vector<BarObserved>& series, std::span<const BarObserved> other);
 
 class WarmUpDownload {

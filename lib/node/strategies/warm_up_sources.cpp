@@ -18,7 +18,7 @@ using WarmUpSeries = std::vector<BarObserved>;
 struct WarmUpFile {
   std::string name{};
   WarmUpSeries bars{};
-  std::vector<strategy::CorporateAction> splits{};  // those that its columns reveal
+  std::vector<strategy::CorporateAction> splits{};  // derived from the file's corporate action columns
 };
 
 WarmUpFile read_warm_up_file(const std::string& file, ProductId product, const WarmUpRequest& request) {
@@ -72,8 +72,8 @@ double price_fall_before(const WarmUpSeries& series, std::size_t index) {
   return static_cast<double>(series[index - 1].close.units()) / static_cast<double>(series[index].open.units());
 }
 
-// A file does not declare its adjustment. It is adjusted if undoing that brings the price jump closer to the expected one: the
-// split's ratio at its ex-date, or none at the place where the unadjusted bars take over.
+// A file does not declare whether it is split-adjusted. It counts as adjusted if undoing the adjustment brings the price jump
+// closer to the expected one. That is the split ratio at the ex-date, or no jump where the file meets the unadjusted bars.
 void undo_file_adjustment(WarmUpSeries& series, std::size_t from_file, const strategy::CorporateAction& split) {
   const std::size_t before = bars_before_split(series, split), seam = std::min(before, from_file);
   if (seam == 0 || seam == series.size()) return;
@@ -93,7 +93,7 @@ void adjust_for_split(WarmUpSeries& series, const strategy::CorporateAction& spl
     undo_adjustment(std::span(series).first(before), {split.product, split.at, split.old_shares, split.new_shares});
 }
 
-// The newest price jump that looks like a split and is none of `splits`.
+// Describes the newest price jump that looks like a split but matches none of `splits`. Empty if there is none.
 std::string unexplained_jump(const WarmUpSeries& series, std::span<const strategy::CorporateAction> splits) {
   constexpr double factor_min = 1.45, tolerance = 0.07;
   for (std::size_t i = series.size(); i-- > 1;) {
@@ -107,7 +107,7 @@ std::string unexplained_jump(const WarmUpSeries& series, std::span<const strateg
   return {};
 }
 
-// Throws if the file ends long before the other bars begin, or has another price at their last common time.
+// Throws if the file ends long before the other bars begin, or if its price differs from theirs at their last common time.
 void check_file_fits(const WarmUpFile& file, const WarmUpSeries& series, const WarmUpRequest& request, Time last_split) {
   constexpr double difference_max = 0.1;  // vendors differ, and some adjust for dividends
   const std::int64_t holiday_ns = 7 * ns_per_day + bars::bar_length_of(request.anchor);
@@ -126,7 +126,8 @@ void check_file_fits(const WarmUpFile& file, const WarmUpSeries& series, const W
                         traded.text() + ". It may be of another product, or lack a split");
 }
 
-// `splits` are those of the journal. The file's other splits are applied here, to the broker's bars too.
+// `splits` are the splits in the journal. Any other split that the file lists is applied here, to both the file's and the
+// broker's bars.
 void extend_by_file(WarmUpSeries& series, WarmUpFile file, const WarmUpRequest& request,
                     std::span<const strategy::CorporateAction> splits) {
   for (const auto& listed : file.splits) {

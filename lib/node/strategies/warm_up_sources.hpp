@@ -19,9 +19,9 @@ class WarmUpSources {
   bool has_any() const { return broker_ || !files_.empty(); }  // besides the recorded bars
   // Starts or continues the download, and returns whether it has ended. It does not wait.
   bool fetch(const WarmUpRequest& request, Time now);
-  // Combines the sources, and discards the download. Without an ended fetch(), the broker's history is left out.
+  // Combines the sources, and discards the download. The broker's history is omitted unless fetch() has finished.
   WarmUpBars take(const WarmUpRequest& request, std::span<const BarObserved> recorded, const ActionLog& actions);
-  // Discards the ended downloads that nobody has taken.
+  // Discards finished downloads that take() has not consumed.
   void discard_unused();
 
  private:

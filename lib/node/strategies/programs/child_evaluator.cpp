@@ -44,7 +44,7 @@ std::size_t response_bytes_max(const strategy::Program& program) {
 
 class ChildEvaluator final : public strategy::Evaluator {
  public:
-  // The check for look-ahead needs whole batches.
+  // For the determinism check, whose look-ahead test needs whole batches.
   ChildEvaluator(strategy::Program program, bool audit)
       : program_(std::move(program)), audit_(audit), logs_(false), request_steps_(batch_max) {}
   ChildEvaluator(strategy::Program program, ProgramOwner owner) : program_(std::move(program)), owner_(std::move(owner)) {}
@@ -139,7 +139,7 @@ class ChildEvaluator final : public strategy::Evaluator {
     return std::nullopt;
   }
 
-  // The traceback is at the end.
+  // The tail of the program's stderr, which is where a traceback appears.
   static std::string last_output(const PipeResponse& response) {
     constexpr std::size_t length_max = 3'000;
     std::string text = response.errors.substr(response.errors.size() - std::min(response.errors.size(), length_max));
@@ -162,9 +162,9 @@ class ChildEvaluator final : public strategy::Evaluator {
   bool logs_ = true;
   std::size_t request_steps_ = request_growth_max;
   std::string saved_;
-  std::vector<std::string> unsaved_;  // the requests since that state
+  std::vector<std::string> unsaved_;  // the requests sent since `saved_`, replayed after a relaunch
   std::chrono::nanoseconds unsaved_time_{};
-  bool timed_out_ = false;  // the last request
+  bool timed_out_ = false;  // whether the last request timed out
   std::optional<PipedProcess> process_;
   std::string runtime_;
 };

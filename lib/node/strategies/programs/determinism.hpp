@@ -10,7 +10,7 @@ inline constexpr std::size_t determinism_steps_max = 2'000;  // after the warm-u
 
 struct DeterminismReport {
   std::size_t steps = 0;
-  std::size_t signals = 0;  // of the first run
+  std::size_t signals = 0;  // the number of signals in the first run
   std::string runtime;
   std::string problem;  // empty: all runs gave the same signals
 };

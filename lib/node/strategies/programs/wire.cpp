@@ -47,7 +47,7 @@ void append_step(std::string& line, const std::vector<std::string>& roles, const
   line += '}';
 }
 
-// A function of the parameters alone, so that a backtest and a node pass the same one.
+// The random seed depends only on the parameters, so that a backtest and a live node use the same seed.
 std::uint64_t seed_of(const strategy::Program& program) {
   constexpr int hexadecimal = 16;
   const std::string_view hash = program.params_hash.text();
@@ -83,7 +83,7 @@ std::optional<double> ratio_field(const json::object& signal, std::string_view k
   return number;
 }
 
-// An unreadable ratio withholds the entry. It is no failure of the program, which would hold back the exit too.
+// An unreadable ratio becomes 0, which blocks the entry. Treating it as a program failure would block the exit too.
 std::optional<double> stop_ratio_field(const json::object& signal) try {
   const json::value* value = signal.if_contains("stop_loss_ratio");
   return value && value->is_number() ? value->to_number<double>() : ratio_field(signal, "stop_loss_ratio");
@@ -113,7 +113,7 @@ int direction_field(const json::object& signal) {
   return static_cast<int>(direction->get_int64());
 }
 
-// The index of the time step `at`, which is not before the step `from`.
+// The index of the time step at time `at`, searching from index `from`.
 std::size_t step_index(std::string_view at, std::span<const strategy::TimeStep> steps, std::size_t from) {
   std::optional<Time> time;
   try {
