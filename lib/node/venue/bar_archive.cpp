@@ -81,7 +81,8 @@ std::vector<ArchiveSegment> archive_segments(const std::filesystem::path& direct
   return segments;
 }
 
-// What remains of removed entries: the newest settings, and each product's last price before each flow and before the end.
+// The summary that replaces pruned entries: the newest venue settings, and each product's last price before each capital flow
+// (deposit or withdrawal) and at the end.
 class RemovedBars {
  public:
   explicit RemovedBars(std::set<Time> flows) : flows_(std::move(flows)) {}
@@ -203,7 +204,7 @@ Time BarArchive::recorded_through() {
 void BarArchive::append(const std::vector<EntryPtr>& entries, const FlowTimes& flow_times) {
   if (entries.empty()) return;
   recover();
-  is_recovered_ = false;  // if a write fails
+  is_recovered_ = false;  // stays false if a write throws
   std::filesystem::create_directories(directory_);
   ArchiveSegment segment = archive_segments(directory_).back();
   Offset offset = segment.last();

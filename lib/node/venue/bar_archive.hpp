@@ -1,12 +1,12 @@
 // A node's copy of the bars that an account has received from all its successive broker processes. Charts, tables and the
 // scoreboard read it, so they work on every node and reach back beyond a failover. No order depends on it.
 //
-// A segment is two files in `archive/`, named after its first offset. N.bars holds entries as checked rows, and N.index the
-// position at which each one ends, in 8 bytes. Neither is synced. The writer drops a damaged end, and readers skip any other
-// damaged entry. Entry::recorded_at rises strictly.
+// A segment is two files in `archive/`, named after its first offset. N.bars holds checksummed entries, and N.index the 8-byte
+// end position of each entry. Neither is synced. The writer truncates a corrupt tail, and readers skip any other corrupt entry.
+// Entry::recorded_at is strictly increasing.
 //
-// The oldest segments are replaced by one entry with the venue's settings at their end, and with a MarkCaptured for each of
-// their bars that values a deposit or a withdrawal. The remaining offsets do not change.
+// Pruning replaces the oldest segments with one summary entry. It holds the venue's last settings, and a MarkCaptured for each
+// pruned bar that is needed to value a deposit or withdrawal. The remaining offsets do not change.
 #pragma once
 
 #include <filesystem>
@@ -18,7 +18,7 @@ namespace tally {
 
 struct BarArchiveLimits {
   std::uint64_t segment_bytes = std::uint64_t{16} << 20U;
-  std::size_t segments = 64;  // full ones
+  std::size_t segments = 64;  // the number of full segments to keep
 };
 
 class BarArchive final : public BarTape {
@@ -33,7 +33,8 @@ class BarArchive final : public BarTape {
 
   using FlowTimes = std::function<std::set<Time>()>;
 
-  // These three are for the only writer. Bars that are not newer than the archive's are left out. Throws std::system_error.
+  // Only the single writer may call these three. append() skips bars that are not newer than the archived ones. Throws
+  // std::system_error.
   void append(const std::vector<EntryPtr>& entries, const FlowTimes& flow_times = {});
   void set_limits(BarArchiveLimits limits) { limits_ = limits; }
   Time recorded_through();
@@ -50,7 +51,7 @@ class BarArchive final : public BarTape {
   std::map<ProductId, Time> closes_;
 };
 
-// An offset before which the tape has no entry that was recorded after `time`.
+// Returns an offset such that every earlier entry was recorded at or before `time`.
 Offset offset_after(BarTape& tape, Time time);
 
 }  // namespace tally

@@ -35,7 +35,7 @@ void ClockPoller::step() {
   if (clock_status().verdict == ClockVerdict::checking) worker_.wake_after(std::chrono::milliseconds(250));
 }
 
-// A correction needs a second sample.
+// Takes up to two samples, because a clock correction needs a second one as confirmation.
 void ClockPoller::ask() {
   for (int samples = 0; enabled_ && samples < 2; ++samples) {
     const std::int64_t requested_ns = boot_clock_ns();

@@ -1,4 +1,4 @@
-// Keeps asking a broker for its time, for the check of this process's clock. Internal and thread-safe.
+// Polls a broker's time in order to verify this process's clock. Internal and thread-safe.
 #pragma once
 
 #include "actors/host/live/process_clock.hpp"
@@ -11,12 +11,12 @@ class ClockPoller {
  public:
   using Request = std::function<ClockReply(const std::stop_token&)>;
 
-  // Asks at least once per `interval`. Does nothing in a process that does not check its clock.
+  // Polls at least once per `interval`. Does nothing in a process that does not check its clock.
   ClockPoller(std::string account, Request request, std::chrono::seconds interval);
-  // Asks the broker process at this address.
+  // Polls the broker process at this address.
   ClockPoller(std::string account, const std::string& address);
 
-  // These two wait for the response.
+  // Both query the broker's time now, and block until it responds.
   void ask();
   void ask_if_unverified();
 
@@ -25,7 +25,7 @@ class ClockPoller {
 
   const Request request_;
   const std::chrono::nanoseconds interval_;
-  std::mutex mutex_;                         // of the next two
+  std::mutex mutex_;                         // guards the next two members
   std::optional<ClockReference> reference_;  // none while the broker has no clock
   std::int64_t requested_ns_ = 0;
   const bool enabled_;

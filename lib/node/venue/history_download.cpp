@@ -29,7 +29,7 @@ struct HistoryDownload::Turn {
   Time failing_since{};
   Time due{};
   HistoryProgress progress{};
-  std::string flaws{};  // of the newest page that had any
+  std::string flaws{};  // the latest warning about repaired or skipped bars
 };
 
 HistoryDownload::HistoryDownload(std::shared_ptr<BarTape> tape, std::vector<BarQuery> queries, std::chrono::milliseconds timeout)

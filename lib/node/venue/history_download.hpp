@@ -25,9 +25,9 @@ class HistoryDownload {
   HistoryDownload& operator=(const HistoryDownload&) = delete;
 
   bool done() const { return finished_ == queries_.size(); }
-  std::size_t finished() const { return finished_; }  // the number of queries
+  std::size_t finished() const { return finished_; }  // the number of finished queries
 
-  // These two need done().
+  // Call these two only after done() returns true.
   const std::vector<HistoryReply>& replies() const { return replies_; }  // one per query, with the bars of all pages received
   std::vector<std::vector<BarObserved>> steps() const;                   // the same bars, merged by time
 

@@ -14,9 +14,10 @@ namespace tally {
 class HistoryProgress {
  public:
   static constexpr int group_pages = 20;
-  static constexpr int intervals_min = 10;         // that a group must cover
-  static constexpr int empty_intervals_min = 100;  // if it has no bar
-  static constexpr int empty_groups_max = 25;      // in a row below that, so that small pages can cross a weekend
+  static constexpr int intervals_min = 10;         // bar intervals that a group of pages must cover
+  static constexpr int empty_intervals_min = 100;  // the minimum for a group without bars
+  // Limit on consecutive empty groups below that minimum. It lets small pages cross a weekend.
+  static constexpr int empty_groups_max = 25;
 
   // Counts a page that was requested at `from`. Returns the reason if the download must end.
   std::optional<std::string> count_page(Time from, std::optional<Time> next, bool has_bars, std::int64_t interval_ns);

@@ -35,7 +35,7 @@ ExtractedOrder extracted(const ClientOrderId& id, const Order& order) {
   return row;
 }
 
-// The last clean reconciliation, but no earlier than the account can recognize a report that it has booked.
+// The time of the last clean reconciliation, but no further back than the account can still recognize duplicate reports.
 Time gap_start(const BrokerSessionState& session, const ReconciliationState& books) {
   if (books.folded_to == Time{}) return {};
   return std::max({books.clean_to, books.folded_to + -teller_repeats_ns, session.forgotten_to + extract_overlap_ns});

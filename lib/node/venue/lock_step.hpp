@@ -1,7 +1,8 @@
-// The lock step between a simulated venue process and its accounts.
+// Keeps a simulated venue process and its accounts in lockstep.
 //
-// Before the venue matches bars, each account takes the timers that precede them and sends its orders. Afterwards it is told
-// that all fills have been reported. An account that misses the timeout is not awaited again until it has caught up.
+// Before the venue matches bars, each account fires the timers that precede those bars and sends its orders. Afterwards, the
+// account is notified that all fills have been reported. An account that misses the timeout is not awaited again until it has
+// caught up.
 #pragma once
 
 #include <condition_variable>
@@ -32,7 +33,8 @@ class LockStep {
     bool lags = false;
   };
 
-  // Returns the time at which an account wants the bars opened.
+  // Sends the step to the accounts and waits for them. Returns the time at which an account requests the bars' opening prices, if
+  // any.
   std::optional<Time> announce(const std::vector<BarObserved>& bars, std::chrono::seconds timeout);
 
   std::mutex step_mutex_;  // one step at a time

@@ -1,4 +1,4 @@
-// A view of a tape that makes a call before each read. The call can end a long pass by throwing.
+// A BarTape wrapper that invokes a callback before each read. The callback can abort a long scan by throwing.
 #pragma once
 
 #include "node/venue/bar_tape.hpp"

@@ -14,22 +14,23 @@ struct RemoteVenueLink::Connection {
     Clock::time_point since;
     bool doubted = false;  // reported as ambiguous
   };
-  std::map<std::uint64_t, Written> in_flight;  // written, not answered; under the link's mutex, as all below
+  std::map<std::uint64_t, Written> in_flight;  // requests awaiting a response. The link's mutex guards this and the members below
   bool welcome = false;
   bool over = false;
   struct Split {
     Time effective_at{};
-    Clock::time_point booked_at{};  // an order that was queued earlier is in old shares
+    Clock::time_point booked_at{};  // an order queued before this time has a pre-split quantity
   };
-  std::map<ProductId, Split> splits{};           // the newest one that this session has reported
-  std::map<ProductId, BarObserved> held{};       // the newest prices, while the account may lack a split; the reader's own
-  std::optional<venue_protocol::Ready> ready{};  // to be written
-  std::optional<VenueStateRequested> question;   // the newest one that the venue took; these two belong to the reader
-  std::uint64_t reported = 0;                    // the request of the newest state
-  bool has_state = false;                        // a complete one has ended the first gap; the reader's own
+  std::map<ProductId, Split> splits{};  // the newest stock split reported in this session
+  // The newest prices, held back while the account may be missing a split. Reader thread only.
+  std::map<ProductId, BarObserved> held{};
+  std::optional<venue_protocol::Ready> ready{};  // a lockstep response that is waiting to be written
+  std::optional<VenueStateRequested> question;   // the newest state request that the venue accepted. Reader thread only
+  std::uint64_t reported = 0;                    // the request number of the newest state report. Reader thread only
+  bool has_state = false;                        // a complete state report has arrived since login. Reader thread only
   bool has_terms = false;                        // set before `welcome`
-  bool reads_stops = false;                      // likewise
-  bool extracted = false;                        // these three belong to the writer
+  bool reads_stops = false;                      // set before `welcome`
+  bool extracted = false;                        // this and the next two: writer thread only
   Clock::time_point extracted_at{};
   bool extract_is_whole = false;
   Clock::time_point since = Clock::now();

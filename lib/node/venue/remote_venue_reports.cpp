@@ -1,4 +1,5 @@
-// The reader of a RemoteVenueLink. It passes the venue's reports and prices to the account, with each split before later prices.
+// The reader thread of a RemoteVenueLink. It passes the venue's reports and prices to the account, and ensures that a stock split
+// arrives before the prices that follow it.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -23,7 +24,7 @@ VenueTraits traits_in(const protocol::Welcome& welcome) {
   throw protocol::BadLine("the venue reported an error: " + failed.error);
 }
 
-// Strategies see a dividend only on its ex-date.
+// Whether the fact is irrelevant to strategies. They see a dividend only on its ex-date, so an older one only moves cash.
 bool only_moves_cash(const AccountFact& fact, Time now) {
   using enum FactKind;
   if (fact.kind == broker_fee) return fact.into.empty();
@@ -39,15 +40,15 @@ void RemoteVenueLink::try_out(Connection& connection) {
   try {
     log_in(connection);
     while (const auto line = connection.socket.read_line(LineSocket::line_max)) {
-      const protocol::FromVenue said = protocol::read_from_venue(*line);
-      if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw_venue_failure(*failed);
-      if (std::holds_alternative<protocol::Kicked>(said)) break;
-      if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) {
+      const protocol::FromVenue received = protocol::read_from_venue(*line);
+      if (const auto* failed = std::get_if<protocol::Failed>(&received)) throw_venue_failure(*failed);
+      if (std::holds_alternative<protocol::Kicked>(received)) break;
+      if (const auto* welcome = std::get_if<protocol::Welcome>(&received)) {
         check_venue(traits_in(*welcome));
-        const VenueStateRequested question{0, "can it be understood", options_.account, {}};
-        connection.socket.write_line(protocol::text_of(protocol::ToVenue(protocol::Send{1, question})));
+        const VenueStateRequested state_request{0, "can it be understood", options_.account, {}};
+        connection.socket.write_line(protocol::text_of(protocol::ToVenue(protocol::Send{1, state_request})));
       }
-      const auto* report = std::get_if<protocol::Report>(&said);
+      const auto* report = std::get_if<protocol::Report>(&received);
       const auto* state = report ? std::get_if<VenueStateReported>(&report->message) : nullptr;
       connection.welcome = state && state->request == 0;
       if (connection.welcome) break;
@@ -65,7 +66,7 @@ void RemoteVenueLink::try_out(Connection& connection) {
   connection_ = nullptr;
 }
 
-// The connection's reader.
+// The loop of the reader thread.
 void RemoteVenueLink::listen(Connection& connection) {
   std::string why = "the connection timed out or was closed by the venue";
   End how = End::lost;
@@ -93,28 +94,29 @@ void RemoteVenueLink::listen(Connection& connection) {
 }
 
 void RemoteVenueLink::take_line(Connection& connection, const std::string& line) {
-  protocol::FromVenue said = protocol::read_from_venue(line);
-  if (const auto* welcome = std::get_if<protocol::Welcome>(&said); welcome && welcome->terms && !connection.has_terms) {
+  protocol::FromVenue received = protocol::read_from_venue(line);
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&received); welcome && welcome->terms && !connection.has_terms) {
     check_venue(traits_in(*welcome));
     take_terms(connection, *welcome->terms);
   }
-  if (const auto* welcome = std::get_if<protocol::Welcome>(&said); welcome && !connection.welcome)
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&received); welcome && !connection.welcome)
     connection.reads_stops = welcome->reads_stops;
-  if (auto* report = std::get_if<protocol::Report>(&said)) return take_report(connection, std::move(*report));
-  if (const auto* progress = std::get_if<BarProgress>(&said); progress && options_.tape)
+  if (auto* report = std::get_if<protocol::Report>(&received)) return take_report(connection, std::move(*report));
+  if (const auto* progress = std::get_if<BarProgress>(&received); progress && options_.tape)
     return options_.tape->take_progress(*progress);
-  if (const auto* taken = std::get_if<protocol::Taken>(&said))
+  if (const auto* taken = std::get_if<protocol::Taken>(&received))
     return answered(connection, taken->number, taken->accepted, taken->refusal);
-  if (auto* step = std::get_if<protocol::Step>(&said); step && options_.step)
+  if (auto* step = std::get_if<protocol::Step>(&received); step && options_.step)
     return options_.step(std::move(*step), [this](const protocol::Ready& ready) { respond(ready); });
-  if (const auto* bars = std::get_if<protocol::Bars>(&said)) {
+  if (const auto* bars = std::get_if<protocol::Bars>(&received)) {
     if (options_.show) take_prices(connection, bars->bars);
     if (options_.told && connected_) options_.told(bars->number);
     return;
   }
-  if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) return welcomed(connection, welcome->end, traits_in(*welcome));
-  if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw_venue_failure(*failed);
-  if (const auto* kicked = std::get_if<protocol::Kicked>(&said)) {
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&received))
+    return welcomed(connection, welcome->end, traits_in(*welcome));
+  if (const auto* failed = std::get_if<protocol::Failed>(&received)) throw_venue_failure(*failed);
+  if (const auto* kicked = std::get_if<protocol::Kicked>(&received)) {
     std::lock_guard lock(mutex_);
     connection.how = End::kicked;
     connection.why = "node '" + kicked->by + "' logged in for the account";
@@ -126,8 +128,9 @@ void RemoteVenueLink::take_report(Connection& connection, protocol::Report repor
   if (const auto* state = std::get_if<VenueStateReported>(&report.message)) connection.reported = state->request;
   const bool revision = std::holds_alternative<TradeRevisionReported>(report.message);
   const bool fact = std::holds_alternative<FactReported>(report.message);
-  const auto* answer = std::get_if<VenueStateReported>(&report.message);  // only a complete one follows all facts
-  const bool ends_gap = answer && answer->complete && options_.tape && options_.tape->awaits_state(report.number);
+  // Only a complete state report guarantees that all corporate actions came before it.
+  const auto* venue_state = std::get_if<VenueStateReported>(&report.message);
+  const bool ends_gap = venue_state && venue_state->complete && options_.tape && options_.tape->awaits_state(report.number);
   if (queue_report(connection, report, ends_gap)) return;
   await_queue();
   Connection::Split* split = nullptr;
@@ -206,7 +209,8 @@ void RemoteVenueLink::take_terms(Connection& connection, BrokerTermsReported ter
   if (Message message(std::move(terms)); !options_.admit || options_.admit(message)) deliver(std::move(message), 0);
 }
 
-// A broker reports the splits of a gap only before its next state. An earlier price would look like a crash to the loss limits.
+// After a disconnect, a broker reports missed splits just before its next state report. A post-split price that arrived earlier
+// would look like a crash to the loss limits.
 bool RemoteVenueLink::may_lack_split(const Connection& connection) const {
   if (!options_.tape || node_.time().mode() != TimeAuthority::Mode::live) return false;
   if (!connection.welcome) return true;
@@ -223,7 +227,7 @@ void RemoteVenueLink::take_prices(Connection& connection, std::span<const BarObs
       held = bar;
 }
 
-// With `before`, only the price that this split has to convert is released.
+// Passes on the held prices. If `before` is set, releases only the pre-split price of that split's product.
 void RemoteVenueLink::release_prices(Connection& connection, const AccountFact* before) {
   std::vector<BarObserved> bars;
   std::erase_if(connection.held, [&](const auto& held) {
@@ -257,7 +261,7 @@ void RemoteVenueLink::welcomed(Connection& connection, Offset end, const VenueTr
   connected_ = true;
   if (options_.tape) options_.tape->await_facts(end);
   if (!may_lack_split(connection)) release_prices(connection);
-  if (!again && options_.welcomed) options_.welcomed(end);  // the newest bars came before
+  if (!again && options_.welcomed) options_.welcomed(end);  // the venue sends its newest bars before the welcome
   spdlog::info("logged in to the venue at {} as node {} for account {}", options_.address, options_.node,
                options_.account.text());
   deliver(RequestReconciliation{fresh_key(), "reconnect"}, 0);
@@ -270,8 +274,8 @@ void RemoteVenueLink::await_delivery() {
   wake_.wait(lock, [this] { return stopping_ || delivering_ == 0; });
 }
 
-// A part of the revised trade may have been a drift that is already assigned. Any part that the correction does not
-// reverse becomes a drift again, so the correction must be booked first.
+// Reconciles after a trade revision. Part of the revised trade may have been a reconciliation break that is already assigned. Any
+// part that the correction does not reverse becomes a break again, so the correction must be booked first.
 void RemoteVenueLink::compare_revised() {
   await_delivery();
   deliver(RequestReconciliation{fresh_key(), "trade revised"}, 0);

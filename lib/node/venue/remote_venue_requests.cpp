@@ -1,4 +1,5 @@
-// The requests of a RemoteVenueLink, from its queue to the venue's response or a refusal.
+// The request path of a RemoteVenueLink: from the send queue to the venue's response or a local refusal. A Hop is a queued
+// request.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -85,7 +86,7 @@ bool RemoteVenueLink::next_hop(Connection& connection, Hop& hop) {
 void RemoteVenueLink::doubt_unanswered(Connection& connection, std::unique_lock<std::mutex>& lock) {
   std::vector<Message> unanswered;
   for (auto& [number, written] : connection.in_flight) {
-    if (Clock::now() - written.since < std::chrono::milliseconds(answer_ms)) break;  // ascending
+    if (Clock::now() - written.since < std::chrono::milliseconds(answer_ms)) break;  // later requests are newer
     if (!std::exchange(written.doubted, true)) unanswered.push_back(written.message);
   }
   if (unanswered.empty()) return;
@@ -110,7 +111,7 @@ std::string RemoteVenueLink::why_not(const Message& message) {
   return permitted() ? "" : "this node can no longer confirm that it is the cluster's leader. Check `tally cluster status`";
 }
 
-// Writes a message that orders nothing, so it needs no right to act.
+// Writes a message that places no order, and so needs no leadership check.
 void RemoteVenueLink::write(Connection& connection, Message message) {
   const std::uint64_t number = connection.next_number++;
   const std::string line = protocol::text_of(protocol::ToVenue(protocol::Send{number, message}));
@@ -135,7 +136,8 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
     return std::string("cannot read the journal: ") + error.what();
   }
   std::unique_lock lock(mutex_);
-  const auto omit_unsent = [&](const Message& message) {  // a restart of the shard puts it in doubt while it is still queued here
+  // A shard restart marks an order as in doubt even though it is still queued here.
+  const auto omit_unsent = [&](const Message& message) {
     if (const auto* order = std::get_if<OrderCommanded>(&message))
       std::erase_if(extract.whole.orders, [&](const ExtractedOrder& listed) { return listed.order == order->order; });
   };
@@ -157,17 +159,19 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
   return "";
 }
 
-// Sends what a broker process must know before `hop`. Returns why the hop cannot follow, or an empty string.
+// Sends the journal extract and placement that a broker process needs before `hop`. Returns why `hop` must not be sent, or an
+// empty string.
 std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& hop) {
   const bool is_placement = std::holds_alternative<PlacementDecided>(hop.message);
-  const bool is_question = std::holds_alternative<VenueStateRequested>(hop.message);
+  const bool is_state_request = std::holds_alternative<VenueStateRequested>(hop.message);
   if (const auto* order = std::get_if<OrderCommanded>(&hop.message);
       order && order->batch.kind == BatchKind::stop && !connection.reads_stops)
     return order_obstacle::text(order_obstacle::stops_unsupported, "the broker process is of an earlier release. Upgrade it");
   if (!connection.has_terms) return is_placement ? "the venue does not accept placements" : "";
-  if (options_.extract && (!connection.extracted || (is_question && !connection.extract_is_whole)))
-    if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_question || is_placement)) return why;
-  // The facts that the extract brought are booked now. A split among them has cancelled the orders that are in old shares.
+  if (options_.extract && (!connection.extracted || (is_state_request && !connection.extract_is_whole)))
+    if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_state_request || is_placement)) return why;
+  // Corporate actions that the extract triggered are booked by now. A split among them has cancelled orders with pre-split
+  // quantities.
   if (const auto* order = std::get_if<OrderCommanded>(&hop.message); order && hop.since < connection.extracted_at) {
     const auto cancels_it = [&](const Hop& later) {
       const auto* cancel = std::get_if<OrderCancelCommanded>(&later.message);
@@ -212,7 +216,7 @@ void RemoteVenueLink::answered(Connection& connection, std::uint64_t number, boo
       throw SocketError(
           "the venue responded to an unknown request. Check that it runs the "
           "same version of Tallystick");
-    if (it->second.doubted) node_.port_work_begun();  // its outcome has been reported once
+    if (it->second.doubted) node_.port_work_begun();  // it was already reported as in doubt, which ended its work item
     message = std::move(it->second.message);
     connection.in_flight.erase(it);
   }

@@ -22,7 +22,7 @@ struct VenueListener {
   std::function<void()> recorded;  // the venue's journal grew without a request from the server
   std::function<void()> compare;   // the venue may have missed events, so accounts should reconcile
 };
-using DoorBell = VenueListener;  // released name
+using DoorBell = VenueListener;  // former name, kept for compatibility
 
 class ServedVenue {
  public:
@@ -30,33 +30,34 @@ class ServedVenue {
 
   virtual ~ServedVenue() = default;
 
-  // Why it has no place for the account; empty: it has one.
+  // Returns why the venue does not serve this account, or an empty string if it does.
   virtual std::string refusal(AccountId) const { return {}; }
-  // An order, its change or cancel, or a question. `done` comes later, from another thread; what is refused left no trace.
+  // Submits an order, an amendment, a cancel or a state request. `done` is called later, from another thread. A refused message
+  // has no effect.
   virtual void take(Message message, const std::string& producer, Done done) = 0;
-  // Bars that closed at one time, at most one a product.
+  // Feeds in bars that closed at the same time, at most one per product.
   virtual void show(std::span<const BarObserved> bars, const std::string& source, Done done) = 0;
 
-  // What every session is told at first: the newest bar of each product, and reports that hold until another comes.
+  // The initial snapshot for each session: the newest bar of each product, and the reports that stay valid until superseded.
   virtual std::vector<BarObserved> newest_bars() const = 0;
   virtual std::vector<Message> standing_reports() const { return {}; }
   virtual std::vector<OrderCommanded> working_orders(AccountId account) = 0;
-  // Whether the recorded event is a report of the venue, which goes to the account that it is about. Bars go to everybody.
+  // Whether the recorded event is a venue report, which goes only to the account that it concerns. Bars go to all accounts.
   virtual bool is_report(const Event& event) const = 0;
 
-  virtual Offset end() const = 0;  // of what is durable
+  virtual Offset end() const = 0;  // the last durable journal offset
   virtual const Journal& journal() const = 0;
   virtual Symbol shard() const = 0;
   virtual Time now() const = 0;
-  virtual std::optional<BrokerTermsReported> terms() const { return std::nullopt; }  // of a broker process
-  virtual bool simulated() const = 0;                                                // nobody's money is there
-  virtual std::string standing() const { return "{}"; }                              // how it is, as JSON, for an operator
-  virtual void settle() = 0;  // returns when all that was taken is answered
+  virtual std::optional<BrokerTermsReported> terms() const { return std::nullopt; }  // set only by a broker process
+  virtual bool simulated() const = 0;                                                // true if no real money is traded
+  virtual std::string standing() const { return "{}"; }                              // the status for operators, as JSON
+  virtual void settle() = 0;  // blocks until every submitted message has its response
   // Registers the listener; an empty one removes it. Overrides store it, so it is passed by value.
   virtual void ring(VenueListener) {}  // NOLINT(performance-unnecessary-value-param)
 
-  // Called at each login. `created` tells accounts of one name apart, and is ns 0 if the node did not send it. Returns the reason
-  // for refusing the login, or an empty string.
+  // Called at each login. `created` distinguishes accounts with the same name, and is zero if the node did not send it. Returns
+  // the reason for refusing the login, or an empty string.
   virtual std::string log_in(AccountId account, Time /*created*/) { return refusal(account); }
   virtual VenueTraits traits() const { return {simulated()}; }
 

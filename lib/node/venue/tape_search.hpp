@@ -1,4 +1,4 @@
-// The search for a time on a venue's tape.
+// Approximate binary search by time in a venue's tape (its journal of bars).
 #pragma once
 
 #include "node/venue/bar_tape.hpp"

@@ -58,7 +58,8 @@ ClockReply VenueQueries::clock() {
   const auto began = std::chrono::steady_clock::now();
   ClockReply reply = request<ClockReply>(line, static_cast<int>(timeout.count()));
   if (reply.status != QueryStatus::try_again || 2 * (std::chrono::steady_clock::now() - began) < timeout) return reply;
-  // Responses come in order. If that to a later ping comes first, the venue ignores this request, and there is nobody to ask.
+  // After a timeout, retry with a ping behind the request. Responses come in order, so if the ping's comes first, the venue does
+  // not support clock queries.
   return request<ClockReply>(line + '\n' + venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::Ping{})), 1);
 }
 

@@ -30,7 +30,7 @@ class VenueQueries {
   std::optional<std::string> exchange(const std::string& line, int seconds);
 
   const std::string address_;
-  std::mutex mutex_;  // of the two below
+  std::mutex mutex_;  // guards the two members below
   std::set<LineSocket*> waiting_;
   bool stopped_ = false;
 };
