@@ -1,5 +1,5 @@
-// The entries just after the end of a day, whose accruals of fees and interest still belong to that day. So do the fills
-// within a bar that ends with the day, because a clock of bars books them at its close.
+// Identifies events that are booked just after a day's end but belong to that day. These are the accruals of fees and interest,
+// and the fills within the day's last bar, which a bar-driven clock books at the bar's close.
 #pragma once
 
 #include <algorithm>
@@ -9,17 +9,17 @@
 
 namespace tally {
 
-// Pass it the entries from the day's end on, in order.
+// Feed it the journal entries from the day's end onward, in order.
 class AccrualWindow {
  public:
   AccrualWindow() = default;
-  // The seals of earlier statement layouts must stay valid. 1 and 2 have mistaken corrections for accruals.
+  // Statements sealed under earlier layouts must stay reproducible. Layouts 1 and 2 treated corrections as accruals.
   AccrualWindow(Time day_end, std::uint16_t layout)
       : day_end_(day_end), takes_corrections_(layout < 3), takes_fills_(layout >= 4) {}
 
   Time day_end() const { return day_end_; }
 
-  // False if the window ends before this entry.
+  // Advances to this entry. Returns false if the window ended before it.
   bool enter(const Entry& entry) {
     if (!first_) first_ = std::max(entry.at, day_end_);
     takes_fills_ = takes_fills_ && entry.at == day_end_;
@@ -27,7 +27,7 @@ class AccrualWindow {
     return awaits_marks_ || entry.at <= *first_ + delay_max_ns;
   }
 
-  // Whether this event of the entered entry is such an accrual or fill.
+  // Whether this event of the current entry is an accrual or fill that belongs to the day.
   bool take(const Message& event) {
     if (takes_fills_ && take_fill(event)) return true;
     if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == day_end_)
@@ -44,17 +44,18 @@ class AccrualWindow {
  private:
   static constexpr std::int64_t delay_max_ns = 3'600 * ns_per_s;  // from the first entry to the last accrual
 
-  // On a clock of bars, it may be booked at the very end of the day. It restates the day by itself (late_amounts.hpp).
+  // With a bar-driven clock, a correction may be booked exactly at the day's end. It restates the day separately
+  // (late_amounts.hpp).
   bool is_correction(const Entry& entry) const;
   bool take_fill(const Message& event);
 
   Time day_end_;
   bool takes_corrections_ = false;
   bool takes_fills_ = false;
-  bool corrects_ = false;  // the entered entry
+  bool corrects_ = false;  // the current entry is a correction
   std::optional<Time> first_;
   bool awaits_marks_ = false;
-  bool is_recorded_ = false;  // the day, in the treasury's dated ledger
+  bool is_recorded_ = false;  // the treasury's dated ledger has recorded the day
 
   BOOST_DESCRIBE_CLASS(AccrualWindow, (), (), (),
                        (day_end_, takes_corrections_, takes_fills_, first_, awaits_marks_, is_recorded_))

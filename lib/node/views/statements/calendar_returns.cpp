@@ -8,13 +8,14 @@
 namespace tally {
 namespace {
 
-// One book at the start or the end of a period. The default is a book that has not been opened.
+// The valuation of one book (an investor, a source or the account) at the start or end of a period. The default value means that
+// the book did not exist yet.
 struct ReturnBound {
   Money equity{};
   Money net_deposits{};
   double growth = 1;
   Money measured{};  // the restated equity, on which returns are measured
-  Offset entry = 0;  // the last one that it includes
+  Offset entry = 0;  // the last journal entry included
 
   bool is_opened() const { return entry != 0; }
 };

@@ -58,7 +58,7 @@ std::string fresh_period_secret() {
   return to_hex(secret);
 }
 
-// The secret comes last, so that one salt cannot be extended into another.
+// The secret comes last, to prevent a length-extension attack from deriving one salt from another.
 Digest derived_salt(const std::string& secret, std::string_view purpose, std::string_view owner) {
   const std::string text = std::string(purpose) + '\n' + std::string(owner) + '\n' + secret;
   return sha256(std::as_bytes(std::span(text)));
@@ -68,7 +68,7 @@ Digest file_salt(const std::string& secret, InvestorId investor, StatementFormat
   return derived_salt(secret, shape::enumerator_name(format), investor.text());
 }
 
-// All statement files of a period, as a tree.
+// The Merkle tree of all statement files of a period.
 class SealedStatements {
  public:
   SealedStatements(const PeriodLedger& ledger, std::string secret) : secret_(std::move(secret)), tree_(hash_files(ledger)) {}
@@ -131,7 +131,8 @@ void require_next_period(const AccountBooks& index, const ReportPeriod& period) 
   throw Denied("cannot close " + period.label + ": the account is closed through " + last.period + ". Close " + next + " next");
 }
 
-// An idle account's records may end before a period that is over. The treasury checks the time itself.
+// Checks the age of prices and not whether the period is over, because an idle account's records may stop early. The treasury
+// checks the time.
 void require_current_prices(const AccountBooks& index, const PeriodLedger& ledger) {
   const PeriodSeal& seal = ledger.seal();
   const auto oldest = ledger.oldest_price();
@@ -157,7 +158,8 @@ void require_closing_marks(const ReportSource& source, const PeriodLedger& ledge
                  "the node has caught up (see `tally status`), or pass --allow-stale");
 }
 
-// A seal must not depend on the node that makes it. Each node's broker process may have other bars.
+// Chooses the prices for a seal, which must be the same on every node. Each node's broker process may have different bars, so the
+// journal's closing marks are preferred.
 ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std::string_view period, bool unreachable) {
   if (std::ranges::any_of(source.journal->shards(), is_venue_shard)) return source;
   if (for_each_closing(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0 ||
@@ -169,7 +171,7 @@ ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std
   return source;
 }
 
-// Every node of a cluster must be able to rebuild the files. So the layout follows the rules.
+// Every node of a cluster must be able to rebuild the files, so the layout is chosen by the journal's rules version.
 std::uint16_t layout_for_seal(const ReportSource& source) {
   const auto rules =
       folded<std::uint16_t>(*source.journal, source.account, "seal-rules/1", [](std::uint16_t& newest, const Entry& entry) {
@@ -197,7 +199,7 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
         ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
   const ReportSource sealed = source_for_seal(source, index, period, options.check.unreachable);
   const std::uint16_t layout = layout_for_seal(source);
-  const std::string remark =  // earlier rules have none
+  const std::string remark =  // earlier layouts have no remark
       layout < 3 ? ""
                  : seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check,
                                resolve_period(index, period).to);

@@ -1,15 +1,15 @@
-// Closing a period, and the inclusion proofs of its statements.
+// Closing (sealing) an accounting period, and the inclusion proofs of its statements.
 //
 // Every statement file (text, CSV and HTML) is a leaf of the period's Merkle tree. Its salt is derived from a secret that is
-// stored in the journal, so it is replicated and backed up with everything else. Whoever can read the journal can read all
-// statements anyway.
+// stored in the journal, so it is replicated and backed up with everything else. This leaks nothing, because access to the
+// journal already gives access to all statements.
 #pragma once
 
 #include "node/views/statements/reports.hpp"
 
 namespace tally {
 
-// Oldest first. It reads only the entries that are not cached yet.
+// Returns the closed periods, oldest first. Reads only the entries that are not cached yet.
 std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account);
 
 struct CloseOptions {
@@ -22,11 +22,12 @@ struct CloseOptions {
 // not a month, quarter or year. Throws Denied if it has not ended, does not follow the last closed period, or has a stale mark.
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options = {});
 
-// Empty, unless this is the first close and the account is older than the period. The time before it can never be closed then.
+// Returns a warning if this is the first close and the account is older than the period, because earlier periods can then never
+// be closed. Otherwise empty.
 std::string open_periods_warning(const ReportSource& source, std::string_view period);
 
 struct ProofStep {
-  std::string side;  // of the neighbour: "left" or "right"
+  std::string side;  // the sibling's side: "left" or "right"
   std::string hash;
 };
 BOOST_DESCRIBE_STRUCT(ProofStep, (), (side, hash))
@@ -48,8 +49,7 @@ struct StatementProof {
 };
 BOOST_DESCRIBE_STRUCT(StatementProof, (), (account, investor, period, root, files))
 
-// Both rebuild the tree. They throw NotFound if the period is not closed, and Damaged if the tree has another root than the
-// journal.
+// Both rebuild the tree. They throw NotFound if the period is not closed, and Damaged if the root differs from the journal's.
 StatementProof statement_proof(const ReportSource& source, InvestorId investor, std::string_view period);
 void for_each_sealed_statement(const ReportSource& source, std::string_view period,
                                const std::function<void(const PeriodStatement&, const StatementProof&)>& visit);

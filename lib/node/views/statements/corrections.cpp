@@ -11,7 +11,7 @@ namespace {
 
 struct RecordedCorrection {
   std::string description, reason;
-  InvestorId investor{};  // empty: everybody whose ledger the entry changes
+  InvestorId investor{};  // if empty, it applies to every investor whose ledger the entry changes
 };
 
 std::string booking_label(BookingKind kind) {

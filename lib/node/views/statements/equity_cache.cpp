@@ -1,4 +1,5 @@
-// An EquityHistory in a file of the journal's cache, so that the console reads only the newest entries and bars after a start.
+// Saves and restores an EquityHistory in the journal's cache, so that after a restart the console reads only new entries and
+// bars.
 #include "node/views/statements/equity_history.hpp"
 #include "node/storage/stored_forms.hpp"
 #include "persistence/wire.hpp"
@@ -8,7 +9,7 @@ namespace {
 
 constexpr std::size_t cached_valuations_max = 1'500'000;  // about 50 MiB
 
-// It precedes the described members of the history.
+// Stored in front of the history's Boost.Describe members.
 struct EquityCacheHead {
   PriceProgress prices;
   LotLedger::State lots;

@@ -23,7 +23,8 @@ Time last_bar_time(BarTape* tape) {
   return last;
 }
 
-// The prices of the last sample would not do, because a history from the cache has taken other samples.
+// Whether the event needs up-to-date prices. Using the last sample's prices would make the result depend on the cache, because a
+// restored history has sampled at different times.
 bool needs_valuation(const Event& event) {
   bool needs = std::holds_alternative<CapitalAllotted>(event.body) || std::holds_alternative<CapitalReleased>(event.body);
   for_each_ledger_change(event.body, [&needs](const LedgerChange& change) {
@@ -94,7 +95,7 @@ void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& 
   if (now_ != Time{}) follow_bars(source.bars.get());
 }
 
-// Everything that reads the tape, and so may throw, comes before the first event is folded.
+// All reads of bars, which may throw, happen before the first event is applied, so a failed call can be repeated.
 void EquityHistory::fold(const Entry& entry) {
   if (later_prices_) {
     later_prices_.reset();
@@ -201,7 +202,7 @@ void EquityHistory::count_flow(Book& book, Money amount) const {
     if (book.first_flow.role == FlowRole::unmeasured) book.first_flow.equity -= amount;
     book.first_prices = product_prices(prices_, first_prices_max);
   } else if (now_ <= std::max(book.first_flow.at, started_at_)) {
-    book.first_flow.amount += amount;  // the first point has all deposits of its moment
+    book.first_flow.amount += amount;  // the first point includes all deposits made at that time
   }
 }
 
@@ -230,13 +231,15 @@ void EquityHistory::restate_samples(std::size_t index, const EarningTime& earned
       continue;
     }
     book.late += sampled_units(change(one.at));
-    if (std::abs(book.late) >= std::abs(book.unassessed_fee)) book.unassessed_fee = 0;  // it may be a fee on the mistake
+    // The fee may stem from the error now corrected.
+    if (std::abs(book.late) >= std::abs(book.unassessed_fee)) book.unassessed_fee = 0;
   }
   Time& since = restated_.try_emplace(index, earned.from).first->second;
   since = std::min(since, earned.from);
 }
 
-// A sample precedes the flows of its instant. One that precedes all open flows keeps its return.
+// Recomputes the samples' returns. A sample precedes the cash flows of the same instant. A sample older than all retained flows
+// keeps its return.
 void EquityHistory::restate_growth(std::size_t index, Time since) {
   const std::vector<CashFlow>& flows = all_[index].period.flows;
   if (flows.empty()) return;
@@ -278,7 +281,7 @@ void EquityHistory::update_prices(ValuationPrices& prices, Time at) const {
   for (const ValuationPrice& bar : prices.newer_bars(at, products_)) prices.apply(bar);
 }
 
-// Per original share, so that a split does not look like a loss.
+// Returns prices per original (pre-split) share, so that a split does not look like a loss.
 std::vector<double> EquityHistory::product_prices(const ValuationPrices& prices, std::size_t count_max) const {
   std::vector<double> all(std::min(products_.size(), count_max));
   for (std::size_t i = 0; i < all.size(); ++i) {

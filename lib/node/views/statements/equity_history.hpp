@@ -44,7 +44,7 @@ struct PeriodPerformance {
 BOOST_DESCRIBE_STRUCT(PeriodPerformance, (), (period, time_weighted, profit))
 
 struct PerformanceReport {
-  std::optional<Time> at{};  // of the valuation; none: there is no history yet
+  std::optional<Time> at{};  // the valuation time, or none if there is no history yet
   std::optional<Time> since{};
   PeriodPerformance total{"all"};
   std::optional<PeriodPerformance> today{};  // the day that contains `at`, or ends with it
@@ -70,7 +70,7 @@ BOOST_DESCRIBE_STRUCT(SourceReturn, (), (source, time_weighted, max_drawdown, cu
 
 class EquityHistory {
  public:
-  static constexpr std::size_t open_flows_max = 256;  // of each book
+  static constexpr std::size_t open_flows_max = 256;  // cash flows per book that a late booking can still restate
 
   EquityHistory();
   EquityHistory(const EquityHistory&) = delete;
@@ -79,8 +79,7 @@ class EquityHistory {
   // Reads the entries and bars that are new. If it throws or is cancelled, the next call continues from there.
   // The first call starts from the journal's cache, and updates it.
   void follow(const ReportSource& source, const std::atomic<bool>& cancelled);
-  // Whether a new history must replace this one, because the journal was restored, its clock was corrected or it has a new value
-  // date.
+  // Whether this history must be rebuilt, because the journal was restored, its clock was corrected or a cash flow was backdated.
   bool is_outdated(const ReportSource& source);
 
   // Oldest first, beginning with the last point at or before `from`. Amounts are rounded to the currency's minimum unit.
@@ -98,23 +97,23 @@ class EquityHistory {
  private:
   struct Book {
     PeriodBook period;  // keeps only its newest flows, which a late booking may still change
-    GrowthChain chain;  // of the flows before those
+    GrowthChain chain;  // the compounded growth over the older flows
     Money net_deposits;
     CashFlow first_flow;
-    std::vector<double> first_prices;  // of the first few products, which start a benchmark at the first deposit
+    std::vector<double> first_prices;  // the first few products' prices at the first deposit, as a base for benchmarks
     std::map<std::string, PeriodPerformance> closed_months;
     BOOST_DESCRIBE_CLASS(Book, (), (period, chain, net_deposits, first_flow, first_prices, closed_months), (), ())
   };
   struct Follower {
     InvestorId investor;
-    std::size_t book = 0;  // of its source
+    std::size_t book = 0;  // index of its source's book
     Quantity position{};
-    Time entered_at{};  // most recently
+    Time entered_at{};  // the most recent entry
     Time exited_at{};
     BOOST_DESCRIBE_CLASS(Follower, (), (investor, book, position, entered_at, exited_at), (), ())
   };
 
-  // The place of the query's subject in EquitySample::books.
+  // The index of the queried account, investor or source in EquitySample::books.
   std::optional<std::size_t> index_of(const EquityQuery& query) const;
   const EquitySample* last_sample(std::optional<Time> to) const;
   void take_accrual(const Message& event);
@@ -154,29 +153,29 @@ class EquityHistory {
   BookingClock clock_{{}, {}};
   ClockHistory clock_history_;
   ValueDates value_dates_;
-  std::vector<ClosedPeriod> closed_periods_;  // when it began to follow
+  std::vector<ClosedPeriod> closed_periods_;  // as of the first call to follow()
   Offset clock_read_ = 0;
-  std::deque<Book> all_;  // the account's is the first
+  std::deque<Book> all_;  // index 0 is the whole account
   std::unordered_map<InvestorId, std::size_t> book_index_;
   std::map<SignalSourceId, std::size_t> source_index_;
   std::unordered_map<SubscriptionId, Follower> followers_;
-  std::map<std::size_t, Money> source_flows_;  // of the present event, by book
+  std::map<std::size_t, Money> source_flows_;  // capital flows of the current event, by book
   std::vector<ProductId> products_;
-  std::vector<Book*> assessed_flows_;     // in the present entry
-  std::vector<Book*> fee_recipients_;     // the same
-  std::map<std::size_t, Time> restated_;  // the books that it has restated, and since when
+  std::vector<Book*> assessed_flows_;     // books whose cash flow had a fee assessed in the current entry
+  std::vector<Book*> fee_recipients_;     // books that earned a fee in the current entry
+  std::map<std::size_t, Time> restated_;  // the books that the current entry restated, and from when
   std::map<SignalSourceId, StrategyVersionAdopted> strategies_;
 
-  Time now_;         // of the last entry; zero until the account has a clock
-  Time started_at_;  // the first such time
-  Time newest_;      // of the journal and the bars
+  Time now_;         // the time of the last entry, or zero until the account has a clock
+  Time started_at_;  // the first nonzero `now_`
+  Time newest_;      // the latest time in the journal or the bars
   EquitySamples samples_;
-  // Bars go on after the last entry. Their samples are provisional, because an entry of an earlier time may still arrive.
+  // Prices from bars after the last entry. Their samples are provisional, because an entry with an earlier time may still arrive.
   std::optional<ValuationPrices> later_prices_;
   Time sampled_through_;
   std::optional<EquitySample> latest_;
 
-  // What the cache holds, besides the states of prices_, lots_ and late_.
+  // The cache stores these members, and the states of prices_, lots_ and late_.
   BOOST_DESCRIBE_CLASS(EquityHistory, (), (), (),
                        (books_, accruing_, clock_, all_, book_index_, source_index_, followers_, products_, strategies_, now_,
                         started_at_, samples_, sampled_through_, trades_))

@@ -20,7 +20,7 @@ struct SampledEquity {
   double net_deposits = 0;
   double growth = NAN;        // time-weighted, since the first deposit; NaN: undefined
   double unassessed_fee = 0;  // `growth` is measured on equity less this, plus `late`
-  double late = 0;            // booked afterwards for this time
+  double late = 0;            // amounts that were booked later but belong to this time
   double accrued = 0;         // at the end of a day: its fees, interest and last fills, which are booked just after it
   double accrued_late = 0;    // later corrections of those fees
   double fee_income = 0;      // the part of `accrued` that is a cash flow
@@ -34,7 +34,7 @@ struct EquitySample {
   Time at;
   std::vector<SampledEquity> books;  // in the order in which they were opened
   std::vector<double> prices;        // in the order in which the products were defined; 0: unknown
-  std::uint64_t entry = 0;           // the last one of the journal that it includes
+  std::uint64_t entry = 0;           // the last journal entry included
   bool ends_day = false;
   bool ends_month = false;
 };
@@ -48,7 +48,7 @@ class EquitySamples {
   // The first time on the grid after `time`, if `newest` is the present.
   Time next_after(Time time, Time newest);
 
-  // Times ascend. Drops the samples that have become too old for their place on the grid.
+  // Samples must be added in time order. Also drops older samples that no longer fall on the grid for their age.
   void add(EquitySample sample, Time newest);
   void erase_after(Time time);
   std::span<EquitySample> after(Time time);
@@ -59,7 +59,8 @@ class EquitySamples {
   std::vector<EquitySample> samples_;
   std::size_t added_ = 0;
   Zone zone_{"UTC"};
-  Time cached_from_, day_end_, month_end_;  // the next ends after cached_from_, because every entry needs them
+  // The next day and month ends after cached_from_, cached because every entry needs them.
+  Time cached_from_, day_end_, month_end_;
 
   BOOST_DESCRIBE_CLASS(EquitySamples, (), (), (), (samples_, added_))
 };

@@ -1,4 +1,4 @@
-// Closed statements are sealed with this text: see statement_layout.
+// Closed statements are hashed with the texts in this file, so changing one needs a new statement_layout.
 #include "node/views/statements/fee_steps.hpp"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ StatementFee fee_step(const FeeBalance& balance, FeeStep step, Money cost) {
   return fee;
 }
 
-// The amount of which `fee` is the share `rate`.
+// The amount on which `fee` was charged at `rate`, that is, fee / rate.
 Money fee_base(Money fee, Ratio rate) {
   return rate == Ratio{} || fee <= Money{} ? Money{} : scaled(fee, Ratio::whole(1), rate, Rounding::down);
 }
@@ -33,7 +33,8 @@ void add_management_day(std::vector<StatementFee>& steps, const FeeBalance& row,
   ++step.days;
 }
 
-// A charge at the end of a fee period moves the mark by the gain, less the fee. One for a withdrawal covers only a part.
+// A charge at the end of a fee period raises the high-water mark by the gain less the fee. A charge at a withdrawal covers only
+// part of the gain.
 StatementFee charge_on_gain(const FeeBalance& before, const FeeBalance& row, FeeOccasion occasion, Money unit) {
   StatementFee step = fee_step(row, FeeStep::charged, row.charged);
   step.high_water_mark = before.high_water_mark;

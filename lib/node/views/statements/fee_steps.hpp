@@ -8,9 +8,9 @@ namespace tally {
 
 // Call it when the period opens.
 void open_fee_steps(PeriodBook& book, Money unit);
-// Call it before the book takes the assessment.
+// Call it before the assessment is applied to the book.
 void add_fee_step(PeriodBook& book, const FeeBalance& row, const FeesAssessed& assessed, Money unit);
-// All steps, with what has accrued at the end. Every fee in force has at least one.
+// Returns all steps, including the accruals at the period's end. Every fee in force has at least one step.
 std::vector<StatementFee> closed_fee_steps(const PeriodBook& book, Money unit);
 
 // "20%", or "2% a year".

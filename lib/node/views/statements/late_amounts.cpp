@@ -14,14 +14,16 @@ namespace {
 
 constexpr std::size_t first_bookings_max = 4'096;
 
-// Records `present` unless the number is known, or too old to be kept.
+// Returns the first booking under `number`, and records `present` if there is none. Returns a default if the number is too old to
+// be kept.
 FirstBooking first_booking(FirstBookings& known, std::uint64_t number, const FirstBooking& present) {
   known.try_emplace(number, present);
   if (known.size() > first_bookings_max) known.erase(known.begin());
   return known.contains(number) ? known.at(number) : FirstBooking{};
 }
 
-// The share accrues at the next assessment, together with that on any other gain.
+// Backdates the provider's profit share on a late gain. That share accrues only at the next assessment, mixed with the share on
+// other gains.
 void restate_provider_share(Money accrued, PeriodBook& investor, const ValuationPrices& prices) {
   const EarnedAmount late = std::exchange(investor.unassessed, {});
   if (sign(accrued) * sign(late.amount) >= 0) return;
@@ -37,15 +39,15 @@ bool has_withdrawn_since(const PeriodBook& investor, Time at) {
   return !investor.flows.empty() && investor.flows.back().at >= at && investor.flows.back().invested() < Money{};
 }
 
-// While a split is missing or false, the treasury values the wrong number of shares, and may record a shortfall that never
-// existed.
+// While a stock split is missing or wrongly booked, the treasury values the wrong number of shares, and may record a shortfall
+// that never existed.
 void drop_false_shortfalls(PeriodBook& investor, Time split_at, Money correction) {
   for (auto flow = investor.flows.rbegin(); flow != investor.flows.rend() && flow->at >= split_at; ++flow)
     if (flow->amount == Money{} && flow->equity + correction >= Money{}) flow->role = FlowRole::mistake;
 }
 
-// The treasury restates fees from an amount's effective time on, and before rules 7 not at all. If the amount was earned earlier,
-// like a charge for a period, the fees on it are estimated in the valuations up to the returned time.
+// The treasury restates fees only from an amount's effective time, and not at all before rules version 7. If the amount was
+// earned earlier, like a charge that covers a period, its fees are estimated in the valuations up to the returned time.
 Time fees_estimated_until(const LateAmountsState& state, const Message& event, const EarningTime& earned, Offset entry) {
   if (state.assessments.empty()) return Time{INT64_MAX};
   if (earned.reverses) return Time{INT64_MIN};  // PeriodBook::fact_parts includes the estimates
@@ -61,7 +63,7 @@ Time fees_estimated_until(const LateAmountsState& state, const Message& event, c
   return earned.from < effective ? effective : Time{INT64_MIN};
 }
 
-// The first time from `since` on after which no valuation is below the amount. None if the newest one is.
+// The earliest time from `since` after which equity never falls below `amount`. Returns nullopt if current equity is below it.
 std::optional<Time> covered_since(const PeriodBook& book, Time since, Money amount, const ValuationPrices& prices) {
   if (book.portfolio.value(prices).equity() + book.end.late < amount) return std::nullopt;
   for (const CashFlow& flow : book.flows)
@@ -167,14 +169,14 @@ void LateAmounts::take_accrued_days(const AccrualsRecorded& recorded) {
   reaccrued_from_ = Time{account_zone(books_).day_start(recorded.days.front().end.ns - 1)};
 }
 
-// If so, the treasury has also restated the fees of each of those days.
+// Whether the event corrects past days' interest or borrow fees. If so, the treasury has also restated the fees of those days.
 bool LateAmounts::corrects_accrued_days() const {
   const auto* cash = std::get_if<CashAttributed>(event_);
   return reaccrued_from_ && cash && (cash->kind == FactKind::interest || cash->kind == FactKind::borrow_fee);
 }
 
-// A day's accruals are booked after its end, but precede a value date that begins there. Its valuation has already estimated the
-// performance fee.
+// A day's accruals are booked after its end, but belong before a cash flow that is backdated to that instant. The valuation at
+// that flow already includes an estimate of the performance fee.
 void LateAmounts::add_daily_accrual(const CashRow& row, PeriodBook& book) const {
   const auto* cash = std::get_if<CashAttributed>(event_);
   if (!cash || cash->fact != 0 || (cash->kind == FactKind::performance_fee && book.performance_fee.rate != Ratio{})) return;
@@ -183,16 +185,16 @@ void LateAmounts::add_daily_accrual(const CashRow& row, PeriodBook& book) const 
       flow->equity += book.net_gain(in_account_currency(row.amount(), prices_.rate(cash->currency)), prices_);
 }
 
-// None if the change counts when it is booked.
+// Returns when the change was earned, or nullopt if it counts at its booking time.
 std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change) {
   const Time at = change.effective_at;
   if (change.cause == ChangeCause::correction && at != Time{}) return EarningTime{at, at, entry_, EarningKind::income};
   if (change.cause != ChangeCause::cash_fact && change.cause != ChangeCause::position_fact) return std::nullopt;
   const auto recorded = books_.facts.find(change.fact);
   if (recorded == books_.facts.end()) {
-    // An opening balance is taken back with its foreign cash, and a deposit or a withdrawal with its interest.
+    // Reversing an opening balance also reverses its foreign cash. Reversing a deposit or withdrawal also reverses its interest.
     if (change.reversal || (change.kind == FactKind::conversion && at == state_.mistake_at)) return EarningTime{at, at, entry_};
-    if (corrects_accrued_days()) {  // of the open month. Earlier months have facts
+    if (corrects_accrued_days()) {  // only the open month. Earlier months' accruals are booked as facts
       const Zone zone = account_zone(books_);
       Time first = *reaccrued_from_;
       while (next_month_start(first, zone) <= state_.accrued_until) first = next_month_start(first, zone);
@@ -245,7 +247,7 @@ std::vector<LateGain> LateAmounts::take(const LedgerChange& change, Multiplier m
   return {};
 }
 
-// As for the fees, only those who bear the loss are restated. The account's equity does not change.
+// As in the fee calculation, only the investors who bear the loss are restated. The account's equity does not change.
 void LateAmounts::take_write_off(const LedgerChange& change, PeriodBook& investor) {
   if (change.investor == debtor_) return;
   DebtorDates& dates = state_.debtors[debtor_];
@@ -262,7 +264,7 @@ std::vector<LateGain> LateAmounts::take_drift(const DriftResolved& drift, Amount
   if (const auto& flat = investor.flat_since; is_cash && flat && has_withdrawn_since(investor, *flat)) first.earned_by = *flat;
   first = first_booking(state_.drifts, drift.reverses != 0 ? drift.reverses : drift.drift, first);
   std::vector<accounting::DriftStep> steps = accounting::steps_of(state_.drift_dates, drift);
-  // A difference in the balance that came and went was somebody else's, such as a deposit that was booked late.
+  // A cash difference that appeared and disappeared had another cause, such as a deposit that was booked late.
   if (is_cash && std::ranges::any_of(steps, [&](const auto& step) { return sign(step.amount) == -sign(drift.amount); }))
     steps = {accounting::DriftStep{steps.back().at, {}, drift.amount}};
   std::vector<LateGain> gains;
@@ -288,7 +290,7 @@ void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
     PeriodBook* book = find_book_(one.first);
     if (!book) continue;
     EarningTime earned = assessed;
-    // Only a value date gives a payer fees from before their first deposit. They count just after it.
+    // Fees can precede an investor's first deposit only through backdating. They count just after that deposit.
     if (!book->flows.empty() && book->flows.front().equity == Money{} && at < book->flows.front().at &&
         std::ranges::binary_search(basis.rows, one.first, {}, &FeeBasis::investor))
       earned.from = earned.to = book->flows.front().at;
@@ -301,8 +303,8 @@ void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
   }
 }
 
-// Terms with a value date add an assessment for each day, but none for its cash flows. The fee on the gain up to a flow belongs
-// before that flow.
+// Backdated fee terms add an assessment for each day, but none at that day's cash flows. The fee on the gain up to a flow belongs
+// before the flow, so it is estimated here.
 void LateAmounts::estimate_added_fee(const FeeBasisRecorded& basis, const FeeBasis& row) {
   const Money unit = books_.account.minimum_unit;
   const std::pair present(basis.effective_at, compute_fee(row, basis.occasion, unit).accrued);
@@ -336,7 +338,7 @@ LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, Peri
   add_to_account(amounts);
   const Time estimated_until =
       corrects_accrued_days() ? Time{INT64_MIN} : fees_estimated_until(state_, *event_, amounts.earned, entry_);
-  bool estimates = true;  // in every valuation
+  bool estimates = true;  // stays true if fees were estimated in every restated valuation
   const bool changed = investor.restate(amounts.earned, [&](Time at) {
     estimates = estimates && at <= estimated_until;
     return at <= estimated_until ? investor.net_gain(value_at(amounts, at), prices_) : value_at(amounts, at);
@@ -348,7 +350,7 @@ LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, Peri
 
 // In the account's currency.
 Money LateAmounts::value_at(const Amounts& amounts, Time at) const {
-  // Until the parent has a new price, a spin-off only divides its value.
+  // Until the parent has a price from after the spin-off, its old price still includes the spun-off value.
   if (const auto* spun = std::get_if<PositionsConverted>(event_); spun && spun->kind == FactKind::spin_off)
     if (past_price(state_.prices, books_.facts.at(spun->fact).fact->product, at).quoted_at <= spun->effective_at + 1) return {};
   PeriodMark mark{amounts.product, at, past_price(state_.prices, amounts.product, at).price,

@@ -1,12 +1,12 @@
-// The time at which each ledger change was earned, and its value in each valuation since. Returns and track records
-// follow these.
+// Restatement of past valuations for amounts that are booked late. It determines when each ledger change was earned, and its
+// value in each valuation since then. Returns and track records use these times:
 //
 //   a dividend and its tax          the ex-date
 //   interest or a charge            over its period
 //   a split or a settlement         its effective time
 //   a bust or a corrected price     the fill
-//   an assigned drift               the broker's reports. Cash counts by the investor's last exit if they have withdrawn since
-//   a reversal                      as the booking that it takes back
+//   an assigned drift (break)       the broker's reports. For cash, at most the investor's last exit if they withdrew since
+//   a reversal                      the time of the reversed booking
 //   a deposit or a withdrawal       its value date
 //   a write-off                     the start of the shortfall, or the deposit that covers the investor's share
 //   corrected daily accruals        the days that the treasury has computed again
@@ -25,7 +25,7 @@ namespace tally {
 struct FirstBooking {
   Offset entry = 0;
   Time earned_by{INT64_MAX};
-  bool accrued = false;  // a fact that has taken over days of the treasury's dated ledger
+  bool accrued = false;  // the booking covers days that the treasury had already accrued
 };
 BOOST_DESCRIBE_STRUCT(FirstBooking, (), (entry, earned_by, accrued))
 
@@ -33,11 +33,11 @@ using FirstBookings = std::map<std::uint64_t, FirstBooking>;  // the newest ones
 
 struct DebtorDates {
   Time short_since{};
-  std::map<InvestorId, EarningTime> written_off{};  // the shares of the last write-off
+  std::map<InvestorId, EarningTime> written_off{};  // when each investor's share of the last write-off counts
 };
 BOOST_DESCRIBE_STRUCT(DebtorDates, (), (short_since, written_off))
 
-// A ledger change or a part of it, before fees. `value` is valid during the change's event.
+// A ledger change or a part of it, before fees. `value` may be called only while the change's event is being processed.
 struct LateGain {
   EarningTime earned;
   ValueAt value;
@@ -46,7 +46,7 @@ struct LateGain {
 struct LateAmountsState {
   std::map<ProductId, PastPriceSeries> prices{};
   std::map<std::string, PastPriceSeries> rates{};
-  std::set<ProductId> disputable{};  // a drift or a reversal may show that these were held, so they need prices too
+  std::set<ProductId> disputable{};  // products that need past prices, because a break or a reversal may show that they were held
   accounting::DriftDates drift_dates{};
   FirstBookings facts{};
   FirstBookings drifts{};
@@ -60,8 +60,8 @@ BOOST_DESCRIBE_STRUCT(LateAmountsState, (),
                       (prices, rates, disputable, drift_dates, facts, drifts, assessments, mistake_at, reversed_at, accrued_until,
                        debtors))
 
-// Visits the value dates from `from` until before `to` that the entries up to `through` have used, oldest first. A date before
-// the account's `start` counts as that time.
+// Visits the value dates in [from, to) that occur in entries up to `through`, oldest first. A date before the account's `start`
+// counts as `start`.
 void for_each_value_date(const ValueDates& dates, Offset through, Time start, Time from, Time to,
                          const std::function<void(Time, InvestorId)>& visit);
 
@@ -70,14 +70,15 @@ enum class FeeIncome : std::uint8_t { cash_flow, gain };
 
 class LateAmounts {
  public:
-  using FindBook = std::function<PeriodBook*(InvestorId)>;  // null: there is none
+  using FindBook = std::function<PeriodBook*(InvestorId)>;  // returns null if the investor has no book
 
-  // Both outlive this object. `books` has each fact before its changes arrive.
+  // `books` and `prices` must outlive this object. `books` must contain each fact (corporate action or payment) before take()
+  // receives its changes.
   LateAmounts(const AccountBooks& books, const ValuationPrices& prices, FindBook find_book,
               FeeIncome fee_income = FeeIncome::cash_flow)
       : books_(books), prices_(prices), find_book_(std::move(find_book)), fee_income_(fee_income) {}
 
-  // Call it at each valuation. Times never decrease.
+  // Records the current prices. Call it at each valuation, in time order. `at_bound` marks a period boundary.
   void keep_prices(Time at, bool at_bound = false);
 
   // For each event, call begin(), then take() before each of its changes is booked, then finish(). take() restates the
@@ -120,8 +121,8 @@ class LateAmounts {
   RestatedFeeCosts fee_costs_;
   std::map<InvestorId, std::pair<Time, Money>> added_fees_;  // the last accrual that the present entry has added
   std::optional<Time> reaccrued_from_;  // the start of the first day that the present entry has computed again
-  bool amends_ = false;                 // whether it has a BooksAmended
-  InvestorId debtor_;                   // of its write-off
+  bool amends_ = false;                 // the present entry contains a BooksAmended
+  InvestorId debtor_;                   // the debtor in the present entry's write-off
 
   // These describe the event that is being processed.
   const Message* event_ = nullptr;

@@ -22,7 +22,7 @@ class MerkleTree {
   explicit MerkleTree(std::vector<Digest> leaves);
 
   const Digest& root() const { return levels_.back().front(); }
-  // From `leaf`, which is in the tree, upwards.
+  // Returns the siblings on the path from `leaf` to the root. The leaf must be in the tree.
   std::vector<Neighbour> path(const Digest& leaf) const;
 
  private:

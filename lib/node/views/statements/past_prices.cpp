@@ -5,7 +5,8 @@
 namespace tally {
 namespace {
 
-// Each point that stays is 1/32 of its age after the one before. A century leaves fewer than 700.
+// Keeps a point only if it follows the previous kept point by at least 1/32 of its age. A century then needs fewer than 700
+// points.
 void thin_past_prices(std::vector<PastPrice>& points, Time now) {
   std::vector<PastPrice> kept;
   for (const PastPrice& point : points)
@@ -34,7 +35,8 @@ void PastPriceSeries::start_with(Price price) {
     points.insert(points.begin(), PastPrice{.price = price});
 }
 
-// Any other price was quoted for the new shares, and was used for the old ones by mistake.
+// Adjusts prices quoted before the split, or already anticipating it. Any other price was quoted for the new shares, although the
+// valuation wrongly applied it to the old ones.
 void PastPriceSeries::convert(const PositionsConverted& split, Offset entry) {
   for (PastPrice& point : points)
     if (point.quoted_at <= split.effective_at || entry <= point.horizon)

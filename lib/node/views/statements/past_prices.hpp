@@ -5,12 +5,12 @@
 
 namespace tally {
 
-// If a series grows beyond this, it gets coarser with age. It keeps the bounds of periods.
+// A longer series is thinned, more so with age. Points at period boundaries are always kept.
 inline constexpr std::size_t past_prices_max = 1'024;
 
 struct PastPrice {
-  Time used_at{INT64_MIN};  // and until the next one
-  Price price{};            // per share of today
+  Time used_at{INT64_MIN};  // the price applies from this time until the next point
+  Price price{};            // adjusted for later splits
   Time quoted_at{};
   Offset horizon = 0;  // the price anticipates the splits up to this entry
   bool at_bound = false;
@@ -18,14 +18,14 @@ struct PastPrice {
 BOOST_DESCRIBE_STRUCT(PastPrice, (), (used_at, price, quoted_at, horizon, at_bound))
 
 struct PastPriceSeries {
-  std::vector<PastPrice> points{};  // ascending
+  std::vector<PastPrice> points{};  // in time order
 
   void add(const PastPrice& point);
-  // Sets the price for the time before the first valuation that knew one. Only the first call counts, so that a booking and its
+  // Sets the price for the time before the first recorded point. Only the first call has an effect, so that a booking and its
   // reversal get the same price.
   void start_with(Price price);
   void convert(const PositionsConverted& split, Offset entry);
-  // Before the first point, it returns that one.
+  // Returns the point in effect at `time`, or the first point if `time` is earlier.
   PastPrice at(Time time) const;
 };
 BOOST_DESCRIBE_STRUCT(PastPriceSeries, (), (points))

@@ -22,7 +22,7 @@ Time month_start(int year, int month, const Zone& zone) {
   return {zone.start_of(day_of(date))};
 }
 
-// Zero unless `text` is a number from `least` to `most`.
+// Parses `text`. Returns 0 unless it is a number from `least` to `most`.
 int number_within(std::string_view text, int least, int most) {
   if (text.empty() || !std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; })) return 0;
   const int number = std::stoi(std::string(text));

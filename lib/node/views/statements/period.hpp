@@ -10,9 +10,9 @@
 namespace tally {
 
 struct ReportPeriod {
-  std::string label;      // as it was typed
+  std::string label;      // the period as the user typed it
   Time from;              // zero: since inception
-  Time to;                // the first instant after it
+  Time to;                // exclusive
   bool closable = false;  // a calendar month, quarter or year
 };
 

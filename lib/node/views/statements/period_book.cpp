@@ -30,7 +30,7 @@ class EarningCurve {
     total_ = weight_until(earned.to);
   }
 
-  // With `inclusive`, an amount of that very instant counts too.
+  // Returns the part earned before `at`. With `inclusive`, an amount earned exactly at `at` counts too.
   Money before(Time at, bool inclusive, const ValueAt& value) const {
     if (total_ == 0) return earned_.to < at || (inclusive && earned_.to == at) ? value(at) : Money{};
     return Money::from_units(prorated_units(value(at).units(), weight_until(std::min(at, earned_.to)), total_));
@@ -58,7 +58,8 @@ class EarningCurve {
 
 constexpr std::size_t facts_with_parts_max = 64;
 
-// Returns `amount`, or for a reversal the opposite of all that the fact has added to this valuation.
+// Records how much a fact (such as a dividend) adds to this valuation, and returns `amount`. For a reversal, returns the negative
+// of the recorded total.
 Money record_fact_part(PeriodBook& book, const EarningTime& earned, ValuationId valuation, Money amount) {
   if (earned.fact == 0 || valuation.first < earned.from || valuation.first > earned.to || valuation.second >= earned.entry)
     return amount;
@@ -71,7 +72,7 @@ Money record_fact_part(PeriodBook& book, const EarningTime& earned, ValuationId 
   return amount;
 }
 
-// This function and the next return the position of the flow that they have changed.
+// This function and the next return the index of the flow that they changed or inserted.
 std::optional<std::size_t> undo_flow(PeriodBook& book, const InvestorLedgerUpdated& reversal) {
   const auto mistake = std::find_if(book.flows.rbegin(), book.flows.rend(), [&](const CashFlow& flow) {
     return flow.booked_at == reversal.reverses && flow.invested() == -reversal.amount;
@@ -83,7 +84,8 @@ std::optional<std::size_t> undo_flow(PeriodBook& book, const InvestorLedgerUpdat
   return static_cast<std::size_t>(book.flows.rend() - mistake) - 1;
 }
 
-// A flow never precedes a closing. A withdrawal counts only from when the equity covers it, such as after a deposit on its day.
+// A flow is never backdated to before the investor's account was closed. A withdrawal counts only from the time when equity
+// covers it, such as after a deposit on the same day.
 std::optional<std::size_t> insert_dated_flow(PeriodBook& book, const InvestorLedgerUpdated& moved) {
   if (!moved.value_at || (book.closed_at && moved.amount < Money{})) return std::nullopt;
   std::vector<CashFlow>& flows = book.flows;
@@ -176,7 +178,7 @@ int PeriodBook::add_change(const LedgerChange& change, Multiplier multiplier) {
   return opened;
 }
 
-// Nothing but a recipient's fee is earned before the first deposit.
+// Only a recipient's fee income can be earned before the first deposit. Other amounts are moved up to that deposit.
 bool PeriodBook::restate(EarningTime earned, const ValueAt& value) {
   const bool starts_empty = !flows.empty() && flows.front().equity == Money{};
   if (starts_empty && earned.kind != EarningKind::fee) earned.to = std::max(earned.to, flows.front().at);
@@ -184,7 +186,7 @@ bool PeriodBook::restate(EarningTime earned, const ValueAt& value) {
   if (on_restated) on_restated(earned, [&](Time at) { return curve.before(at, false, value); });
   if (earned.from > std::max({flows.empty() ? end.at : flows.back().at, period.at, year.at, end.at})) return false;
   std::pair<ValuationId, Money> last;
-  bool follows = false;  // within the same instant
+  bool follows = false;  // the flow comes after the amount, at the same instant
   for (auto flow = std::ranges::lower_bound(flows, earned.from, {}, &CashFlow::at); flow != flows.end(); ++flow) {
     if (flow->at == earned.to && !(starts_empty && flow == flows.begin()))
       follows = follows || flow->entry >= earned.entry || (earned.kind == EarningKind::income && flow->amount < Money{});

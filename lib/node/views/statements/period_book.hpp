@@ -17,10 +17,10 @@ BOOST_DESCRIBE_ENUM(EarningKind, holding, income, fee)
 struct EarningTime {
   Time from{};
   Time to{};
-  Offset entry = 0;  // of the first booking
+  Offset entry = 0;  // the journal entry of the first booking
   EarningKind kind = EarningKind::holding;
-  std::uint64_t fact = 0;  // of a cash fact
-  bool reverses = false;   // that fact
+  std::uint64_t fact = 0;  // the number of the cash fact (such as a dividend or interest), or 0
+  bool reverses = false;   // this booking reverses that fact
   bool operator==(const EarningTime&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(EarningTime, (), (from, to, entry, kind, fact, reverses))
@@ -37,14 +37,14 @@ using ValueAt = std::function<Money(Time)>;
 // The valuation at the start or the end of a period.
 struct PeriodBound {
   PortfolioValue value{};
-  std::uint64_t flows = 0;  // before it
+  std::uint64_t flows = 0;  // the number of cash flows before this valuation
   Time at{INT64_MIN};
-  Money late{};   // belongs before it, and was booked after it
+  Money late{};   // the amount earned before this valuation but booked after it
   Money later{};  // the part of `late` that was booked after the report's end
 };
 BOOST_DESCRIBE_STRUCT(PeriodBound, (), (value, flows, at, late, later))
 
-using ValuationId = std::pair<Time, Offset>;  // with the entry of a flow, or the index of a bound
+using ValuationId = std::pair<Time, Offset>;  // the Offset is a flow's journal entry, or a PeriodBound's index
 
 struct PeriodBook {
   Portfolio portfolio;
@@ -53,18 +53,18 @@ struct PeriodBook {
   PeriodBound year;
   PeriodBound end;
   FeeBalance performance_fee{};
-  std::vector<FeeBalance> fees;    // of every kind, as last assessed
-  bool awaits_assessment = false;  // of its last flow
-  std::optional<Time> flat_since;  // none: it has a position, or never had one
+  std::vector<FeeBalance> fees;    // the last assessment of each kind of fee
+  bool awaits_assessment = false;  // fees are not yet assessed for the last flow
+  std::optional<Time> flat_since;  // unset while a position is open, or if there never was one
   std::optional<Time> closed_at;   // none: never closed, or deposited since
   EarnedAmount unassessed{};       // late income on which a signal provider's share is still to accrue
-  // The parts of recent cash facts in the valuations within their spans. They depend on equity, so a reversal cannot compute
-  // them.
+  // How much each recent cash fact added to each valuation in its span. The parts depend on equity at the time, so a reversal
+  // cannot recompute them.
   std::map<std::uint64_t, std::map<ValuationId, Money>> fact_parts{};
   // The exchange rates at which facts were booked, by number and currency. Number 0 is the opening balance.
   std::map<std::pair<std::uint64_t, std::string>, Price> booking_rates{};
   std::vector<LaterPayout> later_payouts{};  // not cached, because a statement lists only those of its period
-  Money new_fee_income{};                    // of the present entry, until add_fee_flow()
+  Money new_fee_income{};                    // fees received in the current entry, until add_fee_flow()
 
   // The details of one period. They are not cached.
   std::map<LineKind, Money> lines;  // at the rates of their booking dates
@@ -75,7 +75,8 @@ struct PeriodBook {
   std::vector<DayEquity> curve;
   std::vector<StatementFee> fee_steps;
 
-  // For an owner with further valuations. It receives the change of equity at any time after `from`.
+  // Lets an owner that keeps further valuations restate them. It receives the change in equity as a function of time after
+  // `from`.
   std::function<void(const EarningTime&, const ValueAt&)> on_restated{};
 
   // Equity less the performance fee on the gain since the last assessment.
@@ -84,22 +85,24 @@ struct PeriodBook {
   Money net_gain(Money gain, const ValuationPrices& prices) const;
   // Books a deposit, a withdrawal or the reversal of one.
   void add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
-  // Makes the fees that were just received a cash flow, because no capital earned them. Call it at the end of their entry.
+  // Books the fees just received as a cash flow, because they are not a return on capital. Call it at the end of their entry.
   void add_fee_flow(Time at, Offset entry, const ValuationPrices& prices);
   // Equity below zero makes the time-weighted return undefined, even between two cash flows.
   void add_shortfall(Time at, Offset entry, Money amount);
-  // Keeps the equity on a value date, for a flow that is still to be booked.
+  // Records the equity on a value date, for a backdated flow that appears later in the journal.
   void add_valuation(Time at, Offset entry, const ValuationPrices& prices);
-  // Takes a reversed flow out of the returns, or adds a flow on its value date. Returns false if it counts from its booking.
+  // Removes a reversed flow from the returns, or inserts a flow at its value date. Returns false if the flow counts from its
+  // booking time instead.
   bool restate_flow(const InvestorLedgerUpdated& moved);
   // Returns true if it assesses the flow that was just booked. Call revalue_flow() at the end of that entry.
   bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
-  // The treasury assesses fees just after a flow. They belong to the time before it. Otherwise a large deposit would dilute them,
+  // Moves the fees that the treasury assesses just after a flow to before that flow. Otherwise a large deposit would dilute them,
   // and their rounding would be measured against the remainder of a withdrawal.
   void revalue_flow(Offset entry, const ValuationPrices& prices);
-  // Returns what Portfolio::apply returns.
+  // Returns 1 if the change opened a position, -1 if it closed one, and otherwise 0.
   int add_change(const LedgerChange& change, Multiplier multiplier);
-  // Call it before the amount is booked. Returns false if no valuation has changed.
+  // Adds a late amount to the valuations since it was earned. Call it before the amount is booked. Returns false if no valuation
+  // changed.
   bool restate(EarningTime earned, const ValueAt& value);
   void close(const InvestorClosed& closed);
   void add_late(PeriodBound& bound, Money amount) const;

@@ -40,8 +40,8 @@ struct RunningReturns {
 };
 BOOST_DESCRIBE_STRUCT(RunningReturns, (), (ledger, prices, horizon, next_boundary, priced_at))
 
-// A node accepts cache rows of a limited size from its readers. Row 0 has the size and hash of the state, and the others its
-// parts.
+// A cached StateAtClose, split over several rows because a node limits the size of the cache rows that readers send. Row 0 has
+// the size and hash of the state, and the other rows have its parts.
 class CachedClose {
  public:
   CachedClose(const ReportSource& source, std::size_t number, const ClosedPeriod& period, const std::string& version)
@@ -89,7 +89,7 @@ class CachedClose {
 
 }  // namespace
 
-// A new value date needs a valuation that the cached state lacks.
+// The version includes the number of value dates, because a new one needs a valuation that the cached state lacks.
 std::string PeriodLedger::cache_version(Time until) const {
   std::size_t count = 0;
   for_each_value_date(index_.value_dates, through_, start_, start_, until, [&count](Time, InvestorId) { ++count; });
@@ -148,7 +148,7 @@ void PeriodLedger::cache_close(std::size_t number) {
   CachedClose(source_, number, period, cache_version(period.closed.seal.to)).write(at_close);
 }
 
-// A close, a split or a corrected clock changes earlier valuations.
+// The name changes with each period close, stock split and clock correction, because these change earlier valuations.
 std::string PeriodLedger::running_cache_name() const {
   if (request_.purpose != LedgerPurpose::returns || request_.period != "all" || source_.journal_directory.empty() ||
       source_.venue_down)
@@ -197,7 +197,7 @@ void PeriodLedger::cache_running() {
   save_running({newest_report_slot});
 }
 
-// The states at the closes serve as checkpoints up to the last one.
+// No checkpoint is needed up to the last period close, because the cached states at the closes serve that purpose.
 void PeriodLedger::cache_checkpoint(Time next) {
   if (next_entry_ + prices_.progress().tape_next < kept_fold::worth_keeping) return;
   if (!earlier_.empty() && next_entry_ <= earlier_.back().command) return;

@@ -1,4 +1,4 @@
-// What each event changes in a PeriodLedger's books.
+// The part of PeriodLedger that applies each journal event to its books.
 #include <algorithm>
 
 #include "actors/capital.hpp"
@@ -82,7 +82,8 @@ void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
   }
 }
 
-// The treasury assessed the fee without knowing of later splits. If it restates that fee, the valuation must not anticipate it.
+// The treasury assessed the fee without knowing of splits that were booked later. If it later restates that fee, the fee estimate
+// here must ignore those splits too.
 void PeriodLedger::revalue_flows() {
   const Offset horizon = prices_.horizon();
   for (PeriodBook* book : assessed_flows_) {

@@ -1,4 +1,5 @@
-// The pass over the journal. period_folds.cpp books each event, and period_statement.cpp turns the result into statements.
+// PeriodLedger's pass over the journal. period_folds.cpp books each event, and period_statement.cpp turns the result into
+// statements.
 #include "node/views/statements/period_ledger.hpp"
 
 #include <algorithm>
@@ -52,9 +53,10 @@ std::vector<ValuationPrice> recorded_prices(const ReportSource& source, const st
   return prices;
 }
 
-// An account that has used only the node's own exchange has no record of a connection. Later entries must not change a seal.
+// Whether the account was a paper account as of entry `last`. Later entries are ignored, because they must not change a sealed
+// statement. An account that has used only the built-in exchange has no recorded connection.
 bool is_paper_through(const ReportSource& source, Offset last) {
-  using History = std::pair<TradeOrigins, std::vector<Offset>>;  // with the entries that changed the answer
+  using History = std::pair<TradeOrigins, std::vector<Offset>>;  // the offsets at which the result flipped
   const auto history =
       folded<History>(*source.journal, source.account, "paper-history/1", [](History& state, const Entry& entry) {
         auto& [origins, changes] = state;
@@ -149,7 +151,7 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   if (is_first_layout()) return;
   share_shortfalls();
   read_later_bookings();
-  // An investor who has only a value date in the period gets no statement for it.
+  // An investor whose only activity in the period is a backdated flow gets no statement for it.
   std::erase_if(investors_, [this](const auto& one) {
     const PeriodBook& book = one.second;
     return book.portfolio.balances.empty() && !book.flows.empty() && !index_.value_dates.empty();
@@ -157,7 +159,8 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   if (seal_.layout >= 3 && request.purpose != LedgerPurpose::returns) paper_ = is_paper_through(source, through_);
 }
 
-// Returns since inception need no valuation but those at cash flows, which the state at a close has.
+// Returns since inception can start from the last close too. They need only the valuations at cash flows, which its cached state
+// includes.
 void PeriodLedger::start_from_last_close() {
   const Time latest = opened_ && request_.purpose == LedgerPurpose::returns ? seal_.to + -1 : seal_.from;
   for (; settled_ < earlier_.size() && earlier_[settled_].closed.seal.to <= latest; ++settled_)
@@ -167,7 +170,7 @@ void PeriodLedger::start_from_last_close() {
     if (resume_from(count - 1)) return;
 }
 
-// What is booked after the period for a time within it counts towards its returns, until the period is closed.
+// Amounts booked after the period but earned within it count towards its returns, until the period is closed.
 void PeriodLedger::read_later_bookings() {
   account_.end = {{}, account_.flows.size(), seal_.to};
   for (auto& [investor, book] : investors_) book.end = {{}, book.flows.size(), seal_.to};
@@ -234,7 +237,8 @@ void PeriodLedger::pass_value_dates(Time until) {
   });
 }
 
-// After the last entry, the prices go on. A provisional period that is still running ends with the last of either.
+// Continues with bars after the last journal entry. A period that is still running ends at the last entry or bar, whichever is
+// later.
 void PeriodLedger::finish() {
   const bool complete = closed_ || request_.purpose == LedgerPurpose::closing;
   while (now_ < seal_.to) {
@@ -256,7 +260,7 @@ void PeriodLedger::finish() {
   seal_.entry_hash = to_hex(sha256(std::as_bytes(std::span(entry))));
 }
 
-// The next moment at which everybody is valued.
+// The next time at which all investors are valued.
 Time PeriodLedger::boundary_after(Time at) const {
   const bool daily = at >= seal_.from && request_.purpose != LedgerPurpose::returns;
   Time next = std::min(daily ? Time{zone_.day_end(at.ns)} : next_month_start(at, zone_), at < seal_.from ? seal_.from : seal_.to);
@@ -291,7 +295,7 @@ void PeriodLedger::cross(Time at) {
   add_curve_points(at);
 }
 
-// The last entry that a valuation at this time may know of.
+// The last journal entry that may affect a valuation at this time.
 Offset PeriodLedger::horizon_at(Time at) const {
   const auto closed_end = read_through_.lower_bound(at);
   return closed_end == read_through_.end() ? through_ : closed_end->second;
@@ -310,7 +314,7 @@ void PeriodLedger::pull_accruals(Time at) {
   awaits_accruals_ = awaits_accruals_ || (is_open && horizon_at(at) == through_);
 }
 
-// Bars are taken once for each moment, so that a replay of the recorded ones gives the same prices to every valuation.
+// Bars are applied only once per point in time, so that replaying the recorded bars gives every valuation the same prices.
 void PeriodLedger::update_prices(Time at, bool essential) {
   prices_.replay(at);
   prices_.set_horizon(horizon_at(at));

@@ -15,7 +15,7 @@
 
 namespace tally {
 
-// What the treasury needs, besides equity, to share out shortfalls.
+// The state needed, besides equity, to apportion shortfalls (investors' negative equity) as the treasury does.
 struct OpenShortfalls {
   std::set<InvestorId> insolvent;
   std::map<InvestorId, Money> flows;  // as in TreasuryState
@@ -27,12 +27,12 @@ enum class LedgerPurpose : std::uint8_t { returns, statements, closing };
 struct PeriodRequest {
   std::string_view period;
   LedgerPurpose purpose = LedgerPurpose::statements;
-  std::optional<InvestorId> only{};         // whose trades and daily equity are kept; none: everybody's
-  std::string note{};                       // for closing
-  std::uint16_t layout = statement_layout;  // unless the period is closed
+  std::optional<InvestorId> only{};         // if set, only this investor's trades and daily equity are kept
+  std::string note{};                       // used when closing the period
+  std::uint16_t layout = statement_layout;  // ignored if the period is already closed
 };
 
-// The period that `text` names, with the bounds of the closed periods that it touches.
+// Parses a period, and aligns its boundaries with those of adjacent closed periods.
 ReportPeriod resolve_period(const AccountBooks& index, std::string_view text);
 Zone account_zone(const AccountBooks& index);
 const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label);
@@ -54,7 +54,7 @@ class BookingClock {
   BOOST_DESCRIBE_CLASS(BookingClock, (), (), (), (now_))
 };
 
-// The layout of the closed period that includes this end of a day, or else the newest layout.
+// The statement layout of the closed period that contains `day_end`, or else the newest layout.
 std::uint16_t layout_at(std::span<const ClosedPeriod> periods, Time day_end);
 
 struct StateAtClose;
@@ -73,22 +73,22 @@ class PeriodLedger {
   PeriodReturns account_returns() const;
 
   const AccountConfigured& account() const { return books_.account; }
-  const PeriodSeal& seal() const { return seal_; }  // without a root, unless the period is closed
+  const PeriodSeal& seal() const { return seal_; }  // has a Merkle root only if the period is closed
   const std::vector<ValuationPrice>& used_bars() const { return used_bars_; }
-  Time data_end() const { return data_end_; }  // of the journal and the bars, or the end of the period if that is earlier
+  Time data_end() const { return data_end_; }  // the time of the last entry or bar, capped at the period's end
   // The held product or currency with the oldest price at the end of the period.
   std::optional<std::pair<std::string, Time>> oldest_price() const;
 
  private:
   bool is_first_layout() const { return seal_.layout == 1; }
   void start_from_last_close();
-  // `number` is a position in `earlier_` (period_cache.cpp).
+  // Caching of the state at a period close (period_cache.cpp). `number` is an index into `earlier_`.
   bool resume_from(std::size_t number);
   void cache_close(std::size_t number);
   std::string cache_version(Time until) const;
   StateAtClose state() const;
   void restore(StateAtClose&& state);
-  // The same at the journal's end, for returns since inception. The name is empty for any other report.
+  // Caching of the state at the journal's end, for returns since inception. The cache name is empty for any other report.
   std::string running_cache_name() const;
   bool resume_running();
   bool restore_running(const kept_fold::Row& row);
@@ -127,11 +127,11 @@ class PeriodLedger {
   PeriodRequest request_;
   const ClosedPeriod* closed_;
   std::vector<ClosedPeriod> earlier_;    // the closed periods whose bounds and prices apply
-  std::map<Time, Offset> read_through_;  // by the end of each of them
+  std::map<Time, Offset> read_through_;  // the last entry that each close read, by period end
   Offset through_;
   PeriodSeal seal_;
   Zone zone_;
-  Time start_;  // of the account
+  Time start_;  // the account's start
 
   AccountBooks books_;
   ValuationPrices prices_;
@@ -141,14 +141,14 @@ class PeriodLedger {
   PeriodBook account_;
   std::map<ProductId, int> held_;  // the number of open positions
   OpenShortfalls shortfalls_;
-  std::map<InvestorId, Money> held_back_;  // at the end
-  IdempotencyKey import_key_;              // of the newest opening balances
+  std::map<InvestorId, Money> held_back_;  // each investor's share of shortfalls at the period's end
+  IdempotencyKey import_key_;              // the key of the newest import of opening balances
   CorrectionLog corrections_;
   bool paper_ = false;
 
-  std::size_t settled_ = 0;       // how many of `earlier_` the report needs no details of
+  std::size_t settled_ = 0;       // the number of leading periods in `earlier_` that need no details
   Time settled_end_{INT64_MIN};   // the end of the last of them
-  Time cached_end_;               // of the close whose cached state is complete
+  Time cached_end_;               // the end of the closed period that was fully restored from the cache
   Offset resumed_at_ = 0;         // the entries and bars that the running cache covers
   bool awaits_accruals_ = false;  // a valuation may lack accruals that are still to be booked
 
@@ -160,8 +160,8 @@ class PeriodLedger {
   Offset next_entry_ = 1;
   bool opened_ = false;
   std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
-  std::vector<PeriodBook*> assessed_flows_;          // in the present entry
-  std::vector<PeriodBook*> fee_recipients_;          // the same
+  std::vector<PeriodBook*> assessed_flows_;          // books whose cash flow had a fee assessed in the current entry
+  std::vector<PeriodBook*> fee_recipients_;          // books that earned a fee in the current entry
   std::vector<ValuationPrice> used_bars_;
 };
 

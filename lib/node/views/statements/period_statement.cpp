@@ -29,8 +29,8 @@ void add_rounding_line(std::vector<StatementLine>& lines, Money total) {
   if (const Money rest = total - sum_of_lines(lines); rest != Money{}) lines.push_back(statement_line(LineKind::rounding, rest));
 }
 
-// Income and realized P&L count at the rate of their day, and unrealized P&L at the rates of the period's two ends. The rest of
-// the change of equity is the FX effect. In one currency there is no rest.
+// Income and realized P&L are converted at the exchange rate of their day, and unrealized P&L at the rates at the period's start
+// and end. The remaining change in equity is the FX effect, which is zero with a single currency.
 void add_equity_lines(PeriodStatement& statement, const PeriodBook& book, const PortfolioValue& closing) {
   std::map<LineKind, Money> exact = book.lines;
   exact[LineKind::unrealized_pnl] = closing.unrealized - book.period.value.unrealized;
@@ -95,7 +95,7 @@ const PeriodBook& PeriodLedger::book_of(InvestorId investor) const {
   return book->second;
 }
 
-// The rates are those of the restated equity. The amounts are as booked.
+// Rates of return use the restated equity. The reported amounts stay as they were booked.
 PeriodReturns PeriodLedger::returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const {
   CashFlow opening{std::max(from, start_), start.value.equity() + start.late, {}};
   if (start.flows > 0 && book.flows[start.flows - 1].role == FlowRole::last) opening.role = FlowRole::last;
@@ -147,7 +147,7 @@ void PeriodLedger::add_positions(PeriodStatement& statement, const PeriodBook& b
   }
 }
 
-// By the treasury's own rule, at the period's closing prices.
+// Apportions negative equity among the other investors with the treasury's own rule, at the period's closing prices.
 void PeriodLedger::share_shortfalls() {
   TreasuryState treasury;
   treasury.guarantor = books_.account.guarantor;
@@ -160,7 +160,7 @@ void PeriodLedger::share_shortfalls() {
   for (const auto& [investor, index] : treasury.account_index) held_back_[investor] = solvency[index].shortfall_share;
 }
 
-// The manager is whoever receives the investor's fees, or else the investor named `manager`.
+// The manager is the recipient of the investor's fees, or else the investor named `manager`.
 void PeriodLedger::add_fees(PeriodStatement& statement, const PeriodBook& book) const {
   statement.manager = index_.name_of(InvestorId("manager"), through_);
   statement.fees = closed_fee_steps(book, statement.minimum_unit);

@@ -71,7 +71,7 @@ BOOST_DESCRIBE_ENUM(FeeStep, daily, accrued_before, charged, accrued, corrected)
 // One step in the calculation of a fee.
 struct StatementFee {
   FactKind kind = FactKind::management_fee;
-  SignalSourceId source;  // of a provider's share
+  SignalSourceId source;  // set for a provider's share
   std::string recipient;
   Ratio rate;
   FeeStep step = FeeStep::daily;
@@ -79,9 +79,9 @@ struct StatementFee {
   Money base{};  // the average equity over `days`, or the gain above `high_water_mark`
   std::int64_t days = 0;
   Money high_water_mark{};
-  Time at{};  // of a charge or a correction
+  Time at{};  // set for a charge or a correction
   std::optional<Ratio> hurdle_rate{};
-  std::optional<Money> hurdle{};  // `base` is above this too. A delayed charge does not state it
+  std::optional<Money> hurdle{};  // also deducted to get `base`. Unset for a delayed charge
 };
 BOOST_DESCRIBE_STRUCT(StatementFee, (),
                       (kind, source, recipient, rate, step, amount, base, days, high_water_mark, at, hurdle_rate, hurdle))
@@ -104,7 +104,7 @@ BOOST_DESCRIBE_STRUCT(LaterPayout, (), (at, amount))
 //   1  the first
 //   2  late amounts count when they were earned; the manager, the fee calculation, money held back, and cash flows in the chart
 //   3  the reasons of corrections, reversed flows in the chart, paper accounts, and the status "final"
-//   4  fee income is no return, the fills of the period's last bar belong to it, and the chart has the console's colours
+//   4  fee income counts as a cash flow, the fills of the period's last bar belong to it, and the chart has the console's colours
 inline constexpr std::uint16_t statement_layout = 4;
 
 struct PeriodStatement {
@@ -139,15 +139,15 @@ struct PeriodStatement {
 
   std::uint16_t layout = statement_layout;  // the fields below are empty in layout 1
   std::string manager;
-  Money held_back;  // of the closing equity, for other investors' negative equity
+  Money held_back;  // the part of closing equity held back for other investors' negative equity
   std::vector<StatementFee> fees;
   std::optional<Time> investor_closed_at;
 
   bool paper = false;  // these two are empty before layout 3
   std::vector<StatementCorrection> corrections{};
 
-  // A closed investor's. These are never part of a sealed statement.
-  Money reserve{};  // of the closing equity; known only if the statement reaches the present
+  // These two apply to an investor who has left, and are never part of a sealed statement.
+  Money reserve{};  // closing equity reserved for unposted costs. Known only if the statement reaches the present
   std::vector<LaterPayout> later_payouts{};
 };
 BOOST_DESCRIBE_STRUCT(PeriodStatement, (),

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::int64_t checkpoint_span_days[] = {4, 16, 64, 256};
 
-// The only chunk of a file.
+// The value dates that a cached state has processed. Stored as the only chunk of its cache file.
 struct PassedValueDates {
   Time start;
   Time now;

@@ -1,7 +1,7 @@
-// The states of a report that follows the whole journal, in files of the journal's cache: the newest one, and up to eight older
-// checkpoints. A value date invalidates only the states after it, so the report resumes from a checkpoint before that date.
+// Cache files for the state of a report that reads the whole journal: the newest state, and up to eight older checkpoints. A
+// backdated cash flow (a value date) invalidates only the states after it, so the report resumes from an earlier checkpoint.
 //
-// Each span of 4, 16, 64 and 256 days has checkpoints at its last two multiples.
+// For each interval of 4, 16, 64 and 256 days, checkpoints are kept at its last two multiples.
 #pragma once
 
 #include "node/views/statements/reports.hpp"
@@ -13,17 +13,18 @@ namespace tally {
 using ReportSlots = std::vector<std::string>;
 inline constexpr const char* newest_report_slot = "";
 
-// The slots for the state at `now`, if the next entry is at `next` and the journal ends at `newest`. Mostly there are none.
+// Returns the slots in which to save the state at `now`, if the next entry is at `next` and the journal ends at `newest`. Usually
+// empty.
 ReportSlots checkpoint_slots(Time now, Time next, Time newest);
 
 struct ReportCache {
   const ReportSource& source;
-  std::string name;  // as for CachedRows
+  std::string name;  // the fold's name and version, as in CachedRows
   const ValueDates& dates;
 
   // Offers the valid states, newest first, until `take` returns true. It may refuse one by throwing StoredError.
   bool resume(const std::function<bool(const kept_fold::Row&)>& take) const;
-  // The state has passed the value dates from the account's `start` until before `now`.
+  // Saves a state that has processed the value dates in [start, now), where `start` is the account's start.
   void save(const ReportSlots& slots, Time start, Time now, const kept_fold::Row& state) const;
 };
 

@@ -13,7 +13,8 @@
 namespace tally {
 namespace {
 
-// A reserve is never booked, so only the treasury's present state has it. `reading` is created on first use.
+// Adds the reserve for a departed investor's unposted costs. It is never booked, so only the treasury's current state has it.
+// `reading` is created on first use.
 PeriodStatement with_reserve(PeriodStatement statement, const ReportSource& source, const AccountBooks& index,
                              std::optional<ShardReading>& reading) {
   if (statement.closed || !statement.investor_closed_at || statement.closing <= Money{} || statement.last_entry < index.offset)

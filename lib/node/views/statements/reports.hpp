@@ -20,9 +20,9 @@ class BarTape;
 struct ReportSource {
   const Journal* journal = nullptr;
   Symbol account;
-  std::shared_ptr<BarTape> bars{};            // the venue's; none: only the prices in the account's journal are used
-  bool venue_down = false;                    // it has bars, but cannot be reached
-  std::filesystem::path journal_directory{};  // for the caches that are files; empty: they are not used
+  std::shared_ptr<BarTape> bars{};            // the venue's bars. If null, only the journal's prices are used
+  bool venue_down = false;                    // the bars are at a venue that is unreachable
+  std::filesystem::path journal_directory{};  // where the cache files are. If empty, they are not used
 };
 
 // `opened` must outlive the result.

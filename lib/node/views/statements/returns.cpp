@@ -10,7 +10,7 @@ namespace {
 
 constexpr double days_per_return_year = 365;
 constexpr double log_growth_max = 32;
-constexpr double leaver_remainder_max = 0.05;  // of the withdrawal. It covers late income and unpaid dividends
+constexpr double leaver_remainder_max = 0.05;  // as a fraction of the withdrawal. Allows for late income and unpaid dividends
 
 double money_as_double(Money amount) { return static_cast<double>(amount.units()); }
 
@@ -28,10 +28,11 @@ std::optional<Ratio> time_weighted_return(const CashFlow& opening, std::span<con
 
 struct InvestedAmount {
   double amount = 0;
-  double share = 0;  // of the period that remains after it
+  double share = 0;  // the fraction of the period for which the amount is invested
 };
 
-// The logarithm of the growth factor for the period at which the amounts grow to zero. It is the solution nearest to no growth.
+// Solves for the internal rate of return: the log growth over the period at which the compounded amounts sum to zero. Returns the
+// root nearest to zero.
 std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amounts) {
   const auto value_at = [&](double log_growth) {
     double sum = 0;
@@ -56,13 +57,13 @@ std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amount
   return std::nullopt;
 }
 
-// The payout of a closing, or the withdrawal after which only a small, idle remainder was left. Without this end, the rate of the
-// invested days would be compounded over all the days since.
+// When the investor left: the final payout, or the withdrawal that left only a small, idle remainder. Without this end date, the
+// rate of the invested days would be compounded over all the days since.
 std::optional<Time> time_of_leaving(std::span<const CashFlow> flows, Money closing, std::optional<Time> flat_since,
                                     const Zone& zone) {
   std::optional<Time> left;
   bool closed = true;
-  Money remainder = abs(closing);  // the largest since the flow
+  Money remainder = abs(closing);  // the largest equity since this flow
   for (const CashFlow& flow : std::views::reverse(flows)) {
     if (flow.invested() == Money{}) continue;
     closed = closed && flow.role == FlowRole::last;

@@ -12,22 +12,22 @@ namespace tally {
 
 enum class FlowRole : std::uint8_t {
   ordinary,
-  last,     // the investor is closed, so the remainder is not invested
-  mistake,  // this and its reversal count towards the totals, but not towards a return
+  last,     // a final payout, after which the remainder is not invested
+  mistake,  // a reversed flow. It and its reversal count towards the totals, but not towards a return
   reversal,
   dated,      // a flow on its value date, or fee income. It counts towards a return, but not towards the totals
   unmeasured  // the booking of such a flow, which counts only towards the totals, or a valuation without an amount
 };
 BOOST_DESCRIBE_ENUM(FlowRole, ordinary, last, mistake, reversal, dated, unmeasured)
 
-// Equity just before a deposit (> 0) or withdrawal.
+// A deposit (amount > 0) or withdrawal, with the equity just before it.
 struct CashFlow {
   Time at;
   Money equity;
   Money amount;
-  Time booked_at{};  // as in its event
+  Time booked_at{};  // the time in the flow's event
   FlowRole role = FlowRole::ordinary;
-  std::uint64_t entry = 0;  // the last one of the journal that `equity` includes
+  std::uint64_t entry = 0;  // the last journal entry that `equity` includes
 
   bool is_undone() const { return role >= FlowRole::mistake && role != FlowRole::dated; }
   bool is_valuation() const { return amount == Money{} && is_undone(); }
@@ -56,7 +56,7 @@ class GrowthChain {
   BOOST_DESCRIBE_CLASS(GrowthChain, (), (), (), (start_, closed_, growth_, invested_, negative_))
 };
 
-// 0.05 for the factor 1.05. None if a Ratio cannot hold it.
+// Converts a growth factor to a return, such as 1.05 to 0.05. Returns nullopt if a Ratio cannot hold it.
 std::optional<Ratio> return_of_growth(double growth);
 
 struct PeriodReturns {

@@ -10,7 +10,8 @@
 namespace tally {
 namespace {
 
-// Recent samples are denser, so the curve is spaced by time. There is at least one point, and each has a return.
+// Resamples the returns at even time intervals, because recent samples are denser. Requires at least one point, each with a
+// return.
 std::vector<Ratio> evenly_spaced_returns(std::span<const EquityChartPoint> points) {
   const auto steps = static_cast<std::int64_t>(std::min(points.size(), SourceReturn::curve_points_max)) - 1;
   std::vector<Ratio> curve;
@@ -65,7 +66,8 @@ void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier mu
     follower.position += change.quantity;
     if (follower.position == Quantity{}) follower.exited_at = now_;
   }
-  // Income after the exit could be measured against a tiny remainder of the capital that earned it.
+  // Income earned while flat counts as a cash flow. As a return, it could be measured against a tiny remainder of the capital
+  // that earned it.
   const Time earned_at = gains.empty() ? now_ : gains.front().earned.from;
   const bool was_flat = earned_at >= follower.exited_at &&
                         (follower.position == Quantity{} || (!gains.empty() && gains.back().earned.to < follower.entered_at));
@@ -92,13 +94,13 @@ void EquityHistory::fold_sources(const Message& event) {
   } else if (const auto* released = std::get_if<CapitalReleased>(&event)) {
     move_capital(released->investor, released->subscription, -released->amount);
   }
-  if (!source_flows_.empty() && now_ != sampled_through_) late_.keep_prices(now_);  // a sample keeps its own
+  if (!source_flows_.empty() && now_ != sampled_through_) late_.keep_prices(now_);  // a sample has already recorded them
   for (const auto& [index, amount] : source_flows_) {
     Book& book = all_[index];
     std::vector<CashFlow>& flows = book.period.flows;
     const Money before = book.period.portfolio.value(prices_).equity() - amount;
     if (!flows.empty() && flows.back().entry == books_.offset && flows.back().equity + flows.back().amount == before) {
-      flows.back().amount += amount;  // such as each kind of fee
+      flows.back().amount += amount;  // merges one entry's flows, such as several fees
     } else {
       close_flows(book);
       flows.push_back({now_, before, amount, {}, FlowRole::ordinary, books_.offset});
@@ -108,7 +110,7 @@ void EquityHistory::fold_sources(const Message& event) {
   source_flows_.clear();
 }
 
-// Capital for a name that another investor has taken is returned at once.
+// Ignores capital allotted under another investor's subscription name, because it is returned at once.
 void EquityHistory::move_capital(InvestorId investor, SubscriptionId subscription, Money amount) {
   const auto follower = followers_.find(subscription);
   if (follower == followers_.end() || follower->second.investor != investor) return;

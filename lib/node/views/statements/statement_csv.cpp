@@ -7,7 +7,7 @@
 namespace tally {
 namespace {
 
-// Text cells are made inert when the row is written. The cells from `quantity` on are numbers.
+// Text cells are escaped against formula injection when the row is written. The cells from `quantity` on are numbers.
 struct StatementCsvRow {
   std::string_view section;
   std::string_view item;
@@ -30,7 +30,7 @@ std::string plain_amount(Money amount, Money unit) {
   return text;
 }
 
-// Typed text such as "007" or "1/2" must not become a number or a date.
+// Keeps a spreadsheet from reading user-entered text such as "007" or "1/2" as a number or a date.
 std::string kept_as_text(const std::string& text) {
   return !text.empty() && text[0] >= '0' && text[0] <= '9' ? "'" + text : text;
 }

@@ -12,7 +12,7 @@
 namespace tally {
 namespace {
 
-// An id may contain a slash, or be "..".
+// Percent-encodes the id, because it may contain a slash or be "..".
 std::string investor_folder_name(std::string_view id) {
   std::string name;
   for (const char c : id) {

@@ -135,7 +135,7 @@ std::string flow_marker(int x, int y, const FlowMarker& marker, std::uint16_t la
          std::to_string(y) + marker.outline + "\">" + html_element("title", title) + "</path>\n";
 }
 
-// By the point of the curve that first includes them, and by their marker.
+// Cash flow totals, keyed by the index of the first curve point that includes them and by marker type.
 using DailyFlows = std::map<std::pair<std::size_t, std::size_t>, Money>;
 
 DailyFlows flows_by_day(const PeriodStatement& statement) {

@@ -6,8 +6,8 @@
 
 namespace tally {
 
-// From the day of the investor's previous payout until today, or `all` if that payout is no longer listed. Empty if the transfer
-// has no supplement.
+// Returns the supplement's period: from the day of the investor's previous payout until today, or `all` if that payout is no
+// longer listed. Empty if the transfer has no supplement.
 std::string supplement_period(const AccountBooks& books, const TransfersState& transfers, const Transfer& payout);
 
 }  // namespace tally

@@ -36,7 +36,8 @@ class TaxYear {
   }
 
  private:
-  // A fill counts at its corrected price, and a busted one not at all. Of a correction, only the change of the fee remains.
+  // A fill counts at its corrected price, and a busted fill is skipped. The correction event then contributes only its fee
+  // change.
   void fold_as_corrected(const Message& event) {
     if (const auto* lot = std::get_if<PositionsConverted>(&event); lot && lot->corrected_lot) correct_sold_parts(*lot);
     if (const auto* correction = std::get_if<FillCorrected>(&event)) {
@@ -54,7 +55,8 @@ class TaxYear {
     lots_.fold(corrected);
   }
 
-  // A late fact counts in the year in which it took effect. A daily accrual is dated at the midnight after its day.
+  // A corporate action or payment (a fact) that is booked late counts in the year in which it took effect. A daily accrual is
+  // stamped at the following midnight, so it is moved back into its day.
   void fold_change(const LedgerChange& change) {
     if (only_ && *only_ != change.investor) return;
     const std::string currency(change.currency);
@@ -96,7 +98,7 @@ class TaxYear {
     }
   }
 
-  // result() removes them, so that the indices stay valid.
+  // Only marks the gains, so that the indices stay valid. result() removes them.
   void drop_gains(const ExecutionId& drift) {
     for (const std::size_t row : assigned_[drift]) gains_[row].investor = {};
   }
@@ -178,8 +180,8 @@ class TaxYear {
   std::map<std::string, std::map<Time, Price>> rates_;  // at each trade in a foreign currency
   std::vector<RealizedGain> gains_;
   std::map<std::pair<InvestorId, std::uint64_t>, std::vector<std::size_t>> settled_;  // indices of gains, by fact
-  std::map<ExecutionId, std::vector<std::size_t>> assigned_;                          // the same by drift
-  std::map<ExecutionId, std::vector<std::size_t>> sold_;                              // and by lot
+  std::map<ExecutionId, std::vector<std::size_t>> assigned_;                          // indices of gains, by reconciliation break
+  std::map<ExecutionId, std::vector<std::size_t>> sold_;                              // indices of gains, by lot
   std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
 };
 

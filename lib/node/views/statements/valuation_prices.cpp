@@ -88,7 +88,7 @@ void ValuationPrices::read_bars(Time until) {
   }
 }
 
-// Returns false at the end of the tape. The marks of a tape stand in for bars that its archive has removed.
+// Reads the next chunk of bars, and returns false at the end. A MarkCaptured stands in for a bar that the archive has pruned.
 bool ValuationPrices::read_piece(PriceProgress& progress) {
   if (progress.tape_next > tape_end_) return false;
   const BarTape::Piece piece = tape_->read(progress.tape_next);

@@ -24,20 +24,20 @@ SplitBookings split_bookings(const Journal& journal, Symbol account);
 // A bar or a closing mark seldom arrives later than this. If one does, the cached valuations that missed it are computed again.
 inline constexpr std::int64_t price_delay_ns = 3'600 * ns_per_s;
 
-// How far the bars and the closing marks have been read and used.
+// How far the tape (the venue's journal of bars) and the closing marks have been read and applied.
 struct PriceProgress {
   std::map<ProductId, DatedPrice> applied{};  // not adjusted for splits
   Offset tape_next = 1;
-  std::pair<Offset, Time> last_read{};                   // of the tape, and when it was recorded
-  std::deque<std::pair<ProductId, DatedPrice>> ahead{};  // the rest of one piece of the tape
+  std::pair<Offset, Time> last_read{};                   // offset and recording time of the last tape entry read
+  std::deque<std::pair<ProductId, DatedPrice>> ahead{};  // bars that are read but not yet applied
   std::map<std::pair<Time, ProductId>, Price> closes_ahead{};
   Offset closes_read = 0;
   std::map<ProductId, DatedPrice> last_bars{};
   Time last_bar_at{};
-  Time tape_bar_at{INT64_MIN};  // the newest that was read from the tape
+  Time tape_bar_at{INT64_MIN};  // the time of the newest bar read from the tape
   Time valued_at{INT64_MIN};    // the newest valuation
 
-  // Whether a bar that is still to come could have counted for a valuation.
+  // Whether a bar that has not arrived yet could affect a valuation that was already made.
   bool awaits_bars() const { return tape_bar_at <= valued_at; }
 };
 BOOST_DESCRIBE_STRUCT(PriceProgress, (),
@@ -46,7 +46,8 @@ BOOST_DESCRIBE_STRUCT(PriceProgress, (),
 
 class ValuationPrices {
  public:
-  // `books` follows the journal. `recorded` ascends by used_at. `tape` may be null. Both references outlive this object.
+  // The caller keeps `books` up to date with the journal. `recorded` is sorted by used_at. `tape` may be null. `books` and `tape`
+  // must outlive this object.
   ValuationPrices(const AccountBooks& books, std::vector<ValuationPrice> recorded, BarTape* tape);
 
   // Continues on another connection to the same tape, up to its present end. `tape` may be null.
@@ -63,20 +64,21 @@ class ValuationPrices {
   // The time of the last bar up to `limit`; `limit` itself if there are later bars.
   Time bars_end(Time limit);
 
-  // An entry of the tape, and when it was recorded. No bar before it is later than `at`.
+  // A tape entry's offset and recording time. tape_position() returns one before which no bar is later than `at`.
   using TapePosition = std::pair<Offset, Time>;
   TapePosition tape_position(Time at);
   // Call it before any bar is read. Returns false if there is a tape, and it does not have that entry.
   bool skip_to(const TapePosition& position);
 
-  // For a cache. resume() returns false and changes nothing if the tape is another one, or if a valuation has missed a price.
+  // Save and restore the progress for a cache. resume() returns false and changes nothing if the tape was replaced, or if a
+  // cached valuation missed a price.
   const PriceProgress& progress() const { return read_; }
   bool resume(PriceProgress cached, const Journal& journal, Symbol account);
 
   // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
   // booked up to the horizon count, because a closed period cannot know the others.
   void expect_splits(const Journal& journal, Symbol account, Offset from);
-  void pass_split(const Message& event);  // call it for each event that the books take
+  void pass_split(const Message& event);  // call it for each event applied to the books
   void set_horizon(Offset horizon) { horizon_ = horizon; }
   Offset horizon() const { return horizon_; }
 
@@ -95,7 +97,7 @@ class ValuationPrices {
   std::vector<ValuationPrice> recorded_;
   std::size_t replayed_ = 0;
 
-  SplitBookings splits_;  // that the books have not taken yet
+  SplitBookings splits_;  // splits that are not yet applied to the books
   Offset horizon_ = 0;
 
   BarTape* tape_ = nullptr;

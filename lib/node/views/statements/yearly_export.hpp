@@ -22,7 +22,7 @@ struct RealizedGain {
   Money proceeds;  // less fees
   Money cost;      // including fees
   Money gain;
-  Price open_rate;  // of `currency`, in the account's currency
+  Price open_rate;  // the exchange rate of `currency` to the account's currency
   Price close_rate;
   Money account_gain;  // proceeds and cost, each at the rate of its date
 };
