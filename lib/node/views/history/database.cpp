@@ -16,12 +16,12 @@ constexpr int page_checksum_bytes = 8;  // at the end of each page, where SQLite
 constexpr int page_content_bytes = index_page_bytes - page_checksum_bytes;
 constexpr int lock_wait_ms = 100;
 
-// It includes the page's position, so a page that was written to the wrong place fails too.
+// The checksum includes the page's position, so it also detects a page that was written to the wrong place.
 std::uint64_t page_checksum(const char* page, sqlite3_int64 position) {
   return static_cast<std::uint64_t>(position) << 20 ^ crc32c(wire::bytes_of({page, page_content_bytes}));
 }
 
-// The default file system, with checksums on the pages of the main file. The write-ahead log has its own.
+// A SQLite VFS that wraps the default one and checksums the pages of the main file. The write-ahead log has its own checksums.
 class ChecksummedFiles {
  public:
   static const char* name() {
@@ -37,7 +37,7 @@ class ChecksummedFiles {
 
  private:
   struct Methods {
-    sqlite3_io_methods checked;  // first, so that a file's methods lead to `plain`
+    sqlite3_io_methods checked;  // must be first, so that a file's pMethods can be cast to Methods
     const sqlite3_io_methods* plain;
   };
 

@@ -122,10 +122,10 @@ void HistoryIndex::open_in(const std::filesystem::path& directory) {
   opened_ = true;
 }
 
-// Other processes keep the files that they have open, until they find the damage too.
+// Deletes the index files. Other processes go on using their open handles until they detect the corruption too.
 void HistoryIndex::remove(std::uint64_t rebuilds_seen, const std::string& reason) {
   const std::scoped_lock lock(writer_mutex_, reader_mutex_);
-  if (rebuilds_ != rebuilds_seen) return;  // another thread was faster
+  if (rebuilds_ != rebuilds_seen) return;  // another thread has already deleted them
   spdlog::warn("rebuilding the history index of account {} from the journal: {}", account_.text(), reason);
   opened_ = false;
   verified_ = 0;
@@ -138,7 +138,8 @@ void HistoryIndex::remove(std::uint64_t rebuilds_seen, const std::string& reason
 
 void HistoryIndex::discard(const std::string& reason) { remove(rebuilds_, reason); }
 
-// Journals only grow, so the index belongs to this one up to any entry that both have. The caller holds the database's mutex.
+// Checks that the index was built from this journal. Journals are append-only, so one matching entry vouches for all earlier
+// ones. The caller holds the database's mutex.
 void HistoryIndex::verify(IndexDatabase& database, Offset offset) {
   if (offset <= verified_) return;
   const std::vector<EntryPtr> entry = journal_.read(account_, offset, 1);
@@ -148,8 +149,8 @@ void HistoryIndex::verify(IndexDatabase& database, Offset offset) {
   verified_ = std::max<Offset>(verified_, offset);
 }
 
-// One transaction at most. Returns whether the index has reached `upto`.
-bool HistoryIndex::extend(Offset upto, std::span<const EntryPtr> at_hand) {
+// Indexes more entries, in at most one transaction. Returns whether the index has reached `upto`.
+bool HistoryIndex::extend(Offset upto, std::span<const EntryPtr> preloaded) {
   if (verified_ >= upto) return true;
   const std::unique_lock lock(writer_mutex_, std::try_to_lock);
   if (!lock || !writer_) return false;
@@ -158,18 +159,18 @@ bool HistoryIndex::extend(Offset upto, std::span<const EntryPtr> at_hand) {
   if (indexed >= upto) return true;
 
   std::vector<EntryPtr> read;
-  if (!at_hand.empty() && at_hand.front()->offset <= indexed + 1)
-    at_hand = at_hand.subspan(indexed + 1 - at_hand.front()->offset);
+  if (!preloaded.empty() && preloaded.front()->offset <= indexed + 1)
+    preloaded = preloaded.subspan(indexed + 1 - preloaded.front()->offset);
   else
-    at_hand = read = journal_.read(account_, indexed + 1, std::min<Offset>(entries_per_transaction, upto - indexed));
-  if (at_hand.empty()) throw NotFound("journal entry " + std::to_string(indexed + 1) + " not found");
+    preloaded = read = journal_.read(account_, indexed + 1, std::min<Offset>(entries_per_transaction, upto - indexed));
+  if (preloaded.empty()) throw NotFound("journal entry " + std::to_string(indexed + 1) + " not found");
   require_free_space(directory_);
   bool written = false;
   writer_->transaction([&] {
-    written = history_tables::last_entry(*writer_) == indexed;  // unless another process was faster
-    if (written) write_history_rows(*writer_, at_hand);
+    written = history_tables::last_entry(*writer_) == indexed;  // false if another process has indexed them first
+    if (written) write_history_rows(*writer_, preloaded);
   });
-  if (written) verified_ = at_hand.back()->offset;
+  if (written) verified_ = preloaded.back()->offset;
   return verified_ >= upto;
 }
 
@@ -231,7 +232,7 @@ void HistoryIndex::put_snapshot(const Snapshot& snapshot) {
   const std::string packed = compressed_snapshot(snapshot.bytes);
   retrying(deadline_in(snapshot_timeout), snapshot.offset, [&] {
     const std::lock_guard lock(writer_mutex_);
-    if (writer_ && verified_ >= snapshot.offset)  // otherwise it was deleted meanwhile
+    if (writer_ && verified_ >= snapshot.offset)  // otherwise the index was deleted in the meantime
       writer_->execute("INSERT OR REPLACE INTO snapshots VALUES (?, ?)", snapshot.offset, packed);
     return true;
   });

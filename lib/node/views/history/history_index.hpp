@@ -28,8 +28,8 @@ class HistoryIndex {
     std::string bytes;
   };
 
-  // `journal` outlives it. Nothing is opened before the first use. Without `data`, or if that directory cannot be written, the
-  // index is kept in a temporary directory.
+  // `journal` must outlive the index. No file is opened before the first use. Without `data`, or if that directory is not
+  // writable, the index is kept in a temporary directory.
   HistoryIndex(const Journal& journal, Symbol account, std::optional<DataDirectory> data);
   ~HistoryIndex();
   HistoryIndex(const HistoryIndex&) = delete;
@@ -39,10 +39,10 @@ class HistoryIndex {
   template <class Row>
   HistoryPage<Row> page(HistoryQuery query);
 
-  // Indexes everything up to the last of `entries`, which the caller has read anyway. Throws as page() does.
+  // Indexes everything up to the last of `entries`. Passing them in avoids reading them twice. Throws like page().
   void add(std::span<const EntryPtr> entries, std::chrono::milliseconds timeout);
 
-  // The newest snapshot in (after, upto]. It never waits for indexing, and an index that cannot be read has none.
+  // Returns the newest snapshot in (after, upto]. Never waits for indexing, and returns nullopt if the index is unreadable.
   std::optional<Snapshot> snapshot(Offset after, Offset upto);
   // The index must have reached the snapshot's offset. Throws Failure.
   void put_snapshot(const Snapshot& snapshot);
@@ -61,7 +61,7 @@ class HistoryIndex {
   void open_in(const std::filesystem::path& directory);
   void remove(std::uint64_t rebuilds_seen, const std::string& reason);
   void verify(IndexDatabase& database, Offset offset);
-  bool extend(Offset upto, std::span<const EntryPtr> at_hand);
+  bool extend(Offset upto, std::span<const EntryPtr> preloaded);
 
   const Journal& journal_;
   const Symbol account_;

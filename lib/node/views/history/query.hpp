@@ -13,7 +13,7 @@ namespace tally {
 
 // A row's place in the journal. It is the same on every node and after every rebuild, so a cursor survives both.
 struct RowPosition {
-  static constexpr std::uint32_t rows_max = 1U << 24;  // of one entry
+  static constexpr std::uint32_t rows_max = 1U << 24;  // per journal entry
   Offset offset = 0;
   std::uint32_t row = 0;
 
@@ -31,13 +31,13 @@ struct HistoryQuery {
   std::optional<std::string> subscription{};
   std::optional<std::string> source{};
   std::optional<std::string> product{};
-  // An intent's number, a signal's key, an order's id, an alert's rule, a booking's fact, an event's actor, or
-  // PaymentRow::external.
+  // A list-specific filter: an intent's number, a signal's key, an order's id, an alert's rule, a booking's fact number, an
+  // event's actor, or PaymentRow::external.
   std::optional<std::string> name{};
   std::optional<Time> from{};  // from <= at < to
   std::optional<Time> to{};
-  std::string cursor{};                                        // of the last row of the previous page
-  std::chrono::milliseconds timeout = std::chrono::hours(24);  // for the index to reach `upto`
+  std::string cursor{};                                        // the cursor of the previous page's last row
+  std::chrono::milliseconds timeout = std::chrono::hours(24);  // how long to wait for the index to reach `upto`
 };
 
 template <class Row>

@@ -54,7 +54,7 @@ class HistoryRowWriter {
     changed_signals_.clear();
   }
 
-  // The first investor keeps the name. An attempt by another one is denied.
+  // A subscription name belongs to the first investor who used it. Another investor's attempt to use it is denied.
   void operator()(const SubscriptionUpdated& updated) {
     database_.execute("INSERT OR IGNORE INTO owners VALUES (?, ?, ?)", updated.subscription.text(), updated.investor.text(),
                       updated.source.text());
@@ -85,7 +85,7 @@ class HistoryRowWriter {
     change_intent(released.intent, [&](IntentRow& row) { add_released(row, released); });
   }
 
-  void operator()(const FillSplit&) {}  // it does not change its order
+  void operator()(const FillSplit&) {}  // allocating a fill does not change the order's row
 
   void operator()(const CashAttributed& cash) { book(cash); }
   void operator()(const PositionsConverted& converted) { book(converted); }
@@ -211,7 +211,7 @@ class HistoryRowWriter {
     add(fill, {fill.investor.text(), fill.subscription.text(), fill.source.text(), fill.product.text(), intent});
   }
 
-  // The two trades of a corrected price are one row.
+  // A price correction is booked as two offsetting trades, which are merged into one row.
   void add_ledger_rows(const Message& event) {
     std::optional<FillRow> open;
     for_each_ledger_change(event, [&](const LedgerChange& change) {
@@ -235,7 +235,7 @@ class HistoryRowWriter {
     });
   }
 
-  // Every ledger change that a timeline does not get as a fill, or as an event of the investor's own actor.
+  // Adds the ledger changes that an investor's timeline does not already show as a fill or as an event of the Investor entity.
   void add_other_changes(const Event& event) {
     for_each_ledger_change(event.body, [&](const LedgerChange& change) {
       const bool is_transfer = change.cause == ChangeCause::transfer;
@@ -287,7 +287,7 @@ class HistoryRowWriter {
         {.investor = investor.text(), .name = entity});
   }
 
-  // OrderFold has the rules. It is given the stored rows of the orders that the entry names.
+  // Loads the stored rows of the orders that this entry mentions into an OrderFold, which computes their new state.
   void write_orders() {
     if (orders_.empty()) return;
     OrderFold fold;
@@ -307,9 +307,9 @@ class HistoryRowWriter {
 
   IndexDatabase& database_;
   const Entry* entry_ = nullptr;
-  std::uint32_t event_ = 0;   // its number in the entry
-  std::uint32_t rows_ = 0;    // that the entry has added
-  std::uint32_t shares_ = 0;  // that the event has added
+  std::uint32_t event_ = 0;   // index of the current event in the entry
+  std::uint32_t rows_ = 0;    // rows added for the current entry
+  std::uint32_t shares_ = 0;  // per-subscription rows added for the current event
   std::set<ClientOrderId> orders_;
   std::map<RowPosition, SignalRow> changed_signals_;
   // Copies of stored rows, for the length of one transaction.

@@ -9,11 +9,11 @@ namespace tally {
 
 enum class HistoryList : std::uint8_t { fills, bookings, intents, signals, alerts, payments, orders, events, ledger };
 
-// How a position or its money changed.
+// The origin of a fill row.
 enum class FillKind : std::uint8_t {
   market,      // a fill at the venue
-  internal,    // crossed with others of the account, at the mid
-  drift,       // assigned by an operator
+  internal,    // crossed with other subscriptions of the account, at the mid price
+  drift,       // a reconciliation break that an operator assigned
   correction,  // a fill that the venue busted or corrected
 };
 BOOST_DESCRIBE_ENUM(FillKind, market, internal, drift, correction)
@@ -32,22 +32,22 @@ struct FillRow {
   Quantity quantity;  // signed
   Price price;
   Money fee;
-  Money cash;                      // what the subscription's cash changed by, the fee included
-  std::optional<IntentId> intent;  // why
-  std::string currency{};          // of the price, the fee and the cash; empty: the account's
+  Money cash;                      // the change in the subscription's cash, including the fee
+  std::optional<IntentId> intent;  // the intent that caused the trade
+  std::string currency{};          // applies to price, fee and cash. Empty for the account's currency
   std::string cursor{};
 };
 BOOST_DESCRIBE_STRUCT(FillRow, (),
                       (offset, number, at, subscription, investor, source, product, kind, quantity, price, fee, cash, intent,
                        currency, cursor))
 
-// One subscription's or investor's part of a fact, or of a fee payment.
+// One subscription's or investor's part of a fact (a corporate action or non-trade payment), or of a fee payment.
 struct BookingRow {
   static constexpr HistoryList list = HistoryList::bookings;
   Offset offset = 0;
   std::uint32_t number = 0;
   Time at;
-  std::uint64_t fact = 0;  // 0: none, or not shown
+  std::uint64_t fact = 0;  // the fact's number, or 0 if there is none or it is hidden
   FactKind kind = FactKind::dividend;
   ProductId product;
   std::string currency;  // empty: the account's
@@ -55,11 +55,11 @@ struct BookingRow {
   SubscriptionId subscription;
   Quantity position;  // at the effective time
   Quantity position_change;
-  Quantity delivered;  // to `receiver`
+  Quantity delivered;  // shares delivered to `receiver`
   SubscriptionId receiver;
   Money cash;    // paid (< 0) or received now
   Money unpaid;  // the change of the receivable less the payable
-  Money tax;     // < 0 was withheld
+  Money tax;     // negative if tax was withheld
   std::string cursor{};
 };
 BOOST_DESCRIBE_STRUCT(BookingRow, (),
@@ -99,13 +99,13 @@ struct IntentRow {
   ProductId product;
   IntentReason reason = IntentReason::signal;
   IdempotencyKey signal;  // the key of the command that caused it, if any
-  Quantity target;        // the position that was wanted
+  Quantity target;        // the target position
   Quantity wanted;        // signed: to be bought (+) or sold (-)
   Quantity filled;
-  Quantity released;  // will not be traded
-  Price price;        // sized with
+  Quantity released;  // the quantity that will not be traded
+  Price price;        // the price used for sizing
   IntentState state = IntentState::working;
-  RuleId rule;        // of the last release
+  RuleId rule;        // why quantity was last released
   std::string why;    // the recorded reason, with its figures
   std::string cause;  // the rule in a few words, without figures; set by the API
   std::string cursor{};
@@ -114,7 +114,7 @@ BOOST_DESCRIBE_STRUCT(IntentRow, (),
                       (offset, at, intent, subscription, investor, source, product, reason, signal, target, wanted, filled,
                        released, price, state, rule, why, cause, cursor))
 
-// The fold of one intent.
+// These three build and update an intent's row from its events.
 IntentRow intent_row(const Entry& entry, const IntentCreated& intent);
 void add_filled(IntentRow& row, Quantity filled);
 void add_released(IntentRow& row, const IntentReleased& released);
@@ -132,14 +132,14 @@ struct SignalRow {
   IdempotencyKey key;
   Direction direction;
   std::optional<Ratio> stop_loss_ratio;
-  Price price;                      // the mark it was sized with; 0: none was known
-  std::uint32_t subscriptions = 0;  // that follow it
-  std::uint32_t intents = 0;        // that it caused
+  Price price;                      // the mark used for sizing, or 0 if none was known
+  std::uint32_t subscriptions = 0;  // the number of subscriptions that follow the signal
+  std::uint32_t intents = 0;        // the number of intents that the signal caused
   std::string cursor{};
   SignalResult outcome = SignalResult::no_followers;
   std::uint32_t open_intents = 0;
   bool has_fills = false;
-  RuleId rule{};        // of the last quantity that was not traded
+  RuleId rule{};        // the latest reason why some quantity was not traded
   std::string cause{};  // as in IntentRow
 };
 BOOST_DESCRIBE_STRUCT(SignalRow, (),
@@ -173,7 +173,7 @@ struct PaymentRow {
   Time at;
   InvestorId investor;
   PaymentKind kind = PaymentKind::deposit;
-  SubscriptionId subscription;  // of an allocation or a release
+  SubscriptionId subscription;  // set for an allocation or a release
   Money amount;                 // the change of the investor's unallocated cash
   std::string cursor{};
 };
@@ -182,7 +182,7 @@ BOOST_DESCRIBE_STRUCT(PaymentRow, (), (offset, number, at, investor, kind, subsc
 struct IndexedOrder {
   static constexpr HistoryList list = HistoryList::orders;
   OrderView view;
-  Money paid;  // as OrderFold::Known
+  Money paid;  // see OrderFold::Known::paid
   std::string cursor{};
 };
 BOOST_DESCRIBE_STRUCT(IndexedOrder, (), (view, paid, cursor))
@@ -194,7 +194,7 @@ struct IndexedEvent {
   std::uint32_t number = 0;
   Time at;
   EntityRef entity;
-  std::string stored_event;  // as a journal entry with this one event
+  std::string stored_event;  // serialized as a journal entry with this single event
   std::string cursor{};
 
   Event event() const;

@@ -11,11 +11,12 @@
 namespace tally::history_tables {
 namespace {
 
-// Raise it whenever the same journal gives other rows. A change of a row's fields is noticed without it.
+// Increment this whenever the same journal would produce different rows. A change to a row's fields is detected automatically.
 constexpr int rows_version = 1;
 
-// An index by investor has a last page for each investor, and a transaction would write thousands of them. Such indexes are
-// therefore ordered by segment first, which keeps new rows together. A query visits the segments one by one.
+// A plain index by investor appends to a different B-tree page for each investor, so one transaction would write thousands of
+// pages. Such indexes are therefore ordered by journal segment first, which keeps new rows together. A query visits the segments
+// one by one.
 constexpr Offset segment_entries = 4'096;
 const std::string& segment_of_position() {
   static const std::string expression = "position / " + std::to_string(segment_entries * RowPosition::rows_max);

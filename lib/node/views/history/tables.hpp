@@ -33,6 +33,6 @@ std::vector<StoredRow> select(IndexDatabase& database, HistoryList list, const H
 
 void add_entry(IndexDatabase& database, const Entry& entry);
 Offset last_entry(IndexDatabase& database);
-bool has_entry(IndexDatabase& database, const Entry& entry);  // this very entry, not only its offset
+bool has_entry(IndexDatabase& database, const Entry& entry);  // compares its fingerprint as well as its offset
 
 }  // namespace tally::history_tables

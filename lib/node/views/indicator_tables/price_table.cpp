@@ -18,9 +18,9 @@ PriceTable::PriceTable(const std::string& timeframe) {
 std::vector<tables::Price1mHistory> PriceTable::take(const BarObserved& bar) {
   if (!timeframe_) return {{bar.product, bar.closed_at, bar.open, bar.high, bar.low, bar.close, bar.volume}};
   if (bar.closed_at.ns > timeframe_->bucket_of(bar.opened_at.ns).end) return {};
-  Coarsener& open = open_.try_emplace(bar.product, *timeframe_).first->second;
+  BarMerger& open = open_.try_emplace(bar.product, *timeframe_).first->second;
   std::vector<tables::Price1mHistory> rows;
-  const auto add = [&](const std::optional<Coarsener::Coarser>& ended) {
+  const auto add = [&](const std::optional<BarMerger::Coarser>& ended) {
     if (ended) rows.push_back(merged_price_row(bar.product, *ended));
   };
   arrived_[bar.product] = now_;

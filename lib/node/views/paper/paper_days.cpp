@@ -9,7 +9,7 @@ bool restate_paper_days(std::vector<PaperDay>& days, ProductId product, const Le
   for (auto day = days.rbegin(); day != days.rend() && day->end > change.effective_at; ++day) {
     const auto own = day->marks.find(product), moved = day->marks.find(change.product);
     if (own == day->marks.end()) continue;
-    // A price from before a dividend or a split still includes it.
+    // A price from before a dividend or split already reflects that value, so the day needs no correction.
     if (own->second.at <= change.effective_at && (change.row || change.kind < FactKind::exercise)) continue;
     PeriodMark mark = own->second;
     mark.price = moved == day->marks.end() ? change.price : moved->second.price;

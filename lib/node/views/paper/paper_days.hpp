@@ -1,4 +1,5 @@
-// The recent closes of a paper account. A fact that is booked late or reversed corrects them, so that it counts on its own day.
+// The recent end-of-day valuations of a paper account. A corporate action or payment that is booked late or reversed restates
+// them, so that it counts on its effective day.
 #pragma once
 
 #include <map>
@@ -17,7 +18,8 @@ struct PaperDay {
 };
 BOOST_DESCRIBE_STRUCT(PaperDay, (), (end, paid_in, equity, marks))
 
-// `product` is the fact's own, which may deliver another one. Returns false if no day has changed.
+// `product` is the subject of the corporate action. `change` may be in another product, as in a spin-off. Returns false if no day
+// changed.
 bool restate_paper_days(std::vector<PaperDay>& days, ProductId product, const LedgerChange& change);
 
 }  // namespace tally

@@ -8,7 +8,8 @@
 namespace tally {
 namespace {
 
-// Income is not part of PnlUpdated, and a fact's rows include flat subscriptions.
+// Whether the change needs a new PnlUpdated. Income is not part of that event, and a corporate action also lists flat
+// subscriptions, which are skipped.
 bool changes_pnl_row(const LedgerChange& change) {
   if (change.row) return changes_trading_pnl(line_of_row(change.kind, *change.row)) && change.row->amount() != Money{};
   if (const ConvertedRow* row = change.converted)
@@ -43,14 +44,14 @@ std::vector<Message> ComputedRows::take(const Message& event) {
     follow_roll(places_.at(added->subscription), *added);
   }
   if (const auto* converted = std::get_if<PositionsConverted>(&event)) convert_marks(*converted);
-  if (const auto* mark = std::get_if<MarkCaptured>(&event)) see(mark->product, mark->price, mark->at, rows);
+  if (const auto* mark = std::get_if<MarkCaptured>(&event)) update_mark(mark->product, mark->price, mark->at, rows);
   lots_.fold(event, [&](const LedgerChange& change) { book(event, change, rows); });
   return rows;
 }
 
 void ComputedRows::add_holding(const Holding& holding) {
   if (!places_.try_emplace(holding.subscription, holdings_.size()).second) return;
-  of_product_[holding.product].push_back(holdings_.size());
+  by_product_[holding.product].push_back(holdings_.size());
   holdings_.push_back(holding);
 }
 
@@ -58,9 +59,9 @@ void ComputedRows::add_holding(const Holding& holding) {
 void ComputedRows::follow_roll(std::size_t place, const SubscriptionUpdated& updated) {
   Holding& holding = holdings_[place];
   if (updated.investor != holding.investor || updated.product == holding.product) return;
-  std::erase(of_product_[holding.product], place);
+  std::erase(by_product_[holding.product], place);
   holding.product = updated.product;
-  of_product_[holding.product].push_back(place);
+  by_product_[holding.product].push_back(place);
 }
 
 void ComputedRows::convert_marks(const PositionsConverted& event) {
@@ -69,7 +70,7 @@ void ComputedRows::convert_marks(const PositionsConverted& event) {
   if (!event.into.empty()) marks_.try_emplace(event.into, event.price, event.effective_at);
 }
 
-// A receiver is added here, because its SubscriptionUpdated follows the delivery.
+// A subscription that receives delivered shares is added here, because its SubscriptionUpdated comes after the delivery.
 void ComputedRows::book(const Message& event, const LedgerChange& change, std::vector<Message>& rows) {
   if (change.delivery) add_holding({change.subscription, change.investor, delivery_source(), change.product, {}, {}});
   const auto place = places_.find(change.subscription);
@@ -89,12 +90,12 @@ void ComputedRows::book(const Message& event, const LedgerChange& change, std::v
   if (!repricing_) rows.emplace_back(row_of(holding, mark, at));
 }
 
-void ComputedRows::see(ProductId product, Price price, Time at, std::vector<Message>& rows) {
+void ComputedRows::update_mark(ProductId product, Price price, Time at, std::vector<Message>& rows) {
   auto& [known, known_at] = marks_[product];
   if (at < known_at || price == known) return;
   known = price;
   known_at = at;
-  for (const std::size_t place : of_product_[product])
+  for (const std::size_t place : by_product_[product])
     if (!lots_.lots(product, holdings_[place].subscription).empty()) rows.emplace_back(row_of(holdings_[place], price, at));
 }
 

@@ -1,9 +1,10 @@
-// Events that no log holds, because they follow from it: PnlUpdated of an account's, IndicatorUpdated of its venue's. Whoever
-// reads a log computes them, from its first entry on; the same entries give the same rows.
+// Derived events that are not stored in any journal. Each reader computes them from the journal's first entry onward, and the
+// same entries always give the same events.
 //
-//   PnlUpdated         a subscription's, after each fill, and of all that hold a product after each new price that the account
-//   recorded IndicatorUpdated   after each bar, of the indicators that the profile names; called as in the table
-//   indicator_history
+// - PnlUpdated comes from an account's journal. It is emitted for a subscription after each fill, and for every holder of a
+//   product after each new price that the account recorded.
+// - IndicatorUpdated comes from the venue's journal. It is emitted after each bar for the profile's indicators, which are named
+//   as in the table indicator_history.
 #pragma once
 
 #include <unordered_map>
@@ -22,7 +23,7 @@ class ComputedRows {
 
   bool any() const { return pnl_ || indicators_; }
 
-  // What follows from the next event, in a fixed order. All events of the log, from its first entry on.
+  // Returns the events derived from `event`, in a fixed order. Call it for every event of the journal, from the first entry on.
   std::vector<Message> take(const Message& event);
   // If the last call returned indicator values: the topic of each one's kind, such as "indicator.rsi.v1". Otherwise empty.
   const std::vector<std::string>& kind_topics() const { return kind_topics_; }
@@ -40,13 +41,13 @@ class ComputedRows {
   void add_holding(const Holding& holding);
   void convert_marks(const PositionsConverted& event);
   void book(const Message& event, const LedgerChange& change, std::vector<Message>& rows);
-  void see(ProductId product, Price price, Time at, std::vector<Message>& rows);
+  void update_mark(ProductId product, Price price, Time at, std::vector<Message>& rows);
   PnlUpdated row_of(const Holding& holding, Price mark, Time at) const;
 
   bool pnl_ = false;
   std::vector<Holding> holdings_;  // in the order in which they were added
   std::unordered_map<SubscriptionId, std::size_t> places_;
-  std::unordered_map<ProductId, std::vector<std::size_t>> of_product_;
+  std::unordered_map<ProductId, std::vector<std::size_t>> by_product_;
   std::unordered_map<ProductId, std::pair<Price, Time>> marks_;
   LotLedger lots_{LotMatching::subscription};
   bool repricing_ = false;  // between the two trades of a corrected price

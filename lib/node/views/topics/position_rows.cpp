@@ -4,7 +4,8 @@
 
 namespace tally {
 
-// If a conversion delivers another product, its price is that of the delivery.
+// If a corporate action converts a position into another product, the event's price is the new product's, so the old position
+// gets none.
 std::vector<PositionUpdated> positions_in(const Message& message) {
   std::vector<PositionUpdated> positions;
   for_each_ledger_change(message, [&](const LedgerChange& change) {

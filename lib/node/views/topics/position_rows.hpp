@@ -1,4 +1,5 @@
-// PositionUpdated is recorded nowhere: it is a row of what was split, crossed, assigned or busted, and is read out of it here.
+// Derives PositionUpdated events, which are not stored in the journal, from fill allocations, internal crosses, assigned
+// reconciliation breaks and busted trades.
 #pragma once
 
 #include <vector>
@@ -7,7 +8,7 @@
 
 namespace tally {
 
-// In the order of the rows; empty where the message moves no subscription's position.
+// Returns the updates in the order of the message's rows. Empty if the message changes no subscription's position.
 std::vector<PositionUpdated> positions_in(const Message& message);
 
 }  // namespace tally
