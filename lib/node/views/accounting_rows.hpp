@@ -1,4 +1,5 @@
-// The reads of facts, fees, transfers, groups and closed periods, for both the API and the command line.
+// Queries for facts (corporate actions and non-trade payments), fees, transfers, groups and closed periods, shared by the API and
+// the command line.
 //
 // Filters are text, because interning the names in requests would grow memory without bound. An empty filter selects every row.
 #pragma once
@@ -13,9 +14,9 @@ struct FactListing {
   FactStatus status = FactStatus::booked;
   AccountFact fact;
   Money broker_cash;
-  IdempotencyKey key;  // of the command that first recorded it
+  IdempotencyKey key;  // the key of the command that first recorded the fact
   OperatorId by;
-  Time recorded_at;  // of its newest status
+  Time recorded_at;  // when its latest status was recorded
 };
 BOOST_DESCRIBE_STRUCT(FactListing, (), (number, status, fact, broker_cash, key, by, recorded_at))
 
@@ -24,7 +25,7 @@ struct FactSelection {
   std::string status{};
   std::optional<FactKind> kind{};
 };
-// Ascending by number.
+// Returns the selected facts, sorted by number.
 std::vector<FactListing> fact_listings(const AccountBooks& books, const FactSelection& selection = {});
 
 struct FeeBalanceLine : FeeBalance {
@@ -38,13 +39,13 @@ struct FeeList {
 };
 BOOST_DESCRIBE_STRUCT(FeeList, (), (terms, balances))
 FeeList fee_list(ShardReading& states, Symbol account, std::string_view investor);
-// Of one investor's FeeList::terms, those under which they pay.
+// Filters one investor's FeeList::terms down to the terms under which that investor pays a fee.
 std::vector<FeeTerms> applying_fee_terms(const std::vector<FeeTerms>& terms, std::string_view investor);
 
 // A signal provider's share of the gains, over all investors.
 struct ProviderShare {
   std::string source;
-  std::optional<Ratio> rate{};  // of the default terms
+  std::optional<Ratio> rate{};  // the rate in the default terms
   Money earned{};               // charged so far: paid + due
   Money paid{};
   Money due{};
@@ -53,7 +54,7 @@ struct ProviderShare {
 BOOST_DESCRIBE_STRUCT(ProviderShare, (), (source, rate, earned, paid, due, accrued))
 ProviderShare provider_share_of(ShardReading& states, const AccountBooks& books, std::string_view source);
 
-// Ascending by number.
+// Returns the transfers, sorted by number.
 std::vector<Transfer> transfer_list(ShardReading& states, Symbol account, std::string_view investor, bool with_closed);
 
 struct GroupRow {
@@ -61,7 +62,7 @@ struct GroupRow {
   InvestorId investor;
   SignalSourceId source;
   std::int64_t slots = 1;
-  Money pool;  // its part of the investor's free cash
+  Money pool;  // the group's part of the investor's free cash
   std::vector<ProductId> products;
   std::vector<ProductId> held;
   bool same_open = false;

@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-constexpr std::ptrdiff_t newest_jumps_kept = 8;  // and as many of the longest
+constexpr std::ptrdiff_t newest_jumps_kept = 8;  // the same number of the longest older jumps is kept too
 constexpr std::int64_t usual_pause_ns_max = 7 * ns_per_day;
 
 void note_clock_jump(ClockHistory& history, Time to) {
@@ -21,7 +21,7 @@ void note_clock_jump(ClockHistory& history, Time to) {
                                        [](const auto& jump) { return jump.second - jump.first; }));
 }
 
-// The time returns into a jump, and by no more than it had jumped.
+// Whether `now` falls inside an earlier forward jump, and the step back is no larger than the jumps since then.
 bool undoes_clock_jump(const ClockHistory& history, Time now) {
   std::int64_t jumped = 0;
   for (const auto& [from, to] : history.jumps)

@@ -1,7 +1,8 @@
-// The entries of a journal that were stamped by a clock that ran ahead. Pure.
+// Detects journal entries that were timestamped by a clock that ran ahead. Pure.
 //
-// If the journal's time goes back, either the earlier or the new time is wrong. The earlier one counts as wrong if the new time
-// is verified, or if the step back undoes a forward jump that was never verified. A sealed entry keeps its time.
+// If the journal's time goes back, either the earlier or the new time is wrong. The earlier time counts as wrong if the new time
+// is verified, or if the step back undoes a forward jump that was never verified. Entries in a closed (sealed) accounting period
+// keep their time.
 #pragma once
 
 #include "messages/entry.hpp"
@@ -22,9 +23,9 @@ Time corrected_time(const std::vector<ClockCorrection>& corrections, const Entry
 
 struct ClockHistory {
   std::vector<ClockCorrection> corrections{};  // oldest first
-  std::vector<std::pair<Time, Time>> jumps{};  // the newest and the longest unverified ones, oldest first
-  Time previous{};                             // of the last entry
-  Time latest{};                               // that is not known to be wrong
+  std::vector<std::pair<Time, Time>> jumps{};  // the newest and the longest unverified forward jumps, oldest first
+  Time previous{};                             // the time of the last entry
+  Time latest{};                               // the latest time that is not known to be wrong
   Offset sealed = 0;
   std::uint16_t rules = 1;
 

@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-// The time at which the broker saw an event. A fact that is booked today may belong to a past period.
+// The time at which the broker saw an event. A corporate action or payment that is booked today may belong to a past period.
 Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& present) {
   if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event))
     return moved->value_at.value_or(moved->reverses.value_or(entry.at));
@@ -23,12 +23,13 @@ Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks
   return entry.at;
 }
 
-// The account's trades as the broker lists them: a fill as it was corrected, and an assigned drift when it was reported.
+// The account's trades as the broker lists them. Fills include later corrections, and an assigned reconciliation break (drift) is
+// dated when it was reported.
 class BrokerTrades {
  public:
   explicit BrokerTrades(const AccountBooks& present) : present_(present) {}
 
-  // Whether the event is a trade or changes one.
+  // Applies the event. Returns whether it is a trade or changes one.
   bool take(const Message& event) {
     if (const auto* found = std::get_if<DriftDetected>(&event)) accounting::record_drift(dates_, *found);
     if (const auto* fill = std::get_if<OrderFilled>(&event)) {

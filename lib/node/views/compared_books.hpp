@@ -1,4 +1,4 @@
-// The account as a broker's statement of a period should show it, with every late booking at its own date.
+// The account's books for comparison with a broker statement for a period. Late bookings count at their effective date.
 #pragma once
 
 #include "files/statements/comparison.hpp"

@@ -10,13 +10,14 @@ namespace tally {
 namespace {
 
 struct IdleCash {
-  SubscriptionId subscription{};  // or else the group
+  SubscriptionId subscription{};  // empty if the cash is in a group's pool
   GroupId group{};
   Money amount{};
   bool has_position = false;
 };
 
-// The subscription decides at the last price that it saw. The statement's price may be newer, and may leave less.
+// The subscription checks a release at the last price that it saw. The statement's price may be newer and leave less idle cash,
+// so the lower amount counts.
 Money idle_cash_in(const Subscription::State& state, const SubscriptionStatement& line) {
   if (state.slot || state.withdrawal) return {};
   const Money known = virtual_capital(state, state.price);
@@ -25,7 +26,7 @@ Money idle_cash_in(const Subscription::State& state, const SubscriptionStatement
   return line.loss_limit ? std::min(idle, std::min(known, line.virtual_capital) - *line.loss_limit) : idle;
 }
 
-// In the order in which it is taken: flat subscriptions and pools first.
+// Returns the idle cash in the order in which it is released: flat subscriptions and group pools first.
 std::vector<IdleCash> idle_cash_of(ShardReading& states, const InvestorStatement& investor, Money unit) {
   std::vector<IdleCash> all;
   for (const SubscriptionStatement& line : investor.subscriptions) {

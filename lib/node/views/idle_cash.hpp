@@ -10,7 +10,8 @@ namespace tally {
 // The free cash and the idle cash, less whatever is held back or already requested.
 Money withdrawable_without_sales(ShardReading& states, const AccountConfigured& account, const InvestorStatement& investor);
 
-// Empty if the withdrawal needs no idle cash, is a retry, or would be denied anyway.
+// Returns the commands that release enough idle cash for the withdrawal. Empty if it needs none, is a retry, or would be denied
+// anyway.
 std::vector<Message> releases_before(ShardReading& states, const AccountStatement& statement, const WithdrawFunds& withdrawal);
 
 }  // namespace tally

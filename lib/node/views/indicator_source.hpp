@@ -1,4 +1,4 @@
-// indicator_history and indicator_latest: the venue's bars, through the indicators that the profile names.
+// The source of the tables indicator_history and indicator_latest. It computes the profile's indicators on the venue's bars.
 #pragma once
 
 #include "node/views/indicator_tables/indicator_tables.hpp"

@@ -1,4 +1,5 @@
-// The cause of an intent, for its trace. A purchase with new money has only its deposit's key, so the deposit is looked up.
+// Describes what caused an intent, for its trace. An intent that invests a deposit carries only the deposit's key, so the deposit
+// is looked up.
 #pragma once
 
 #include "node/account/redactable_text.hpp"
@@ -16,7 +17,7 @@ using TracedDeposits = std::map<std::pair<InvestorId, IdempotencyKey>, TracedDep
 
 void add_traced_deposits(const Entry& entry, TracedDeposits& deposits);
 
-// If not, the intent's cause does not depend on the deposits.
+// Whether a deposit may have caused the intent. If false, intent_cause() does not need the deposits.
 bool may_invest_deposit(const IntentCreated& intent);
 
 // For example "caused by a rebalance". It names no operator and no other investor.

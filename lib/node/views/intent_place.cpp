@@ -6,11 +6,12 @@ namespace tally {
 namespace {
 
 struct CreatedIntent {
-  std::size_t place = 0;  // in the subscription's entries
+  std::size_t place = 0;  // index into the subscription's entry offsets
   std::uint64_t number = 0;
 };
 
-// The first entry of [from, to) that created one of the subscription's, with its number: the wanted one's where it is among them.
+// Finds the first entry in offsets[from, to) that created an intent of the subscription. If that entry created several, `wanted`
+// is preferred.
 std::optional<CreatedIntent> first_created(const Journal& journal, Symbol account, const IntentId& wanted,
                                            std::span<const Offset> offsets, std::size_t from, std::size_t to) {
   std::optional<CreatedIntent> found;
@@ -26,15 +27,15 @@ std::optional<CreatedIntent> first_created(const Journal& journal, Symbol accoun
 
 }  // namespace
 
-Offset created_at(const Journal& journal, Symbol account, const IntentId& intent, std::span<const Offset> of_subscription) {
-  std::size_t low = 0, high = of_subscription.size();  // it is in [low, high), if anywhere
+Offset created_at(const Journal& journal, Symbol account, const IntentId& intent, std::span<const Offset> subscription_entries) {
+  std::size_t low = 0, high = subscription_entries.size();  // the entry is in [low, high) if it exists
   while (low < high) {
     const std::size_t middle = low + (high - low) / 2;
-    const auto found = first_created(journal, account, intent, of_subscription, middle, high);
+    const auto found = first_created(journal, account, intent, subscription_entries, middle, high);
     if (!found || found->number > intent.number)
       high = middle;
     else if (found->number == intent.number)
-      return of_subscription[found->place];
+      return subscription_entries[found->place];
     else
       low = found->place + 1;
   }
@@ -42,11 +43,11 @@ Offset created_at(const Journal& journal, Symbol account, const IntentId& intent
 }
 
 std::vector<IntentTrace> trace_of(const Journal& journal, Symbol account, const IntentId& intent,
-                                  std::span<const Offset> of_subscription) {
-  const Offset created = created_at(journal, account, intent, of_subscription);
+                                  std::span<const Offset> subscription_entries) {
+  const Offset created = created_at(journal, account, intent, subscription_entries);
   if (created == 0) return {};
   std::vector<IntentTrace> found = traces(journal, account, intent, created, journal.committed(account));
-  for (IntentTrace& trace : found) trace.venue = account_books(journal, account, {}).account.venue;  // named long before
+  for (IntentTrace& trace : found) trace.venue = account_books(journal, account, {}).account.venue;  // recorded before `created`
   return found;
 }
 

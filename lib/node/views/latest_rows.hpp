@@ -1,5 +1,5 @@
-// The tables of an account that have keys, as they stand: what a table's changes come to, and what is kept of them for the next
-// reader. Of histories nothing is here.
+// The current rows of an account's keyed tables, built by applying their changes. known() and know() save and restore them for
+// the cache. Append-only history tables are not included.
 #pragma once
 
 #include <boost/mp11.hpp>
@@ -13,7 +13,7 @@ namespace tally {
 
 class LatestRows {
  public:
-  // All of the same account. Rows of other tables are passed over.
+  // Applies a change. All changes must belong to one account. Changes to other tables are ignored.
   void take(const tables::Change& change);
 
   template <class Visit>
@@ -32,7 +32,7 @@ class LatestRows {
   void know(Known known);
 
  private:
-  using Key = std::tuple<SignalSourceId, ProductId, ExecutionId>;  // the last of lots alone
+  using Key = std::tuple<SignalSourceId, ProductId, ExecutionId>;  // the ExecutionId is set only for lots
   template <class R>
   using Table = std::map<Key, R>;
   using Tables =

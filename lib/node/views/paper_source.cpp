@@ -17,7 +17,7 @@ struct KeptPaper {
 };
 BOOST_DESCRIBE_STRUCT(KeptPaper, (), (bars, next_of_account, book, results, weights))
 
-// Entries from a place on, one at a time; `read` gives the next piece, and through where it went.
+// Iterates over entries from a given offset. `read` returns the next chunk and the last offset that it covers.
 class EntryCursor {
  public:
   using Read = std::function<BarTape::Piece(Offset from)>;
@@ -47,7 +47,7 @@ class EntryCursor {
 BarTape::Piece piece_of(const Journal& journal, Symbol shard, Offset from, std::optional<ClockHistory>& clock) {
   BarTape::Piece piece{journal.read(shard, from, 256), from - 1};
   if (!clock) clock = account_books(journal, shard, {}).clock;
-  for (EntryPtr& entry : piece.entries)  // one with a wrong date would hold up all later ones
+  for (EntryPtr& entry : piece.entries)  // a wrongly dated entry would block all later ones in the merge
     if (const Time at = corrected_time(clock->corrections, *entry); at != entry->at) {
       Entry corrected = *entry;
       corrected.at = at;
@@ -57,7 +57,7 @@ BarTape::Piece piece_of(const Journal& journal, Symbol shard, Offset from, std::
   return piece;
 }
 
-// The moment of the last bar.
+// The time of the tape's last entry.
 Time newest_of(BarTape& tape) {
   constexpr Offset piece = 256;
   for (Offset to = tape.end().value_or(0); to > 0;) {
@@ -103,7 +103,7 @@ Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time unt
   std::optional<ClockHistory> clock;
   EntryCursor account([&](Offset from) { return piece_of(journal, opened.account, from, clock); }, next_of_account_, end);
   std::vector<tables::Change> changes;
-  const auto tell = [&] {
+  const auto emit = [&] {
     for (const tables::Change& change : changes) {
       note(change);
       visit(change);
@@ -113,20 +113,20 @@ Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time unt
   const auto early = [&](const Entry* entry) { return entry && entry->at < until ? entry : nullptr; };
   for (;;) {
     const Entry* const bar = early(venue.peek());
-    const Entry* const said = early(account.peek());
-    if (!bar && !said) break;
-    if (bar && (!said || bar->at <= said->at)) {
+    const Entry* const account_entry = early(account.peek());
+    if (!bar && !account_entry) break;
+    if (bar && (!account_entry || bar->at <= account_entry->at)) {
       book_.take_venue(*bar, changes);
       last_of_venue_ = bar->offset;
       venue.advance();
     } else {
-      book_.take_account(*said, changes);
+      book_.take_account(*account_entry, changes);
       account.advance();
     }
-    tell();
+    emit();
   }
   book_.pass(until, changes);
-  tell();
+  emit();
   next_of_venue_ = venue.next();
   next_of_account_ = account.next();
   return next_of_venue_ + next_of_account_ - before;
@@ -149,13 +149,13 @@ void PaperSource::begin(const OpenedJournal& opened, BarTape& tape, Time until, 
     next_of_venue_ = kept.bars.next;
     last_of_venue_ = kept.bars.last;
     next_of_account_ = kept.next_of_account;
-    const auto tell = [&](const auto& row) {
+    const auto emit = [&](const auto& row) {
       const tables::Change change{tables::Change::What::upserted, row};
       note(change);
       visit(change);
     };
-    for (const auto& row : kept.results) tell(row);
-    for (const auto& row : kept.weights) tell(row);
+    for (const auto& row : kept.results) emit(row);
+    for (const auto& row : kept.weights) emit(row);
   };
   const auto state = [&] {
     KeptPaper kept{place_in(tape, next_of_venue_, last_of_venue_), next_of_account_, book_.known(), {}, {}};

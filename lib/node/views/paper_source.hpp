@@ -1,7 +1,8 @@
-// The tables of strategies' accounts on paper: the venue's bars and the account's signals, merged by their moments.
+// The source of the paper trading tables. It simulates each strategy on the venue's bars and the account's signals, merged by
+// time.
 //
-// Whole days only: by then every entry of the day is committed in both logs, so that whoever reads later merges the same. Where
-// the venue is elsewhere this node's log may lag behind it: a day then also waits for an entry of the account after its end.
+// Only complete days are processed. By then, every entry of the day is committed in both journals, so every reader gets the same
+// merge. With a remote venue, this node's journal may lag, so a day also waits for an account entry after its end.
 #pragma once
 
 #include "node/views/paper/paper_book.hpp"

@@ -1,4 +1,5 @@
-// Sentences on the money that a plan does not invest. They have no final period, and are empty if there is no such money.
+// User-facing notes about money that an investment plan leaves uninvested. They have no final period, and are empty if there is
+// no such money.
 #pragma once
 
 #include "actors/investor/portfolio.hpp"
@@ -6,7 +7,7 @@
 
 namespace tally {
 
-// Less than 0.1 % is the rounding of copied weights.
+// Cash below 0.1 % is ignored, because it comes from rounding weights that were copied from an investor.
 inline std::string plan_cash_note(const InvestmentPlan& plan) {
   Ratio cash = Ratio::whole(1);
   for (const PlanPart& part : plan.parts) cash -= part.weight;

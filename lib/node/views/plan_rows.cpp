@@ -23,7 +23,8 @@ Money present_equity(const TreasuryState& treasury, const Investor::Holding& hol
   return equity(stake, mark != marks.end() && mark->at > market.priced_at ? mark->price : market.price.value_or(Price{}));
 }
 
-// The deposits that are not posted or wait for a plan. One that an operator has already divided does not count.
+// The sum of the deposits that are not posted yet or wait to be invested by a plan. A deposit that an operator has already
+// allotted no longer fits in `cash`, and is skipped.
 Money undivided_deposits(ShardReading& reading, Symbol account, InvestorId investor, Money cash) {
   const PlanRegister& plans = reading.state<Treasury>(account).plans;
   auto pending = plans.unposted;
@@ -85,7 +86,7 @@ std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std:
 std::vector<PlanPart> parts_like(ShardReading& reading, Symbol account, InvestorId investor,
                                  std::span<const MarkCaptured> marks) {
   const Investor::State& state = reading.state<Investor>(investor.symbol());
-  std::map<std::pair<SignalSourceId, ProductId>, std::pair<PlanPart, Money>> found;  // a group has no product here
+  std::map<std::pair<SignalSourceId, ProductId>, std::pair<PlanPart, Money>> found;  // a group's key has an empty product
   std::set<GroupId> pools;
   Money total =
       std::max(state.unallotted, Money{}) - undivided_deposits(reading, account, investor, state.unallotted - pooled_cash(state));
@@ -122,7 +123,7 @@ std::map<SignalSourceId, SuggestedTerms> suggested_terms(ShardReading& reading, 
       ++counts[{state.source, state.terms.risk_fraction, state.terms.leverage_max, state.terms.stop_required}];
   });
   std::map<SignalSourceId, SuggestedTerms> suggested;
-  for (const auto& [key, count] : counts) {  // of equally common terms, the lowest risk wins
+  for (const auto& [key, count] : counts) {  // in a tie, the lowest risk wins
     const auto& [source, risk, leverage, stop_required] = key;
     if (count > suggested[source].followers) suggested[source] = {source, {risk, leverage, {}, {}, stop_required}, count};
   }

@@ -1,4 +1,4 @@
-// Plans and their investors, as the command line and the API show them.
+// Investment plans (model portfolios) and their investors, as the command line and the API show them.
 #pragma once
 
 #include "node/storage/shard_reading.hpp"
@@ -8,31 +8,31 @@ namespace tally {
 struct PlanRow : InvestmentPlan {
   Ratio cash_weight = Ratio::whole(1);
   std::vector<InvestorId> investors{};
-  std::vector<InvestorId> differing{};  // until a rebalance
+  std::vector<InvestorId> differing{};  // investors who need a rebalance to match the plan
 };
 BOOST_DESCRIBE_STRUCT(PlanRow, (InvestmentPlan), (cash_weight, investors, differing))
 
-// With `only`, just that investor's plan, and nobody else in its lists.
+// If `only` is set, returns just that investor's plan, and lists no other investor.
 std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only = {});
 
 // Whether a rebalance would change the investor's parts or terms. Weights that have moved with prices do not count.
 bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investor);
 
-// One part for each active subscription or group with equity. The weights are shares of those equities plus the free cash.
-// `marks` may be newer than the journal's.
+// Derives plan parts from an investor's portfolio, one for each active subscription or group with equity. A weight is the part's
+// fraction of those equities plus the free cash. `marks` may be newer than the journal's.
 std::vector<PlanPart> parts_like(ShardReading& reading, Symbol account, InvestorId investor, std::span<const MarkCaptured> marks);
 
 // The most common sizing terms among a source's active subscriptions. Caps in money are personal, and are left out.
 struct SuggestedTerms {
   SignalSourceId source;
   SubscriptionTerms terms;
-  std::uint32_t followers = 0;  // the subscriptions that have them
+  std::uint32_t followers = 0;  // the number of subscriptions with these terms
 };
 BOOST_DESCRIBE_STRUCT(SuggestedTerms, (), (source, terms, followers))
 
 std::map<SignalSourceId, SuggestedTerms> suggested_terms(ShardReading& reading, SubscriptionId except = {});
 
-// "ann, bob and 12 more"
+// Joins names and shortens a long list, as in "ann, bob and 12 more".
 std::string abridged_names(const std::vector<std::string>& names);
 
 }  // namespace tally

@@ -25,7 +25,7 @@ std::string reason_for_missed_entry(const Subscription::State& state, Subscripti
          ". See `tally trace " + text_of(IntentId{subscription, intent}) + '`';
 }
 
-// A later entry that had failed would have replaced the record.
+// A later entry must have succeeded, because its failure would have replaced `missed`.
 bool has_entered_since(const Subscription::State& state, const Subscription::MissedEntry& missed) {
   return missed.intent != 0 && state.intent && state.intent->number > missed.intent && state.intent->open != Quantity{};
 }
@@ -84,7 +84,8 @@ std::optional<PositionMismatch> mismatch_of(SubscriptionId subscription, const S
   return row;
 }
 
-// Of an exit that no signal caused. Its key is kept until the next signal, whereas a halt may replace State::missed.
+// The cause of an exit that no signal triggered. It is derived from the exit's key, which is kept until the next signal, whereas
+// a halt may overwrite State::missed.
 std::string cause_of_forced_exit(const Subscription::State& state) {
   const IdempotencyKey& key = state.heard->key;
   if (wishes::is_stopped_out(state)) return "its protective stop at " + state.stop->stopped->level.text() + " was triggered";

@@ -16,21 +16,21 @@ struct PositionMismatch {
   SubscriptionId subscription;
   InvestorId investor;
   SignalSourceId source;
-  ProductId product;  // for a contract role, the contract that the source holds
+  ProductId product;  // for futures or options, the contract that the source holds
   Direction source_direction;
   Quantity position;
   MismatchStatus status = MismatchStatus::missed;
   RuleId rule{};
   std::string reason{};
-  std::optional<Time> expires_at{};      // of a pending entry
-  std::optional<Quantity> entry_size{};  // of a partial entry
+  std::optional<Time> expires_at{};      // set for a pending entry
+  std::optional<Quantity> entry_size{};  // the intended size, if the entry was only partly filled
 };
 BOOST_DESCRIBE_STRUCT(PositionMismatch, (),
                       (subscription, investor, source, product, source_direction, position, status, rule, reason, expires_at,
                        entry_size))
 
-// Ascending by subscription. Partial entries and unfinished exits are listed too. Do not quote the broker to an
-// investor, because a rejection may show the account's totals.
+// Returns the mismatches sorted by subscription, including partial entries and unfinished exits. `quotes_broker` adds the
+// broker's rejection text. Pass false for an investor, because that text may reveal the account's totals.
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker = true);
 
 struct PositionReason {
@@ -38,17 +38,17 @@ struct PositionReason {
   bool needs_attention = false;
 };
 
-// Why a subscription holds its position, or none. Its investor may read the text.
+// Explains why a subscription holds its position or is flat. The text is safe to show to its investor.
 PositionReason position_reason(SubscriptionId subscription, const Subscription::State& state, const SourceDirections& sources);
 
-// The row of an unfinished reversal describes its exit. This one describes its entry, if that was missed.
+// For an unfinished reversal, `row` describes the exit. Returns a second row for the entry, if that was missed.
 std::optional<PositionMismatch> missed_reversal(const Subscription::State& state, PositionMismatch row);
 
-// Whether the entry that it still has to make is a purchase with new money, and not that of a signal.
+// Whether the subscription's outstanding entry invests new money, as opposed to following a signal.
 bool awaits_purchase(const Subscription::State& state);
-// The reason why its purchase or sale has not ended. Requires is_resizing().
+// Why the subscription's resizing trade has not finished. Requires is_resizing().
 RuleId resize_obstacle(const Subscription::State& state);
-// Whether such a purchase was refused, and is still wanted.
+// Whether a purchase with new money was refused while the subscription is still active.
 bool has_refused_purchase(const Subscription::State& state);
 bool is_purchase_too_small(const Subscription::State& state);
 

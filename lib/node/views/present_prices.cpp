@@ -14,10 +14,10 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr Offset looked_back = 65'536;  // entries
+constexpr Offset price_lookback_entries = 65'536;
 constexpr Offset piece = 256;
 
-// Nothing where no node answers, or an older one that does not know the question.
+// Returns nullopt if no node responds, or if the node is too old to support the request.
 std::optional<std::vector<MarkCaptured>> prices_of_node(const OpenedJournal& opened, const Where& where) {
   if (!opened.running) return std::nullopt;
   try {
@@ -25,7 +25,7 @@ std::optional<std::vector<MarkCaptured>> prices_of_node(const OpenedJournal& ope
     if (!client) return std::nullopt;
     client->about(std::string(opened.account.text()));
     return prices_in(client->ask({{"op", "prices"}, {"refresh", true}}));
-  } catch (const std::runtime_error&) {  // a cluster without a leader, for one
+  } catch (const std::runtime_error&) {  // for example, the cluster has no leader
     return std::nullopt;
   }
 }
@@ -35,10 +35,10 @@ std::optional<std::vector<MarkCaptured>> prices_of_node(const OpenedJournal& ope
 std::vector<MarkCaptured> last_prices(BarTape& tape, std::set<ProductId> products) {
   std::map<ProductId, MarkCaptured> marks;
   const Offset end = tape.end().value_or(0);
-  const Offset oldest = end > looked_back ? end - looked_back : 0;
+  const Offset oldest = end > price_lookback_entries ? end - price_lookback_entries : 0;
   for (Offset to = end; to > oldest && !products.empty();) {
     const Offset from = to > piece ? to - piece + 1 : 1;
-    std::map<ProductId, MarkCaptured> found;  // the newest of this piece
+    std::map<ProductId, MarkCaptured> found;  // the newest marks in this chunk
     for (Offset at = from; at <= to;) {
       const BarTape::Piece read = tape.read(at);
       for (const EntryPtr& entry : read.entries)
@@ -78,7 +78,7 @@ std::vector<MarkCaptured> present_prices(const OpenedJournal& opened, const Wher
     RemoteBarTape tape(profile.venue_reach.address, venue_shard_of(profile.venue.venue));
     tape.ask_end();
     return last_prices(tape, products);
-  } catch (const std::runtime_error&) {  // no profile, no venue that answers: the log's own prices have to do
+  } catch (const std::runtime_error&) {  // without a profile or a reachable venue, the journal's prices are used
     return {};
   }
 }
@@ -89,9 +89,9 @@ json::object prices_json(const std::vector<MarkCaptured>& marks) {
   return {{"prices", std::move(all)}};
 }
 
-std::vector<MarkCaptured> prices_in(const json::object& answer) {
+std::vector<MarkCaptured> prices_in(const json::object& response) {
   std::vector<MarkCaptured> marks;
-  for (const json::value& value : answer.at("prices").as_array()) {
+  for (const json::value& value : response.at("prices").as_array()) {
     const Message message = message_from_json(value);
     if (const auto* mark = std::get_if<MarkCaptured>(&message)) marks.push_back(*mark);
   }

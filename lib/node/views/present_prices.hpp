@@ -1,10 +1,9 @@
-// The newest price of each product, for those who only read: what a statement, the tables and the metrics value with is what the
-// node judges by.
+// The newest price of each product for read-only views, so that statements, tables and metrics use the same prices as the node.
 //
-//   a node runs      what it sees now, whichever node of a cluster runs the account
-//   none runs        the last bars of the venue: embedded, or a process of its own that can be reached
+// - If a node is running, these are its current prices, whichever node of a cluster runs the account.
+// - Otherwise they are the last bars of the venue, which may be embedded or a reachable separate process.
 //
-// What the account's own log says of prices is known to whoever folds it; of two the newer one counts.
+// The caller also has the prices in the account's journal, and uses the newer of the two.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -16,14 +15,14 @@ namespace tally {
 
 class BarTape;
 
-// At most those of `products`; none where nobody can be asked.
+// Returns the known prices of `products`. Empty if neither a node nor a venue is reachable.
 std::vector<MarkCaptured> present_prices(const OpenedJournal& opened, const Where& where, const std::set<ProductId>& products);
 
-// The last bar of each product on a tape as marks, ascending by product. Looks back over a bounded part of it.
+// Returns each product's last bar as a mark, sorted by product. Searches only a bounded number of the newest entries.
 std::vector<MarkCaptured> last_prices(BarTape& tape, std::set<ProductId> products);
 
-// How a node answers.
+// Encode and decode a node's response to the `prices` operation.
 boost::json::object prices_json(const std::vector<MarkCaptured>& marks);
-std::vector<MarkCaptured> prices_in(const boost::json::object& answer);
+std::vector<MarkCaptured> prices_in(const boost::json::object& response);
 
 }  // namespace tally

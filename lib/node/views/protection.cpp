@@ -82,7 +82,7 @@ std::vector<PositionStop> position_stops(ShardReading& reading, Symbol account, 
 }
 
 std::vector<MarginRow> margin_rows(ShardReading& reading, Symbol account, const std::vector<MarkCaptured>& marks) {
-  if (investor_margins(reading.state<Treasury>(account)).empty()) return {};  // saves the copy
+  if (investor_margins(reading.state<Treasury>(account)).empty()) return {};  // avoids copying the state
   TreasuryState treasury = reading.state<Treasury>(account);
   for (const MarkCaptured& mark : marks)
     if (mark.at > treasury.markets[mark.product].priced_at) Treasury::evolve(treasury, mark);

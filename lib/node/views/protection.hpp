@@ -1,4 +1,5 @@
-// The standing instructions, and their effect on each open position and investor at the present prices.
+// The standing instructions (protective stops and margin close-out), and their effect on each open position and investor at
+// current prices.
 #pragma once
 
 #include "messages/instructions.hpp"
@@ -19,11 +20,11 @@ struct PositionStop {
   std::optional<Price> level{};     // none: the position has no stop
   std::optional<Ratio> distance{};  // as a fraction of the price; negative if the price is beyond the level
   std::optional<Money> loss{};      // from the position's cost to the level, before fees, in the account's currency
-  Quantity resting{};               // at the broker; unsigned, like the next
-  Quantity watched{};               // by the node, so only while one runs
+  Quantity resting{};               // unsigned quantity covered by a stop order at the broker
+  Quantity watched{};               // unsigned quantity that the node monitors, which works only while a node runs
   OperatorId by{};
   bool triggered = false;
-  std::optional<Time> unrested_since{};  // a part should rest at the broker, and does not
+  std::optional<Time> unrested_since{};  // since when a stop order has been missing at the broker
   std::string note{};                    // why it has no level, or why the node watches it
 
   void set_price(Price newest);  // also updates the distance
@@ -51,14 +52,14 @@ struct ProtectionView {
 };
 BOOST_DESCRIBE_STRUCT(ProtectionView, (), (instructions, positions, margins, guarantor, allows_debt))
 
-// A mark counts if it is newer than the account's own price.
+// A price in `marks` is used if it is newer than the account's own price.
 std::vector<PositionStop> position_stops(ShardReading& reading, Symbol account, const std::vector<MarkCaptured>& marks);
 std::vector<MarginRow> margin_rows(ShardReading& reading, Symbol account, const std::vector<MarkCaptured>& marks);
 
-// With an investor, it has only what concerns them.
+// If `only` is set, the view is restricted to that investor.
 ProtectionView protection_view(ShardReading& reading, const AccountBooks& books, InvestorId only = {});
 
-// One sentence for each instruction that is on.
+// Returns one sentence for each enabled instruction.
 std::vector<std::string> instruction_sentences(const StandingInstructions& instructions);
 
 std::string ratio_as_percent(Ratio ratio);  // "4.25 %"

@@ -12,7 +12,7 @@ struct RecentBooking {
   std::string title{};
   IdempotencyKey key{};
   bool reversed = false;
-  InvestorId investor{};  // of a deposit, a withdrawal or an opening balance
+  InvestorId investor{};  // set for a deposit, a withdrawal or an opening balance
 };
 BOOST_DESCRIBE_STRUCT(RecentBooking, (), (kind, number, at, title, key, reversed, investor))
 

@@ -10,7 +10,7 @@ struct SourceExposure {
   SignalSourceId source;
   std::uint32_t open_positions = 0;
   std::uint32_t pending_positions = 0;
-  Money exposure;  // of its net positions. With budgets, it includes its approved entries
+  Money exposure;  // from its net positions. With budgets, it includes approved entries
   std::optional<Ratio> weight;
   std::optional<Money> budget;
   std::optional<Money> remaining;
@@ -20,11 +20,11 @@ BOOST_DESCRIBE_STRUCT(SourceExposure, (), (source, open_positions, pending_posit
 struct RiskUsage {
   Money equity;
   Money gross_exposure;  // a written option counts by its potential cost
-  Ratio drawdown;        // of the peak equity. This and the next are never negative
+  Ratio drawdown;        // as a fraction of peak equity. This and `daily_loss` are never negative
   Money daily_loss;
   bool budgets_on = false;
-  std::vector<SourceExposure> sources;  // that have a budget, a position or an approved order
-  std::optional<Money> gross_limit{};   // the amount in force, like the next two
+  std::vector<SourceExposure> sources;  // the sources with a budget, a position or an approved order
+  std::optional<Money> gross_limit{};   // this and the next two are the effective limits, in money
   std::optional<Money> order_limit{};
   std::optional<Money> daily_loss_limit{};
 };

@@ -6,7 +6,7 @@
 namespace tally {
 
 ShardStatistics shard_statistics(const Journal& journal, Symbol shard) {
-  // A version that knows more types names events that this one counts as opaque.
+  // The cache key includes the number of message types, because a newer version can name events that this one counts as opaque.
   const std::string what = "statistics/1/" + std::to_string(std::variant_size_v<AnyMessage>);
   return folded<ShardStatistics>(journal, shard, what, [](ShardStatistics& counts, const Entry& entry) {
     if (entry.offset == 1) counts.first = entry.at;

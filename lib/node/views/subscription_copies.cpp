@@ -2,7 +2,7 @@
 
 namespace tally {
 
-// Shares that a merger delivered are positions, so their subscriptions are not copied.
+// Subscriptions that exist only to hold shares delivered by a merger are skipped, because positions are not copied.
 void SubscriptionCopies::add(InvestorId investor, const Investor::State& state) {
   const auto next_key = [](const char* kind, const auto& list) { return IdempotencyKey(kind + std::to_string(list.size() + 1)); };
   for (const auto& [name, held] : state.holdings) {

@@ -8,9 +8,9 @@ namespace tally {
 struct SubscriptionCopies {
   std::vector<AddSubscription> subscriptions{};
   std::vector<AddGroup> groups{};
-  std::vector<ChangeSubscription> member_changes{};  // of members whose terms differ from those of their group's first one
+  std::vector<ChangeSubscription> member_changes{};  // for group members whose terms differ from the first member's
 
-  // The keys are numbered, so a copy of the same state is the same.
+  // Idempotency keys are numbered in sequence, so the same state always gives the same commands.
   void add(InvestorId investor, const Investor::State& state);
 };
 

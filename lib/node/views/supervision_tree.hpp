@@ -12,8 +12,8 @@ struct SupervisionRow {
   std::string level;   // cluster, node, process, account, supervisor, actor or worker
   std::string name;
   std::string state;
-  std::string entity{};        // of an actor, such as subscription/ann-btc
-  std::uint64_t restarts = 0;  // this and the mailbox include the rows below
+  std::string entity{};        // set for an actor, such as subscription/ann-btc
+  std::uint64_t restarts = 0;  // this and `mailbox` include all descendants
   std::uint64_t mailbox = 0;
   std::uint64_t version = 0;
   Offset last_input = 0;

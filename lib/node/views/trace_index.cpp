@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t blocks_per_chunk = 16;
 
 struct BlockFoldState {
-  TraceBlock block;                                                         // the incomplete one
+  TraceBlock block;                                                         // the block being filled
   std::map<std::pair<ProductId, BatchKind>, OrderCommanded> newest_orders;  // to find the batch of a changed order
 };
 BOOST_DESCRIBE_STRUCT(BlockFoldState, (), (block, newest_orders))
@@ -40,12 +40,12 @@ class BlockFold {
   void name(const BatchId& batch) {
     std::uint64_t& oldest =
         state_.block.oldest_batches.try_emplace({batch.product, batch.kind}, TraceBlock::unnumbered).first->second;
-    if (batch.number != 0) oldest = std::min(oldest, batch.number);  // they count from 1
+    if (batch.number != 0) oldest = std::min(oldest, batch.number);  // batch numbers start at 1
   }
   void name(const SubscriptionId& subscription) { state_.block.subscriptions.try_emplace(subscription); }
   void name(const ProductId& product) { name(BatchId{product, BatchKind::shared, 0}); }
 
-  // Finds the names by their members, so that it covers event types that a trace shows in future.
+  // Detects intent and batch ids by member name, so that event types added to traces later are indexed too.
   template <class T>
   void name_members(const T& value) {
     if constexpr (requires { IntentId{value.intent}; }) name(IntentId{value.intent});
@@ -70,7 +70,7 @@ class BlockFold {
     name(order.batch);
     state_.newest_orders[{order.batch.product, order.batch.kind}] = order;
   }
-  // It names only its order. If that is not a newest one, it may be of any batch.
+  // This event has only an order id. Unless that matches one of the newest orders, it may belong to any batch.
   void take(const OrderChangeCommanded& change) {
     for (const auto& [key, order] : state_.newest_orders)
       if (order.order == change.order) return name(order.batch);

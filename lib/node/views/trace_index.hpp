@@ -27,7 +27,7 @@ struct TraceBlock {
   std::vector<std::string> alert_subjects;  // sorted, each once
   bool completes_reconciliation = false;
   bool resolves_drift = false;
-  VenueId venue;  // the account's, at the end of the block
+  VenueId venue;  // the account's venue at the end of the block
   TracedDeposits deposits;
 };
 BOOST_DESCRIBE_STRUCT(TraceBlock::Intents, (), (oldest_named, newest_created))

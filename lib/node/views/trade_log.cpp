@@ -66,7 +66,7 @@ void TradeLog::begin(const Message& event, const AccountBooks& books) {
   }
 }
 
-// A strategy's own exits are signals too, but its rule tells them apart.
+// A strategy's built-in exits, such as its stop-loss, also arrive as signals. The name of the triggering rule identifies them.
 void TradeLog::take_exit(const IntentCreated& intent) {
   constexpr std::pair<std::string_view, std::string_view> own_exits[] = {
       {"stop", "stop_loss"}, {"take", "take_profit"}, {"trail", "trailing_stop"}, {"bars", "time_limit"}};

@@ -44,7 +44,8 @@ struct ClosedTrades {
   std::deque<LoggedTrade> newest{};  // oldest first
   statistics::TradeTotals dropped{};
 
-  // None if trades after that entry were already dropped.
+  // The totals of the trades closed up to journal entry `through`. Returns nullopt if later trades may already be merged into
+  // `dropped`.
   std::optional<statistics::TradeTotals> totals(Offset through) const;
 };
 BOOST_DESCRIBE_STRUCT(ClosedTrades, (), (newest, dropped))
@@ -64,17 +65,17 @@ class TradeLog {
   struct Open {
     LoggedTrade trade{};
     Quantity position{};
-    Money cash{};  // of its fills, in the product's currency
+    Money cash{};  // net cash from the trade's fills, in the product's currency
     BOOST_DESCRIBE_CLASS(Open, (), (trade, position, cash), (), ())
   };
   struct Holding {
-    Quantity position{};  // with any rest below one lot
+    Quantity position{};  // including any remainder below one lot
     Open open{};
     BOOST_DESCRIBE_CLASS(Holding, (), (position, open), (), ())
   };
   struct Follower {
     SignalSourceId source{};
-    Symbol exit_reason{};  // of its latest exit
+    Symbol exit_reason{};  // the reason for the latest exit
     IdempotencyKey exit_cause{};
     BOOST_DESCRIBE_CLASS(Follower, (), (source, exit_reason, exit_cause), (), ())
   };
@@ -87,11 +88,11 @@ class TradeLog {
 
   std::map<SubscriptionId, Follower> followers_;
   std::map<std::pair<SubscriptionId, ProductId>, Holding> holdings_;
-  std::map<std::pair<Market, bool>, Open> open_by_source_;  // long or short
-  std::map<Market, std::string> last_rules_;                // of the strategies
+  std::map<std::pair<Market, bool>, Open> open_by_source_;  // the bool is true for long
+  std::map<Market, std::string> last_rules_;                // the rule behind each strategy's last intent
   std::map<SignalSourceId, ClosedTrades> by_source_;
   std::map<InvestorId, ClosedTrades> by_investor_;
-  bool is_stop_fill_ = false;  // these three are of the present event
+  bool is_stop_fill_ = false;  // this and the next two describe the current event
   Price delivery_price_;
   Multiplier delivery_multiplier_ = 1;
 

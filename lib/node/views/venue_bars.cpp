@@ -17,32 +17,32 @@ VenueBars::VenueBars(VenueBars&&) noexcept = default;
 std::filesystem::path VenueBars::journal_directory() const { return data_directory(where_).journal(); }
 
 BarTape& VenueBars::upto_now(const OpenedJournal& opened) {
-  here_ = open_bar_archive(where_, opened.account);
-  if (here_) return *here_;
+  local_ = open_bar_archive(where_, opened.account);
+  if (local_) return *local_;
   if (!opened.venue.empty()) {
-    here_ = std::make_unique<JournalBarTape>(opened.journal, opened.venue);
-    return *here_;
+    local_ = std::make_unique<JournalBarTape>(opened.journal, opened.venue);
+    return *local_;
   }
-  if (!there_) {
+  if (!remote_) {
     const Profile profile = read_profile(profile_file(where_.profile, data_directory(where_).path, where_.account));
     if (profile.venue_reach.address.empty())
       throw NotFound(
           "no bars are available: this data directory has no built-in venue. Set venue.address in the profile to read them from "
           "an external venue");
-    there_ = std::make_unique<RemoteBarTape>(profile.venue_reach.address, venue_shard_of(profile.venue.venue));
+    remote_ = std::make_unique<RemoteBarTape>(profile.venue_reach.address, venue_shard_of(profile.venue.venue));
   }
-  there_->ask_end();
-  return *there_;
+  remote_->ask_end();
+  return *remote_;
 }
 
 bool VenueBars::was_replaced() {
-  const std::uint64_t generation = there_ ? there_->generation() : 0;
+  const std::uint64_t generation = remote_ ? remote_->generation() : 0;
   return std::exchange(generation_, generation) != generation;
 }
 
 namespace {
 
-// 0: there is none.
+// The fingerprint of an entry, or 0 if the tape does not have it.
 std::uint64_t mark_of(BarTape& tape, Offset entry) {
   const auto end = tape.end();
   if (entry == 0 || !end || entry > *end) return 0;

@@ -1,5 +1,5 @@
-// The venue's bars for whoever makes tables of them: of its shard where the journal has it, else of the venue process that the
-// profile names. And what such a table came to, kept for the next reader beside the account's journal.
+// Access to the venue's bars for tables that are computed from them, and caching of those tables beside the account's journal.
+// Bars come from the local archive or journal if there is one, and otherwise from the venue process that the profile names.
 #pragma once
 
 #include "node/venue/bar_tape.hpp"
@@ -14,25 +14,25 @@ class VenueBars {
   ~VenueBars();
   VenueBars(VenueBars&&) noexcept;
 
-  // As far as they go now. Throws Failure.
+  // Returns the bars up to their current end. Throws Failure.
   BarTape& upto_now(const OpenedJournal& opened);
   // Whether the venue's journal was replaced since the last call. The reader then continues at offset 1.
   bool was_replaced();
-  bool elsewhere() const { return there_ != nullptr; }
+  bool elsewhere() const { return remote_ != nullptr; }
   std::filesystem::path journal_directory() const;
 
  private:
   Where where_;
-  std::unique_ptr<BarTape> here_;
-  std::unique_ptr<class RemoteBarTape> there_;
+  std::unique_ptr<BarTape> local_;
+  std::unique_ptr<class RemoteBarTape> remote_;
   std::uint64_t generation_ = 0;
 };
 
-// Where a reader of bars stands, and by which entry another one knows that they are the same.
+// A reader's position in the bars, with a fingerprint that lets a later reader verify that it has the same bars.
 struct BarsPlace {
   Offset next = 1;
-  Offset last = 0;         // of those that were read; 0: none
-  std::uint64_t mark = 0;  // of that one
+  Offset last = 0;         // the last entry read, or 0 if none
+  std::uint64_t mark = 0;  // the fingerprint of that entry
 };
 BOOST_DESCRIBE_STRUCT(BarsPlace, (), (next, last, mark))
 
@@ -69,7 +69,7 @@ void read_bar_table(const OpenedJournal& opened, const VenueBars& bars, BarTape&
                });
 }
 
-// The released way to cache a small state, which read_bar_table has replaced. `State` has a BarsPlace `bars`.
+// The older way to cache a small state, kept for compatibility. New code uses read_bar_table. `State` has a BarsPlace `bars`.
 template <class State>
 std::optional<State> kept_of_bars(const OpenedJournal& opened, BarTape& tape, std::string what) {
   kept_fold::add_layout<State>(what += '/');
@@ -83,7 +83,7 @@ std::optional<State> kept_of_bars(const OpenedJournal& opened, BarTape& tape, st
 template <class State>
 void keep_of_bars(const OpenedJournal& opened, std::string what, const State& state) {
   kept_fold::add_layout<State>(what += '/');
-  constexpr std::size_t size_max = 2 << 20;  // every opening reads the cache as a whole; what is larger is computed anew
+  constexpr std::size_t size_max = 2 << 20;  // the whole cache is read on every open, so a larger state is recomputed instead
   const Offset end = opened.journal->committed(opened.account);
   if (end == 0 || state.bars.last == 0) return;
   if (Bytes stored = store_state(state); stored.size() <= size_max)
