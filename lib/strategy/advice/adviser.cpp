@@ -22,11 +22,11 @@ Adviser::Adviser(ModelPtr model)
 std::optional<Ratio> Adviser::take(std::int64_t closed_at, const indicators::Bar& bar, bool watched) {
   if (!features_.take(closed_at, bar)) return std::nullopt;
   const std::span<const double> row = features_.row();
-  std::optional<Ratio> said;
-  if (!row.empty() && closed_at > model_->facts().seen_until.ns) said = model_->confidence(row);
-  if (score_) score_->take(closed_at, bar, watched ? said : std::nullopt);
-  if (watched && said) drift_.take(closed_at, row);
-  return said;
+  std::optional<Ratio> prediction;
+  if (!row.empty() && closed_at > model_->facts().seen_until.ns) prediction = model_->confidence(row);
+  if (score_) score_->take(closed_at, bar, watched ? prediction : std::nullopt);
+  if (watched && prediction) drift_.take(closed_at, row);
+  return prediction;
 }
 
 std::optional<std::string> Adviser::doubt() const {

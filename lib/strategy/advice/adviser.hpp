@@ -1,8 +1,8 @@
-// A model at work on one product: anchor bars in, advice out; and an eye on whether it still deserves to be heard.
+// Runs a model on one product's bars to produce advice (a confidence), and monitors the model's accuracy and feature drift.
 //
-// Laws
-//   nothing seen   about bars that the model has seen in training it says nothing
-//   one code       what it says is a function of the bars: restarts and checkpoints change nothing
+// Invariants
+// - It gives no advice on bars that the model saw in training.
+// - Its advice depends only on the bars. Restarts and checkpoints do not change it.
 #pragma once
 
 #include "strategy/advice/drift.hpp"
@@ -14,20 +14,21 @@ class Adviser {
  public:
   explicit Adviser(ModelPtr model);
 
-  // Of that bar; nothing before its features have values. `watched`: it counts for how well the model does.
+  // Returns the confidence for this bar, or nullopt while the features warm up. If `watched`, the prediction counts towards
+  // monitoring.
   std::optional<Ratio> take(std::int64_t closed_at, const indicators::Bar& bar, bool watched);
 
-  // Why it should only be looked at, in a sentence; nothing: it may go on.
+  // Returns why the model should drop to shadow mode, as a sentence, or nullopt if it is healthy.
   std::optional<std::string> doubt() const;
 
   const Model& model() const { return *model_; }
-  std::int64_t closed_at() const { return features_.closed_at(); }  // of the last bar; INT64_MIN before the first
+  std::int64_t closed_at() const { return features_.closed_at(); }  // close time of the last bar, or INT64_MIN
   std::span<const double> row() const { return features_.row(); }
-  const LiveScore* score() const { return score_ ? &*score_ : nullptr; }  // null of labels that only a strategy can answer
+  const LiveScore* score() const { return score_ ? &*score_ : nullptr; }  // null if the label depends on a strategy's trades
   const Drift& drift() const { return drift_; }
 
-  // The state as bytes. resume() takes those of the same model and no other: it throws indicators::StateError, and this is then
-  // of no more use.
+  // Save and restore the state. resume() accepts only a checkpoint of the same model. Otherwise it throws indicators::StateError
+  // and leaves this object unusable.
   std::string checkpoint() const;
   void resume(std::string_view bytes);
 

@@ -1,5 +1,5 @@
-// Random numbers from a seed, the same on every machine (Steele, Lea, Flood: Fast splittable pseudorandom number generators,
-// 2014).
+// A seeded random number generator (SplitMix64) that gives the same sequence on every machine. See Steele, Lea and Flood, "Fast
+// splittable pseudorandom number generators", 2014.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ class Draws {
     z = (z ^ (z >> 27)) * 0x94D049BB133111EBull;
     return z ^ (z >> 31);
   }
-  // In [0, bound).
+  // Returns a number in [0, bound).
   std::size_t below(std::size_t bound) {
     return static_cast<std::size_t>((static_cast<unsigned __int128>((*this)()) * bound) >> 64);
   }

@@ -8,27 +8,27 @@
 
 namespace tally::advice {
 
-Drift::Drift(std::vector<std::array<float, 9>> tenths, std::vector<float> limits)
-    : tenths_(std::move(tenths)), limits_(std::move(limits)) {}
+Drift::Drift(std::vector<std::array<float, 9>> deciles, std::vector<float> limits)
+    : deciles_(std::move(deciles)), limits_(std::move(limits)) {}
 
 std::size_t Drift::tenth_of(std::size_t feature, double value) const {
-  const auto& between = tenths_[feature];
-  return static_cast<std::size_t>(std::upper_bound(between.begin(), between.end(), static_cast<float>(value)) - between.begin());
+  const auto& edges = deciles_[feature];
+  return static_cast<std::size_t>(std::upper_bound(edges.begin(), edges.end(), static_cast<float>(value)) - edges.begin());
 }
 
 void Drift::take(std::int64_t closed_at, std::span<const double> row) {
-  const std::int64_t number = (closed_at - 1) / ns_per_day;  // midnight ends a day
+  const std::int64_t number = (closed_at - 1) / ns_per_day;  // a close at midnight belongs to the previous day
   if (days_.empty() || days_.back().number != number) {
-    judge();
-    days_.push_back({number, 0, std::vector<Counts>(tenths_.size())});
+    update_psi();
+    days_.push_back({number, 0, std::vector<Counts>(deciles_.size())});
   }
   Day& day = days_.back();
   ++day.rows;
   for (std::size_t feature = 0; feature < row.size(); ++feature) ++day.counts[feature][tenth_of(feature, row[feature])];
 }
 
-// The last day is whole now. Days that are not needed any more go.
-void Drift::judge() {
+// Called when a day is complete. Drops the days that have left the window, and recomputes the PSI.
+void Drift::update_psi() {
   std::uint64_t rows = 0;
   for (const Day& day : days_) rows += day.rows;
   while (days_.size() > days_min && rows - days_.front().rows >= rows_min) {
@@ -36,19 +36,19 @@ void Drift::judge() {
     days_.pop_front();
   }
   if (days_.size() < days_min || rows < rows_min) return;
-  psi_.resize(tenths_.size());
+  psi_.resize(deciles_.size());
   for (std::size_t feature = 0; feature < psi_.size(); ++feature) {
     Totals counts{};
     for (const Day& day : days_)
-      for (std::size_t tenth = 0; tenth < counts.size(); ++tenth) counts[tenth] += day.counts[feature][tenth];
+      for (std::size_t decile = 0; decile < counts.size(); ++decile) counts[decile] += day.counts[feature][decile];
     psi_[feature] = psi_of(feature, counts);
   }
 }
 
-// A tenth without a row counts as half a row: its logarithm would be without end.
+// An empty decile counts as half a row, because the logarithm of zero is infinite.
 double Drift::psi_of(std::size_t feature, const Totals& counts) const {
-  const auto& between = tenths_[feature];
-  if (std::adjacent_find(between.begin(), between.end()) != between.end()) return 0;
+  const auto& edges = deciles_[feature];
+  if (std::adjacent_find(edges.begin(), edges.end()) != edges.end()) return 0;
   const std::uint64_t rows = std::accumulate(counts.begin(), counts.end(), std::uint64_t{0});
   double psi = 0;
   for (const std::uint64_t count : counts) {

@@ -19,7 +19,8 @@ namespace {
 
 constexpr std::size_t features_max = 256;
 
-// A strategy whose one number is the feature: so it is read, compiled and computed by the same code.
+// Wraps a feature in a strategy whose only numeric expression it is, so that the strategy engine parses, compiles and evaluates
+// it.
 StrategyDefinition strategy_of(const FeatureDefinition& of, const std::string& expression) {
   StrategyDefinition definition;
   definition.strategy = SignalSourceId("features");
@@ -41,12 +42,12 @@ class Check {
  public:
   void name(const std::string& place, const std::string& text) {
     if (!is_name(text))
-      wrong({place, 0, "'" + text + "' is not a valid name. Use letters, digits and '_', starting with a letter", {}});
+      add_mistake({place, 0, "'" + text + "' is not a valid name. Use letters, digits and '_', starting with a letter", {}});
     else if (!names_.insert(text).second)
-      wrong({place, 0, "'" + text + "' is already defined as a feature", {}});
+      add_mistake({place, 0, "'" + text + "' is already defined as a feature", {}});
   }
-  // Each once: what is wrong beside the expressions is wrong of every one.
-  void wrong(Mistake mistake) {
+  // Skips duplicates, because an error in the shared settings is reported once for every feature.
+  void add_mistake(Mistake mistake) {
     const auto same = [&](const Mistake& other) { return other.place == mistake.place && other.problem == mistake.problem; };
     if (std::none_of(found_.begin(), found_.end(), same)) found_.push_back(std::move(mistake));
   }
@@ -64,18 +65,18 @@ strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature
     strategy::ProgramPtr program = strategy::compile(strategy_of(definition, feature.expression));
     if (program->advices.empty() && !program->reads_positions) return program;
     const std::string used = program->reads_positions ? "the position of a strategy" : "the output of a model";
-    check.wrong({"values." + feature.name, 0, "a feature cannot use " + used, {}});
+    check.add_mistake({"values." + feature.name, 0, "a feature cannot use " + used, {}});
   } catch (const Mistakes& mistakes) {
     for (Mistake mistake : mistakes.found) {
       if (mistake.place.starts_with("rules.")) mistake.place = "values." + feature.name;
-      check.wrong(std::move(mistake));
+      check.add_mistake(std::move(mistake));
     }
   }
   return nullptr;
 }
 
-// The fixed tape: bars of the anchor, then further and further apart, so that coarser timeframes have bars, too. In 64ths, which
-// doubles hold exactly.
+// Generates the fixed bar series that goes into a feature set's hash. The bars start one base timeframe apart and then spread
+// out, so that higher timeframes get bars too. Prices are multiples of 1/64, which doubles represent exactly.
 template <class Take>
 void play_fixed_tape(std::int64_t anchor_ns, const Take& take) {
   constexpr std::int64_t begin = 19'724 * ns_per_day;
@@ -114,7 +115,7 @@ std::vector<std::string> FeatureSet::indicators() const {
 FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
   const auto set = std::make_shared<FeatureSet>();
   Check check;
-  if (!is_name(definition.features)) check.wrong({"features", 0, "the feature set needs a name", {}});
+  if (!is_name(definition.features)) check.add_mistake({"features", 0, "the feature set needs a name", {}});
   for (const Feature& feature : definition.values) {
     check.name("values." + feature.name, feature.name);
     set->names_.push_back(feature.name);
@@ -124,9 +125,9 @@ FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
     check.name("columns[" + std::to_string(i) + ']', definition.columns[i]);
     set->names_.push_back(definition.columns[i]);
   }
-  if (definition.values.empty()) check.wrong({"values", 0, "the feature set needs at least one value", {}});
+  if (definition.values.empty()) check.add_mistake({"values", 0, "the feature set needs at least one value", {}});
   if (set->names_.size() > features_max)
-    check.wrong({"values", 0, "too many features. The maximum is " + std::to_string(features_max), {}});
+    check.add_mistake({"values", 0, "too many features. The maximum is " + std::to_string(features_max), {}});
   check.finish();
 
   set->definition_ = std::move(definition);

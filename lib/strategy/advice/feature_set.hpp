@@ -1,10 +1,10 @@
-// A model's features: named numbers, written in the strategy language (docs/reference/strategy-language.md).
+// A model's features: named numeric expressions in the strategy language (docs/reference/strategy-language.md).
 //
-// Laws
-//   no look-ahead   a row depends on bars that closed no later
-//   one code        a row is the same offline and live, in one pass or across checkpoints, bit for bit
-//   named by hash   what gives other rows has another hash: the definition, the indicators' versions, and the rows of a
-//                   fixed tape go into it
+// Invariants
+// - No look-ahead. A row of feature values depends only on bars that closed at or before its time.
+// - A row is bit-identical offline and live, whether computed in one pass or across checkpoints.
+// - Feature sets that give different rows have different hashes. The hash covers the definition, the indicators' versions, and
+//   the rows for a fixed series of bars.
 #pragma once
 
 #include <array>
@@ -26,36 +26,36 @@ namespace tally::advice {
 
 struct Feature {
   std::string name;
-  std::string expression;  // a number: "close / ema(50)@1h - 1"
+  std::string expression;  // numeric, such as "close / ema(50)@1h - 1"
   bool operator==(const Feature&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Feature, (), (name, expression))
 
-// A feature file, free of its layout.
+// The parsed contents of a feature file.
 struct FeatureDefinition {
-  std::string features;                 // its name
-  std::string role = "main";            // the one role of its universe: the product that is judged
-  std::string anchor;                   // timeframe whose bars give rows, e.g. "1m"
-  std::vector<std::string> timeframes;  // coarser ones
-  std::string zone;                     // whose days "1d" means; empty: UTC
+  std::string features;                 // the name of the feature set
+  std::string role = "main";            // the name of its single product in expressions
+  std::string anchor;                   // the base timeframe, such as "1m". Each bar gives one row
+  std::vector<std::string> timeframes;  // higher timeframes
+  std::string zone;                     // the time zone of daily bars. Empty means UTC
   std::vector<Feature> values;
-  std::vector<std::string> columns;  // imported ones: numbers from elsewhere, each known at a time
+  std::vector<std::string> columns;  // names of imported external time series
   bool operator==(const FeatureDefinition&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(FeatureDefinition, (), (features, role, anchor, timeframes, zone, values, columns))
 
-// Compiled; nothing in it changes.
+// A compiled, immutable feature set.
 class FeatureSet {
  public:
-  // Throws strategy::Mistakes with everything that is wrong; places are "values.NAME", "columns[0]", "timeframes.anchor".
+  // Throws strategy::Mistakes with all errors, at locations such as "values.NAME", "columns[0]" or "timeframes.anchor".
   static std::shared_ptr<const FeatureSet> compile(FeatureDefinition definition);
 
   const FeatureDefinition& definition() const { return definition_; }
   const FeaturesHash& hash() const { return hash_; }
   std::int64_t anchor_ns() const { return anchor_ns_; }
-  // Of a row, in its order: values, then columns.
+  // The feature names in row order: first the values, then the imported columns.
   const std::vector<std::string>& names() const { return names_; }
-  std::vector<std::string> indicators() const;  // that it uses: "indicator.ema.v1", each once
+  std::vector<std::string> indicators() const;  // the distinct indicators used, such as "indicator.ema.v1"
   const std::vector<std::shared_ptr<const strategy::Program>>& programs() const { return programs_; }
 
  private:
@@ -64,11 +64,11 @@ class FeatureSet {
   FeaturesHash hash_;
   std::int64_t anchor_ns_ = 0;
   std::vector<std::string> names_;
-  std::vector<std::shared_ptr<const strategy::Program>> programs_;  // one a value
+  std::vector<std::shared_ptr<const strategy::Program>> programs_;  // one per value
 };
 using FeatureSetPtr = std::shared_ptr<const FeatureSet>;
 
-// The rows of one product: takes its anchor bars one after the other.
+// Computes the feature rows of one product from its base timeframe bars, one bar at a time.
 class Features {
  public:
   explicit Features(FeatureSetPtr set);
@@ -76,22 +76,24 @@ class Features {
   Features(Features&&) noexcept;
   Features& operator=(Features&&) noexcept;
 
-  // False where a strategy would not take it either: it closed no later than the last one, or has no price.
+  // Returns false and ignores the bar, as a strategy would, if it is not newer than the last one or has a non-finite value.
   bool take(std::int64_t closed_at, const indicators::Bar& bar);
-  // Of the last bar taken, in the order of FeatureSet::names(). Empty while a feature has no value: there is nothing to advise.
+  // The row for the last bar, in the order of FeatureSet::names(). Empty while any feature has no value, so no advice is
+  // possible.
   std::span<const double> row() const { return known_ ? std::span<const double>(row_) : std::span<const double>(); }
-  std::int64_t closed_at() const { return closed_at_; }  // of that bar; INT64_MIN before the first
+  std::int64_t closed_at() const { return closed_at_; }  // close time of the last bar, or INT64_MIN
 
-  // What a column is worth from the next bar on, of all that is known when that closes; not a number: nothing.
+  // Sets an imported column's value from the next bar on. Pass the latest value known at that bar's close, or NaN if there is
+  // none.
   void learn(std::size_t column, double value) { columns_.at(column) = value; }
 
-  // The state as bytes. resume() takes those of the same hash, and no other: it throws indicators::StateError, and this is then
-  // of no more use.
+  // Save and restore the state. resume() accepts only a checkpoint with the same feature set hash. Otherwise it throws
+  // indicators::StateError and leaves this object unusable.
   std::string checkpoint() const;
   void resume(std::string_view bytes);
 
  private:
-  friend class FeatureSet;  // which hashes rows that are not known yet, too
+  friend class FeatureSet;  // it also hashes incomplete rows
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit);
   std::string mark() const;

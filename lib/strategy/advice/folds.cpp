@@ -4,36 +4,36 @@
 
 namespace tally::advice {
 
-std::vector<FoldRows> forward_folds(std::span<const Answer> answers, std::size_t count, std::int64_t embargo_ns) {
+std::vector<FoldRows> forward_folds(std::span<const Answer> samples, std::size_t count, std::int64_t embargo_ns) {
   std::vector<FoldRows> folds;
-  const std::size_t rows = answers.size(), parts = count + 1;
+  const std::size_t rows = samples.size(), parts = count + 1;
   for (std::size_t k = 1; k < parts; ++k) {
     FoldRows fold;
     fold.test_begin = static_cast<std::uint32_t>(rows * k / parts);
     fold.test_end = static_cast<std::uint32_t>(rows * (k + 1) / parts);
     if (fold.test_begin == fold.test_end) continue;
-    const std::int64_t asked_first = answers[fold.test_begin].asked_at;
+    const std::int64_t test_start = samples[fold.test_begin].asked_at;
     for (std::uint32_t i = 0; i < fold.test_begin; ++i)
-      if (answers[i].answered_at + embargo_ns < asked_first) fold.train.push_back(i);
+      if (samples[i].answered_at + embargo_ns < test_start) fold.train.push_back(i);
     folds.push_back(std::move(fold));
   }
   return folds;
 }
 
-std::vector<float> weights_of(std::span<const Answer> answers) {
-  const std::size_t rows = answers.size();
-  // Of each row, the first one that was asked when it was answered already.
+std::vector<float> weights_of(std::span<const Answer> samples) {
+  const std::size_t rows = samples.size();
+  // For each sample, the index of the first sample that starts once its label is resolved.
   std::vector<std::size_t> after(rows);
-  std::vector<std::int64_t> open(rows + 1);  // first as changes, then as counts
+  std::vector<std::int64_t> open(rows + 1);  // concurrent labels: first as deltas, then as running counts
   for (std::size_t i = 0; i < rows; ++i) {
-    const auto answered =
-        std::lower_bound(answers.begin() + static_cast<std::ptrdiff_t>(i) + 1, answers.end(), answers[i].answered_at,
-                         [](const Answer& answer, std::int64_t at) { return answer.asked_at < at; });
-    after[i] = static_cast<std::size_t>(answered - answers.begin());
+    const auto first_after =
+        std::lower_bound(samples.begin() + static_cast<std::ptrdiff_t>(i) + 1, samples.end(), samples[i].answered_at,
+                         [](const Answer& sample, std::int64_t at) { return sample.asked_at < at; });
+    after[i] = static_cast<std::size_t>(first_after - samples.begin());
     ++open[i];
     --open[after[i]];
   }
-  std::vector<double> shares(rows + 1);  // sums of 1 / open
+  std::vector<double> shares(rows + 1);  // prefix sums of 1 / open
   for (std::size_t i = 0; i < rows; ++i) {
     if (i > 0) open[i] += open[i - 1];
     shares[i + 1] = shares[i] + 1.0 / static_cast<double>(open[i]);

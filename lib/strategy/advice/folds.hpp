@@ -1,8 +1,9 @@
-// Forward tests of a model, and what each answer is worth.
+// Purged walk-forward cross-validation and sample weights. An Answer is a labelled sample, which starts at `asked_at` and whose
+// label is resolved at `answered_at`.
 //
-// Laws
-//   forward   a model is judged on rows that were asked after everything that it was trained on was answered
-//   purge     between the last answer of training and the first question of the test lies at least the embargo
+// Invariants
+// - Every test sample starts after all training labels are resolved.
+// - The gap between the last training label and the first test sample is at least the embargo.
 #pragma once
 
 #include <span>
@@ -12,18 +13,18 @@
 
 namespace tally::advice {
 
-// Rows as places in the answers they were made of.
+// One fold, as indices into the samples.
 struct FoldRows {
   std::vector<std::uint32_t> train;
   std::uint32_t test_begin = 0, test_end = 0;  // [begin, end)
 };
 
-// `answers` in order of asking. The first part of the rows, as long as each of `count` tests, is trained on only; each test then
-// follows all that came before it.
-std::vector<FoldRows> forward_folds(std::span<const Answer> answers, std::size_t count, std::int64_t embargo_ns);
+// Splits `samples`, sorted by start time, into `count` + 1 equal parts. The first part is used only for training. Each later part
+// is a test set, with the earlier samples as its training set.
+std::vector<FoldRows> forward_folds(std::span<const Answer> samples, std::size_t count, std::int64_t embargo_ns);
 
-// Answers that were open at the same time are told by the same prices, and share one weight: each has the average, over the
-// questions asked while it was open, of 1 / how many were open then.
-std::vector<float> weights_of(std::span<const Answer> answers);
+// Returns average uniqueness weights. Overlapping labels depend on the same prices, so they share their weight. A sample's weight
+// is the mean of 1 / (number of concurrent labels) over the samples that start while its label is unresolved.
+std::vector<float> weights_of(std::span<const Answer> samples);
 
 }  // namespace tally::advice

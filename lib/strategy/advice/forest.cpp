@@ -9,11 +9,11 @@ constexpr std::size_t nodes_max = 10'000'000;
 
 }  // namespace
 
-Forest::Forest(float begin, const std::vector<Tree>& trees, std::size_t features) : begin_(begin) {
+Forest::Forest(float base_margin, const std::vector<Tree>& trees, std::size_t features) : base_margin_(base_margin) {
   for (const Tree& tree : trees) add(tree, features);
 }
 
-// Every way through a tree ends: children stand behind their parent.
+// Children must come after their parent, which guarantees that every path through a tree ends.
 void Forest::add(const Tree& tree, std::size_t features) {
   const std::size_t size = tree.feature.size(), root = nodes_.size();
   if (size == 0 || tree.value.size() != size || tree.yes.size() != size)

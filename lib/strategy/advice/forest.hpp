@@ -1,4 +1,5 @@
-// Trees that were boosted: what they say of a row is the sum of one leaf each, in floats and in their order, as XGBoost has it.
+// Inference for gradient-boosted trees. A prediction is the sum of one leaf per tree, added as floats in tree order to match
+// XGBoost.
 #pragma once
 
 #include <cstdint>
@@ -7,13 +8,13 @@
 
 namespace tally::advice {
 
-// What is read is no model that can be used.
+// Thrown if a model file is invalid or unusable.
 struct ModelError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// A tree as columns, its root first. A node with `feature` below 0 is a leaf, and `value` what it adds; else a row goes to
-// `yes` where its feature is below `value`, and to `yes` + 1 where not.
+// A tree as parallel arrays, with the root first. A node with a negative `feature` is a leaf, and `value` is its output.
+// Otherwise a row goes to node `yes` if its feature is below `value`, and else to `yes` + 1.
 struct Tree {
   std::vector<std::int32_t> feature;
   std::vector<float> value;
@@ -24,13 +25,14 @@ struct Tree {
 class Forest {
  public:
   Forest() = default;
-  // Throws ModelError where a tree reads another feature than the first `features`, or does not end.
-  Forest(float begin, const std::vector<Tree>& trees, std::size_t features);
+  // `base_margin` is the initial value of the sum. Throws ModelError if a tree uses a feature index >= `features`, or has an
+  // invalid child index.
+  Forest(float base_margin, const std::vector<Tree>& trees, std::size_t features);
 
   // XGBoost's margin, bit for bit. `row` has a number for each feature, floats or doubles.
   template <class Row>
   float margin(const Row& row) const {
-    float sum = begin_;
+    float sum = base_margin_;
     for (const std::uint32_t root : roots_) {
       const Node* node = &nodes_[root];
       while (node->feature >= 0) {
@@ -50,8 +52,8 @@ class Forest {
   };
   void add(const Tree& tree, std::size_t features);
 
-  float begin_ = 0;
-  std::vector<Node> nodes_;  // of all trees
+  float base_margin_ = 0;
+  std::vector<Node> nodes_;  // the nodes of all trees
   std::vector<std::uint32_t> roots_;
 };
 
