@@ -1,4 +1,4 @@
-// Rows that lie beside a log: told once each and in order, whatever became of their file.
+// The file of cached history rows beside a journal. A reader gets each row once and in order, even if the file is damaged.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -34,7 +34,7 @@ struct SumAt {
 };
 BOOST_DESCRIBE_STRUCT(SumAt, (), (offset, sum))
 
-// None, one or two rows an entry, which say what came before them.
+// A fold that emits zero to two rows per entry. Each row depends on the sum of all offsets so far.
 struct Sums {
   Sum state;
 
@@ -46,16 +46,16 @@ struct Sums {
   }
 };
 
-std::vector<SumAt> told(const Journal& journal, const fs::path& directory, const std::string& what = "sums/1") {
+std::vector<SumAt> read_through_cache(const Journal& journal, const fs::path& directory, const std::string& what = "sums/1") {
   std::vector<SumAt> rows;
   Sums fold;
   const Offset last = tell_history<Sum, SumAt>(journal, directory, shard, what, fold, [&](SumAt&& row) { rows.push_back(row); });
   REQUIRE(last == journal.committed(shard));
-  REQUIRE(fold.state.of_offsets == last * (last + 1) / 2);  // so that whoever follows goes on from there
+  REQUIRE(fold.state.of_offsets == last * (last + 1) / 2);  // the caller can continue from this state
   return rows;
 }
 
-std::vector<SumAt> right(const Journal& journal) {
+std::vector<SumAt> expected_rows(const Journal& journal) {
   std::vector<SumAt> rows;
   Sums fold;
   for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) { fold.fold(entry, rows); });
@@ -68,7 +68,7 @@ void write(const fs::path& file, const std::string& bytes) { std::ofstream(file,
 
 }  // namespace
 
-TEST_CASE("Rows are told once and in order, whatever became of those that were kept") {
+TEST_CASE("Rows are delivered once and in order, whatever happens to the cache file") {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
@@ -78,10 +78,10 @@ TEST_CASE("Rows are told once and in order, whatever became of those that were k
     for (int round = 0; round < 8; ++round) {
       CAPTURE(round);
       samples::append_up_to(journal, shard, journal.end(shard) + 1 + random() % 4'000);
-      REQUIRE(told(journal, directory.path()) == right(journal));
+      REQUIRE(read_through_cache(journal, directory.path()) == expected_rows(journal));
       const fs::path file = file_in(directory.path());
       std::string bytes = fs::exists(file) ? read_file(file) : "";
-      if (bytes.empty()) continue;  // so few are not worth it
+      if (bytes.empty()) continue;  // too few entries to be cached
       switch (random() % 6) {
         case 0:
           bytes[random() % bytes.size()] ^= 4;
@@ -94,9 +94,9 @@ TEST_CASE("Rows are told once and in order, whatever became of those that were k
           break;
         case 3:
           std::swap(bytes, older);
-          break;  // of before: still true, and shorter
+          break;  // an older version of the file is shorter, but still valid
         default:
-          continue;  // as it is
+          continue;  // leave the file intact
       }
       older = read_file(file);
       write(file, bytes);
@@ -113,7 +113,7 @@ TEST_CASE("The newest matching rows are correct even if the cache is corrupt") {
     CAPTURE(round);
     samples::append_up_to(journal, shard, journal.end(shard) + random() % 200);
     const NewestRows<SumAt> newest{1 + random() % 800, [](const SumAt& row) { return row.offset % 5 == 0; }};
-    std::vector<SumAt> rows, expected = right(journal);
+    std::vector<SumAt> rows, expected = expected_rows(journal);
     Sums fold;
     tell_history<Sum, SumAt>(
         journal, directory.path(), shard, "sums/1", fold, [&](SumAt&& row) { rows.push_back(row); }, newest);
@@ -125,7 +125,7 @@ TEST_CASE("The newest matching rows are correct even if the cache is corrupt") {
     }
     REQUIRE(rows == expected);
     if (round % 2 == 0) {
-      told(journal, directory.path());  // repairs the older chunks too
+      read_through_cache(journal, directory.path());  // repairs the older chunks too
       continue;
     }
     std::string bytes = read_file(file_in(directory.path()));
@@ -134,43 +134,43 @@ TEST_CASE("The newest matching rows are correct even if the cache is corrupt") {
   }
 }
 
-TEST_CASE("Rows that were kept spare their entries") {
+TEST_CASE("Entries whose rows are cached are not read again") {
   const TemporaryDirectory directory;
   const auto memory = std::make_shared<MemoryJournal>();
   CountedReads journal(memory);
   samples::append_up_to(journal, shard, 20'000);
-  told(journal, directory.path());
+  read_through_cache(journal, directory.path());
   REQUIRE(journal.entries() >= 20'000);
   const auto file_bytes = fs::file_size(file_in(directory.path()));
   samples::append_up_to(journal, shard, 22'000);
   journal.entries();
-  CHECK(told(journal, directory.path()).size() == 22'000);
+  CHECK(read_through_cache(journal, directory.path()).size() == 22'000);
   CHECK(journal.entries() < 2'010);
   CHECK(fs::file_size(file_in(directory.path())) < file_bytes * 12 / 10);
-  told(journal, directory.path());
+  read_through_cache(journal, directory.path());
   CHECK(journal.entries() < 10);
 }
 
-TEST_CASE("Rows of another log, fold or layout are none") {
+TEST_CASE("Cached rows of another journal, fold or layout are ignored") {
   const TemporaryDirectory directory;
   MemoryJournal journal, other;
   samples::append_up_to(journal, shard, 5'000);
   samples::append_up_to(other, shard, 5'000, 2);
-  told(journal, directory.path());
+  read_through_cache(journal, directory.path());
   CountedReads counted(std::shared_ptr<Journal>(std::shared_ptr<void>(), &other));
-  told(counted, directory.path());
-  CHECK(counted.entries() >= 5'000);  // and they are kept instead
-  told(counted, directory.path(), "sums/2");
+  read_through_cache(counted, directory.path());
+  CHECK(counted.entries() >= 5'000);  // the new rows replace the cached ones
+  read_through_cache(counted, directory.path(), "sums/2");
   CHECK(counted.entries() >= 5'000);
-  told(counted, directory.path(), "sums/2");
+  read_through_cache(counted, directory.path(), "sums/2");
   CHECK(counted.entries() < 10);
 }
 
-TEST_CASE("While one writes rows the others do without, and find those that they were told of") {
+TEST_CASE("Readers get correct rows while a writer extends the cache") {
   const TemporaryDirectory directory;
   MemoryJournal journal;
   samples::append_up_to(journal, shard, 5'000);
-  told(journal, directory.path());
+  read_through_cache(journal, directory.path());
   const std::string what = "sums/1/" + [] {
     std::string layout;
     kept_fold::add_layout<std::pair<Sum, SumAt>>(layout);
@@ -186,18 +186,18 @@ TEST_CASE("While one writes rows the others do without, and find those that they
   std::size_t rows = 0;
   const auto count = [&](std::span<const std::byte> piece) { rows += read_state<std::vector<SumAt>>(piece).size(); };
   CHECK(reader.read(count));
-  CHECK(rows == right(journal).size());
-  CHECK(told(journal, directory.path()) == right(journal));  // where the end is not written yet
+  CHECK(rows == expected_rows(journal).size());
+  CHECK(read_through_cache(journal, directory.path()) == expected_rows(journal));  // the writer has not finished the file yet
   const std::vector<SumAt> more{{5'001, 1}};
   writer.add(store_state(more));
   writer.finish(journal, *end);
-  CHECK_FALSE(late.begin_behind());  // the rows do not end any more where he knows
+  CHECK_FALSE(late.begin_behind());  // the file has grown since `late` opened it
   rows = 0;
   CHECK(late.read(count));
-  CHECK(rows == right(journal).size());
+  CHECK(rows == expected_rows(journal).size());
 }
 
-TEST_CASE("What is begun and not finished is gone") {
+TEST_CASE("An unfinished write to the cache is discarded") {
   const TemporaryDirectory directory;
   MemoryJournal journal;
   samples::append_up_to(journal, shard, 5'000);
@@ -209,7 +209,7 @@ TEST_CASE("What is begun and not finished is gone") {
   CHECK(fs::is_empty(directory.path() / "cache" / "rows"));
 }
 
-TEST_CASE("Rows that root leaves belong to the journal's owner") {
+TEST_CASE("Cache files that root creates belong to the journal's owner") {
   if (::geteuid() != 0) {
     skip_test("needs root");
     return;
@@ -219,7 +219,7 @@ TEST_CASE("Rows that root leaves belong to the journal's owner") {
   REQUIRE(::chown(directory.path().c_str(), owner, owner) == 0);
   MemoryJournal journal;
   samples::append_up_to(journal, shard, 5'000);
-  told(journal, directory.path());
+  read_through_cache(journal, directory.path());
   for (const auto& entry : fs::recursive_directory_iterator(directory.path())) {
     struct stat facts {};
     REQUIRE(::stat(entry.path().c_str(), &facts) == 0);

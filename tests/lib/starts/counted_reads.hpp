@@ -1,4 +1,4 @@
-// A journal that counts which of its entries are read: what an answer costs, whatever the machine is doing.
+// A journal that counts the entries read from it. Tests use it to measure a query's cost independently of machine load.
 #pragma once
 
 #include "persistence/journal.hpp"
@@ -9,7 +9,7 @@ class CountedReads : public Journal {
  public:
   explicit CountedReads(std::shared_ptr<Journal> journal) : journal_(std::move(journal)) {}
 
-  // Since the last call.
+  // Returns the number of entries read since the last call.
   std::uint64_t entries() { return read_.exchange(0); }
 
   using Journal::append;

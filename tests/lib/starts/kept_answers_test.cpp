@@ -1,4 +1,4 @@
-// What readers leave for each other beside a journal at rest: it makes answers quick, and never different.
+// The cache that read-only commands share beside a stopped node's journal. It speeds up queries and never changes a result.
 #include <boost/json.hpp>
 #include <fstream>
 
@@ -28,7 +28,7 @@ namespace json = boost::json;
 
 namespace {
 
-// Entries (from, to] of the history's account, as a node would have written them.
+// Extends the journal in `data` with the entries of `from` up to offset `to`, as a node would write them.
 void write(const DataDirectory& data, const Journal& from, Symbol shard, Offset to) {
   fs::create_directories(data.path);
   const auto journal = open_own_journal(data, 0);
@@ -80,35 +80,35 @@ std::string text_of_orders(const std::vector<OrderView>& orders) {
   return all;
 }
 
-struct Answers {
+struct QueryResults {
   std::string statement, tree, open_orders, tables, orders, histories;
-  bool operator==(const Answers&) const = default;
+  bool operator==(const QueryResults&) const = default;
 };
 
-// As the commands ask, each of a journal of its own: what one leaves the next one finds.
-Answers answers_of(const DataDirectory& data, Symbol shard) {
+// Opens the journal again for each query, as separate commands do. Each query finds the cache that the previous one wrote.
+QueryResults run_queries(const DataDirectory& data, Symbol shard) {
   const Where where{data.path, {}};
   const auto open = [&] { return OpenedJournal{open_resting_journal(data), shard, {}, false}; };
-  Answers answers;
-  answers.statement = json::serialize(state_json(account_statement(*open().journal, shard, {})));
+  QueryResults results;
+  results.statement = json::serialize(state_json(account_statement(*open().journal, shard, {})));
   for (const TreeRow& row : resting_tree(*open().journal, shard))
-    answers.tree += row.path + ' ' + row.state + ' ' + std::to_string(row.restarts) + ' ' + std::to_string(row.stream_version) +
+    results.tree += row.path + ' ' + row.state + ' ' + std::to_string(row.restarts) + ' ' + std::to_string(row.stream_version) +
                     ' ' + std::to_string(row.mailbox) + ' ' + std::to_string(row.last_input) + '\n';
   for (const OrderView& order : open_orders(*open().journal, shard))
-    answers.open_orders += json::serialize(state_json(order)) + '\n';
-  answers.orders = text_of_orders(orders(*open().journal, shard, data.journal()));
-  for (const std::string_view name : histories) answers.histories += history_of(open(), where, index_of(name));
+    results.open_orders += json::serialize(state_json(order)) + '\n';
+  results.orders = text_of_orders(orders(*open().journal, shard, data.journal()));
+  for (const std::string_view name : histories) results.histories += history_of(open(), where, index_of(name));
   for (std::size_t index = 0; index < tables::all_tables().size(); ++index) {
     const std::string_view name = tables::all_tables()[index].about.name;
     if (tables::all_tables()[index].about.keys == 0 || name.starts_with("indicator") || name.starts_with("strategy_perf") ||
         name.starts_with("strategy_weights") || name == "unrealized_pnl_latest")
-      continue;  // of bars, and of prices of now
-    answers.tables += std::string(name) + '\n' + rows_of(open(), where, index);
+      continue;  // skip histories, and tables that depend on bars or current prices
+    results.tables += std::string(name) + '\n' + rows_of(open(), where, index);
   }
-  return answers;
+  return results;
 }
 
-// The same two from the first entry on, by nothing but the fold.
+// Reference results: the orders and the histories, folded from the first entry without a cache.
 std::string orders_folded(const Journal& journal, Symbol shard) { return text_of_orders(orders(journal, shard)); }
 std::string histories_folded(const Journal& journal, Symbol shard) {
   std::string all;
@@ -121,7 +121,7 @@ std::string histories_folded(const Journal& journal, Symbol shard) {
   return all;
 }
 
-void forget(const DataDirectory& data) { fs::remove_all(data.journal() / "cache"); }
+void clear_cache(const DataDirectory& data) { fs::remove_all(data.journal() / "cache"); }
 
 std::unique_ptr<History> lived(std::uint64_t seed, Offset entries) {
   auto history = std::make_unique<History>(seed, account::HistoryOptions{.entity_failures = true, .odd_facts = true});
@@ -131,7 +131,7 @@ std::unique_ptr<History> lived(std::uint64_t seed, Offset entries) {
 
 }  // namespace
 
-TEST_CASE("Answers over random lives are the same from the first entry, from what was kept, and from there on") {
+TEST_CASE("Queries on random histories give the same results with an empty, a partial and a complete cache") {
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     CAPTURE(seed);
     TemporaryDirectory directory;
@@ -142,23 +142,23 @@ TEST_CASE("Answers over random lives are the same from the first entry, from wha
       while (history.rig.journal().end(shard) < entries) history.step();
       const Journal& journal = history.rig.journal();
       write(data, journal, shard, journal.end(shard));
-      const Answers kept = answers_of(data, shard);  // from what earlier rounds left, and leaving more
-      const Answers again = answers_of(data, shard);
-      forget(data);
-      const Answers anew = answers_of(data, shard);
-      REQUIRE(kept.statement == anew.statement);
-      REQUIRE(kept.tree == anew.tree);
-      REQUIRE(kept.open_orders == anew.open_orders);
-      REQUIRE(kept.tables == anew.tables);
+      const QueryResults kept = run_queries(data, shard);  // uses and extends the cache of earlier rounds
+      const QueryResults again = run_queries(data, shard);
+      clear_cache(data);
+      const QueryResults uncached = run_queries(data, shard);
+      REQUIRE(kept.statement == uncached.statement);
+      REQUIRE(kept.tree == uncached.tree);
+      REQUIRE(kept.open_orders == uncached.open_orders);
+      REQUIRE(kept.tables == uncached.tables);
       REQUIRE(kept.orders == orders_folded(journal, shard));
       REQUIRE(kept.histories == histories_folded(journal, shard));
-      REQUIRE(again == anew);
-      REQUIRE(anew.tables.size() > 1'000);
+      REQUIRE(again == uncached);
+      REQUIRE(uncached.tables.size() > 1'000);
     }
   }
 }
 
-TEST_CASE("Open orders are those of all orders that still work") {
+TEST_CASE("The query for open orders agrees with the list of all orders") {
   History history(4);
   for (int step = 0; step < 3'000; ++step) {
     history.step();
@@ -172,7 +172,7 @@ TEST_CASE("Open orders are those of all orders that still work") {
   }
 }
 
-TEST_CASE("Orders that change again and again stand as they are now, and their file does not grow for ever") {
+TEST_CASE("Cached orders stay current through many changes, and their file stays bounded") {
   const TemporaryDirectory directory;
   const Symbol shard("acme");
   MemoryJournal journal;
@@ -206,7 +206,7 @@ TEST_CASE("Orders that change again and again stand as they are now, and their f
   CHECK(most < 8'000);
 }
 
-TEST_CASE("One intent found by its subscription's entries is the one that all entries tell of") {
+TEST_CASE("An intent's trace from its subscription's entries equals its trace from the whole journal") {
   History history(6);
   for (int step = 0; step < 1'500; ++step) history.step();
   const Journal& journal = history.rig.journal();
@@ -222,13 +222,14 @@ TEST_CASE("One intent found by its subscription's entries is the one that all en
     REQUIRE(json::serialize(state_json(found.front())) ==
             json::serialize(state_json(traces(journal, shard, wanted.intent).front())));
   }
-  IntentId nobody = all.front().intent;
-  nobody.number = 1'000'000;
-  CHECK(trace_of(journal, shard, nobody, past.newest(shard, {EntityKind::subscription, nobody.subscription.symbol()}, SIZE_MAX))
+  IntentId unknown_intent = all.front().intent;
+  unknown_intent.number = 1'000'000;
+  CHECK(trace_of(journal, shard, unknown_intent,
+                 past.newest(shard, {EntityKind::subscription, unknown_intent.subscription.symbol()}, SIZE_MAX))
             .empty());
 }
 
-TEST_CASE("An answer reads a number of entries that does not grow with the past") {
+TEST_CASE("The number of entries that a query reads does not grow with the journal") {
   std::vector<std::uint64_t> read;
   for (const Offset entries : {6'000, 18'000}) {
     TemporaryDirectory directory;
@@ -236,7 +237,7 @@ TEST_CASE("An answer reads a number of entries that does not grow with the past"
     const auto history = lived(7, entries);
     const Symbol shard = history->rig.shard();
     write(data, history->rig.journal(), shard, entries);
-    answers_of(data, shard);
+    run_queries(data, shard);
     const auto at_rest = std::const_pointer_cast<Journal>(open_resting_journal(data));
     CountedReads journal(at_rest);
     account_statement(journal, shard, {});
@@ -252,15 +253,15 @@ TEST_CASE("An answer reads a number of entries that does not grow with the past"
   CHECK(read[1] < 64);
 }
 
-TEST_CASE("What lies in the cache of another log, of another program or of a damaged disk changes no answer") {
+TEST_CASE("A cache that is damaged, or comes from another journal or program, changes no result") {
   TemporaryDirectory directory;
   const DataDirectory one{directory.path() / "one"}, other{directory.path() / "other"}, mixed{directory.path() / "mixed"};
-  std::vector<std::pair<DataDirectory, Answers>> accounts;
+  std::vector<std::pair<DataDirectory, QueryResults>> accounts;
   for (const auto& [data, seed] : {std::pair(one, 11), std::pair(other, 12)}) {
     const auto history = lived(static_cast<std::uint64_t>(seed), 7'000);
     const Symbol shard = history->rig.shard();
     write(data, history->rig.journal(), shard, seed == 11 ? 6'500 : 7'000);
-    accounts.emplace_back(data, answers_of(data, shard));
+    accounts.emplace_back(data, run_queries(data, shard));
   }
   const Symbol shard("acme");
   REQUIRE(accounts[0].second.statement != accounts[1].second.statement);
@@ -269,21 +270,22 @@ TEST_CASE("What lies in the cache of another log, of another program or of a dam
     fs::copy(log.path, mixed.path, fs::copy_options::recursive);
     fs::remove_all(mixed.journal() / "cache");
     fs::copy(cache.journal() / "cache", mixed.journal() / "cache", fs::copy_options::recursive);
-    const Answers& right = accounts[log.path == one.path ? 0 : 1].second;
-    REQUIRE(answers_of(mixed, shard) == right);
-    open_own_journal(mixed, 0);  // as a node's start finds it
-    REQUIRE(answers_of(mixed, shard) == right);
+    const QueryResults& right = accounts[log.path == one.path ? 0 : 1].second;
+    REQUIRE(run_queries(mixed, shard) == right);
+    open_own_journal(mixed, 0);  // opens the journal as a starting node does
+    REQUIRE(run_queries(mixed, shard) == right);
   }
-  for (int at = 1; at <= 12; ++at) {  // a flipped bit anywhere in the tables of the cache, or in the rows beside them
+  for (int at = 1; at <= 12; ++at) {  // flip one bit in the cache's database files or row files
     fs::remove_all(mixed.path);
     fs::copy(one.path, mixed.path, fs::copy_options::recursive);
     for (const auto& file : fs::recursive_directory_iterator(mixed.journal() / "cache")) {
-      const bool in_cache_itself = file.path().parent_path().filename() == "cache";  // it would be begun anew, without any rows
+      // Damage to the database discards the row files too, so the two are damaged in separate rounds.
+      const bool in_cache_itself = file.path().parent_path().filename() == "cache";
       if (!file.is_regular_file() || file.file_size() < 100 || in_cache_itself != (at % 2 == 0)) continue;
       std::string bytes = read_file(file.path());
       bytes[bytes.size() * static_cast<std::size_t>(at) / 13] ^= 4;
       std::ofstream(file.path(), std::ios::binary) << bytes;
     }
-    REQUIRE(answers_of(mixed, shard) == accounts[0].second);
+    REQUIRE(run_queries(mixed, shard) == accounts[0].second);
   }
 }

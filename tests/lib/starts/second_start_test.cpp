@@ -1,4 +1,5 @@
-// A shard starts where the last start got to, however long its past is, and in the very state that all of its entries give.
+// Restarts from snapshots. A shard resumes from its last snapshot, however long its journal is, and gets the same state as from a
+// full replay.
 #include <boost/json.hpp>
 
 #include "actors/host/live/node.hpp"
@@ -14,7 +15,7 @@ namespace {
 
 const Symbol shard("account-1");
 
-// What many inputs leave, with no snapshot of it.
+// A journal of random inputs, without snapshots.
 std::shared_ptr<MemoryJournal> past_of(std::uint64_t seed, Offset entries) {
   auto journal = std::make_shared<MemoryJournal>();
   DeterministicHost host(
@@ -24,7 +25,7 @@ std::shared_ptr<MemoryJournal> past_of(std::uint64_t seed, Offset entries) {
   return journal;
 }
 
-// Starts a node on it and stops it; answers what was read.
+// Starts and stops a node on the journal. Returns the number of entries read.
 std::uint64_t entries_of_a_start(const std::shared_ptr<CountedReads>& journal, int inputs = 0) {
   journal->entries();
   auto time = std::make_shared<TimeAuthority>(TimeAuthority::Mode::backtest);
@@ -41,7 +42,7 @@ std::uint64_t entries_of_a_start(const std::shared_ptr<CountedReads>& journal, i
   return read;
 }
 
-// Of every entity, folded from the first entry on or from what was kept.
+// The state of every entity, recovered from the snapshots or by a full replay.
 std::map<EntityRef, std::vector<std::byte>> states_of(const Journal& journal, bool from_snapshots) {
   MemoryJournal bare;
   for_each_entry(journal, shard, 1, journal.end(shard), [&](const Entry& entry) { bare.append(shard, entry); });
@@ -54,7 +55,7 @@ std::map<EntityRef, std::vector<std::byte>> states_of(const Journal& journal, bo
 
 }  // namespace
 
-TEST_CASE("The second start of a quiet shard reads a handful of entries, whether its past is short or long") {
+TEST_CASE("The second start of an idle shard reads only a few entries, however long its journal is") {
   std::vector<std::uint64_t> second;
   for (const Offset entries : {6'000, 24'000}) {
     const auto journal = std::make_shared<CountedReads>(past_of(1, entries));
@@ -67,17 +68,17 @@ TEST_CASE("The second start of a quiet shard reads a handful of entries, whether
   CHECK(second[1] == second[0]);
 }
 
-TEST_CASE("What a start and a clean stop keep is the state that all entries give") {
+TEST_CASE("The snapshots of a start and of a clean stop equal the state of a full replay") {
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     CAPTURE(seed);
     const auto journal = std::make_shared<CountedReads>(past_of(seed, 5'000 + seed * 97));
     entries_of_a_start(journal, 400);
-    CHECK(entries_of_a_start(journal) < 64);  // the stop kept what came after the start
+    CHECK(entries_of_a_start(journal) < 64);  // the snapshot at the stop covers the inputs since the start
     REQUIRE(states_of(*journal, true) == states_of(*journal, false));
   }
 }
 
-TEST_CASE("A standby that follows in pieces leaves snapshots that others may begin with") {
+TEST_CASE("A standby that catches up in steps writes snapshots that are valid for recovery") {
   const auto past = past_of(5, 9'000);
   Standby standby(program(), shard, *past);
   for (Offset upto = 100; upto < past->end(shard); upto += 1'700) {

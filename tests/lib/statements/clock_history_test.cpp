@@ -1,4 +1,4 @@
-// Which entries count as wrongly dated, and what the status says about a clock.
+// Detection of wrongly dated journal entries, and the clock problems that the status reports.
 #include "node/views/clock_history.hpp"
 
 #include "node/core/clock_problems.hpp"
@@ -10,7 +10,7 @@ TEST_CASE("Entries are dated again only if the later time was the wrong one, and
   struct Row {
     const char* name;
     std::vector<std::int64_t> days, corrected;
-    Offset verified = 0, sealed = 0;  // the entries with these events
+    Offset verified = 0, sealed = 0;  // offsets of the entries that verify the clock and seal a period
   };
   const std::vector<Row> rows{
       {"ahead", {0, 365, 0, 1}, {0, 0, 0, 1}},

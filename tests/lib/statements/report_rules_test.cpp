@@ -106,7 +106,7 @@ TEST_CASE("Returns follow the worked examples, and an undefined return is never 
   }
 }
 
-TEST_CASE("A leaver's money-weighted return ends on the day on which they left") {
+TEST_CASE("The money-weighted return of an investor who has left ends on the day of leaving") {
   std::vector<CashFlow> points{flow_on("2025-03-03", "0", "100000"), flow_on("2025-03-13", "105350", "-105000"),
                                flow_on("2025-06-13", "350", "-350"), flow_on("2025-09-13", "0")};
   const Time left = points[1].at;
@@ -120,7 +120,7 @@ TEST_CASE("A leaver's money-weighted return ends on the day on which they left")
     points[3] = flow_on("2025-09-13", "20350");
     CHECK(rate_text(returns_of(points, left).money_weighted) == rate_text(returns_of(points).money_weighted));
   }
-  SECTION("and a shortfall after a closing does not extend it") {
+  SECTION("and a shortfall after the investor was closed does not extend it") {
     points[1].role = FlowRole::last;
     points[2] = flow_on("2025-06-13", "-10");
     points[3] = flow_on("2025-09-13", "-10");
@@ -163,7 +163,7 @@ TEST_CASE("A period begins and ends at midnight in the account's time zone") {
   CHECK(local_time_text(time_of_iso("2026-10-25T01:30:00Z"), oslo) == "2026-10-25 02:30:00");
 }
 
-TEST_CASE("Typed text stays text in HTML and in spreadsheets") {
+TEST_CASE("User-supplied text is escaped in HTML and in spreadsheets") {
   PeriodStatement statement = sample_statement();
   statement.name = "<b>\"Ann\" & Co</b>";
   statement.note = "=SUM(1,2)";
@@ -178,7 +178,7 @@ TEST_CASE("Typed text stays text in HTML and in spreadsheets") {
   CHECK(inert_csv_cell("a;=1") == "\"a;=1\"");
 }
 
-// If this fails, periods that are already closed no longer match their roots. Add a layout instead of changing this one.
+// If this fails, periods that are already closed no longer match their Merkle roots. Add a layout instead of changing one.
 TEST_CASE("The files of each statement layout never change") {
   PeriodStatement statement = sample_statement();
   const auto digest = [&] {

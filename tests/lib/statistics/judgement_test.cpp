@@ -1,4 +1,4 @@
-// Periods, falls, tails and the deflated Sharpe ratio, by hand.
+// Period returns, drawdowns, tail risk and the deflated Sharpe ratio, checked against worked examples.
 #include <cmath>
 
 #include "strategy/statistics/deflated_sharpe.hpp"
@@ -39,7 +39,7 @@ TEST_CASE("A month is measured against the last close of the month before, a yea
   CHECK(years[1].earned == Approx(1.2));  // 242 / 110
 }
 
-TEST_CASE("Falls end where the peak is reached again, the deepest stand first, and the first is the record's drawdown") {
+TEST_CASE("Drawdowns end when the peak is regained, and are sorted with the maximum drawdown first") {
   //                             -10 %     back      -50 %     -25 %     back       -4 %, still open
   const auto closes = closes_of({{0, 90}, {1, 100}, {2, 50}, {3, 75}, {4, 100}, {5, 96}}, 100);
   const auto falls = deepest_falls(closes, 5);
@@ -50,7 +50,7 @@ TEST_CASE("Falls end where the peak is reached again, the deepest stand first, a
   CHECK(falls[0].recovered == new_year_2024 + 4);
   CHECK(falls[0].days == 2);
   CHECK(falls[1].depth == Approx(-0.1));
-  CHECK_FALSE(falls[1].peak);  // from the start
+  CHECK_FALSE(falls[1].peak);  // the peak is the starting equity
   CHECK(falls[2].depth == Approx(-0.04));
   CHECK_FALSE(falls[2].recovered);
   CHECK(deepest_falls(closes, 1).size() == 1);
@@ -61,7 +61,7 @@ TEST_CASE("Falls end where the peak is reached again, the deepest stand first, a
   CHECK(drawdown.trough == falls[0].trough);
 }
 
-TEST_CASE("The tail is the worst twentieth of days, rounded up") {
+TEST_CASE("The tail is the worst 5 % of days, rounded up") {
   std::vector<double> returns(40, 0.01);
   returns[7] = -0.05;
   returns[30] = -0.03;
@@ -70,12 +70,12 @@ TEST_CASE("The tail is the worst twentieth of days, rounded up") {
   CHECK(forty.best == 0.01);
   CHECK(forty.value_at_risk == -0.03);
   CHECK(forty.expected_shortfall == Approx(-0.04));
-  returns.push_back(-0.01);  // a third day of 41
+  returns.push_back(-0.01);  // with 41 days, the tail has three
   CHECK(tails_of(returns).value_at_risk == -0.01);
   CHECK(tails_of(returns).expected_shortfall == Approx(-0.03));
 }
 
-TEST_CASE("Skewness and kurtosis by hand, and none where no day differs") {
+TEST_CASE("Skewness and kurtosis match a worked example, and are undefined for constant returns") {
   // Mean 1; deviations -1, -1, -1, 3: m2 = 3, m3 = 6, m4 = 21.
   const Tails four = tails_of(std::vector<double>{0, 0, 0, 4});
   CHECK(four.skewness == Approx(6 / std::pow(3, 1.5)));
@@ -84,13 +84,14 @@ TEST_CASE("Skewness and kurtosis by hand, and none where no day differs") {
   CHECK(std::isnan(tails_of({}).worst));
 }
 
-TEST_CASE("A Sharpe ratio is deflated by what the best of as many tries shows without skill") {
+TEST_CASE("A Sharpe ratio is deflated by the expected maximum of as many trials without skill") {
   CHECK(normal_quantile(0.975) == Approx(1.959963984540054).epsilon(1e-12));
   CHECK(normal_quantile(0.5) == Approx(0).margin(1e-15));
   CHECK(normal_quantile(0.1) == Approx(-1.2815515655446004).epsilon(1e-12));
   CHECK(sharpe_of_luck(0.5, 1) == 0);
-  // The example of the paper: 100 tries whose yearly ratios have a variance of 1/2, the best 2.5 over five years of 250 days,
-  // skewness -3, kurtosis 10. Luck alone shows 0.1132 a day, and the deflated ratio is 0.9004.
+  // The example from the paper on the deflated Sharpe ratio: 100 trials whose annual ratios have a variance of 1/2. The best is
+  // 2.5 over five years of 250 days, with skewness -3 and kurtosis 10. The expected maximum without skill is 0.1132 a day, and
+  // the deflated ratio is 0.9004.
   const double luck = sharpe_of_luck(std::sqrt(0.5 / 250), 100);
   CHECK(luck == Approx(0.1132).margin(0.00005));
   const SharpeRecord record{2.5 / std::sqrt(250), 1250, -3, 7};

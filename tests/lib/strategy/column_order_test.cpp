@@ -1,5 +1,5 @@
-// Columns are compared the same with the instructions of newer processors as everywhere, and sums as the means that they stand
-// for.
+// Comparison of columns of numbers. The SIMD code must agree with the portable code, and comparing undivided sums must agree with
+// comparing their means.
 #include <rapidcheck.h>
 
 #include <cmath>
@@ -23,7 +23,7 @@ Bits bits_where(const auto& holds) {
 
 }  // namespace
 
-TEST_CASE("Numbers of two columns are less, greater or neither, whichever instructions there are") {
+TEST_CASE("The SIMD and the portable comparison of two columns agree") {
   const Comparer best, plain(true);
   CHECK(rc::check("order of doubles", [&] {
     const double nan = std::numeric_limits<double>::quiet_NaN(), all = std::numeric_limits<double>::infinity();
@@ -40,12 +40,12 @@ TEST_CASE("Numbers of two columns are less, greater or neither, whichever instru
   }));
 }
 
-TEST_CASE("Sums are compared as the means that they stand for, or not at all") {
+TEST_CASE("A comparison of sums agrees with that of their means, or is declined") {
   const Comparer best, plain(true);
   std::size_t known = 0, refused = 0, equal = 0;
   CHECK(rc::check("order of means", [&] {
     const auto x = *rc::gen::inRange<std::uint32_t>(1, 300), y = *rc::gen::inRange<std::uint32_t>(1, 300);
-    const int bits = *rc::gen::inRange(1, 55);  // of a price; neighbouring means of large ones are hard to tell apart
+    const int bits = *rc::gen::inRange(1, 55);  // magnitude of the price; large prices have means that are hard to distinguish
     std::vector<std::int64_t> a(width), b(width);
     std::vector<std::int64_t> earlier(width);
     const std::int64_t price = std::int64_t{1} << bits;
@@ -54,7 +54,7 @@ TEST_CASE("Sums are compared as the means that they stand for, or not at all") {
       a[i] = near * x + *rc::gen::inRange(-2, 3);
       b[i] = near * y + *rc::gen::inRange(-2, 3);
     }
-    std::vector<std::int64_t> longer = a;  // sums that began earlier
+    std::vector<std::int64_t> longer = a;  // prefix sums, which include the values before the window
     for (std::size_t i = 0; i < width; ++i) longer[i] += earlier[i] = *rc::gen::inRange<std::int64_t>(0, price);
     const Quotients means_a{longer.data(), earlier.data(), x}, means_b{b.data(), Quotients::nothing.data(), y};
     ColumnOrder order, same;
@@ -74,7 +74,7 @@ TEST_CASE("Sums are compared as the means that they stand for, or not at all") {
   CHECK(equal > 10);
 }
 
-TEST_CASE("What was so a moment before is asked across words, too") {
+TEST_CASE("Shifting a bit column by one time step carries across word boundaries") {
   const Bits some = bits_where([](std::size_t i) { return i % 64 == 63 || i % 5 == 0; });
   for (const bool first : {false, true}) {
     const Bits before = some.before(first);

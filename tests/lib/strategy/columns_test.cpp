@@ -1,4 +1,4 @@
-// Strategies that are handed a market as columns say what they say bar by bar, whatever their rules are and whatever is missing.
+// Columnar evaluation of strategies. It must emit the same intents as bar-by-bar evaluation, for any rules and any missing bars.
 #include <rapidcheck.h>
 
 #include "strategy/engine/anchor_bars.hpp"
@@ -10,7 +10,7 @@ using namespace tally::test;
 
 namespace {
 
-// splitmix64, of one seed of rapidcheck's, so that its first tries are as wild as its last.
+// A splitmix64 generator with a seed from RapidCheck, so that early test cases vary as much as late ones.
 class Dice {
  public:
   std::size_t below(std::size_t bound) {
@@ -57,7 +57,7 @@ std::string condition(Dice& dice, std::size_t depth) {
   if (depth > 0 && dice.below(3) == 0)
     return '(' + condition(dice, depth - 1) + dice.one_of({" and ", " or "}) + condition(dice, depth - 1) + ')';
   if (depth > 0 && dice.below(5) == 0) return "(not " + condition(dice, depth - 1) + ')';
-  if (dice.below(4) == 0)  // sums that are compared undivided
+  if (dice.below(4) == 0)  // these means are compared as undivided sums
     return dice.one_of({"crosses_above(", "crosses_below("}) + std::string(dice.one_of({"sma(3)", "sma(7)"})) + ", " +
            dice.one_of({"sma(20)", "leader.sma(4)"}) + ')';
   const std::string a = number(dice, depth), b = number(dice, depth);
@@ -83,30 +83,30 @@ StrategyDefinition random_strategy(Dice& dice) {
   };
   definition.rules.push_back(rules("main"));
   if (dice.below(2) == 0) definition.rules.push_back(rules("leader"));
-  if (dice.below(4) == 0) {  // which is judged bar by bar
+  if (dice.below(4) == 0) {  // a higher timeframe forces bar-by-bar evaluation
     definition.timeframes = {"5m"};
     definition.rules[0].long_when += " and close@5m > sma(3)@5m";
   }
   return definition;
 }
 
-// Three series, of which one is not the strategy's; here and there one lacks a bar, now and then for long.
+// Three bar series, of which the strategy uses two. They may lack single bars or have long gaps.
 struct Market {
   std::vector<BarObserved> bars;
   std::vector<std::uint32_t> series;
 };
 Market random_market(Dice& dice, std::size_t minutes) {
   Market market;
-  const std::int64_t size = dice.below(4) == 0 ? 40'000'000 : 1;  // beyond what doubles hold of 1e-9
+  const std::int64_t size = dice.below(4) == 0 ? 40'000'000 : 1;  // large prices exceed a double's precision in units of 1e-9
   std::int64_t prices[] = {100'000, 50'000, 7'000};               // in thousandths
-  std::size_t away = 0, until = 0;
-  const std::size_t holes = dice.below(3) * 20;  // 0: none at all
+  std::size_t gap_series = 0, until = 0;
+  const std::size_t holes = dice.below(3) * 20;  // one in this many bars is missing; 0 means no gaps
   for (std::size_t k = 0; k < minutes; ++k) {
-    if (holes > 0 && k >= until && dice.below(100) == 0) away = dice.below(3), until = k + dice.below(60);
+    if (holes > 0 && k >= until && dice.below(100) == 0) gap_series = dice.below(3), until = k + dice.below(60);
     for (std::uint32_t s = 0; s < 3; ++s) {
       const auto step = [&] { return (static_cast<std::int64_t>(dice.below(81)) - 40) * 10; };
       const std::int64_t open = prices[s], close = prices[s] = std::max<std::int64_t>(1'000, open + step());
-      if (holes > 0 && ((k < until && away == s) || dice.below(holes) == 0)) continue;
+      if (holes > 0 && ((k < until && gap_series == s) || dice.below(holes) == 0)) continue;
       const auto price = [&](std::int64_t thousandths) {
         return Price::from_units(thousandths * 1'000'000 * size + (size > 1 ? 1 : 0));
       };
@@ -132,13 +132,13 @@ std::string text_of(std::span<const StrategyIntent> intents) {
 
 }  // namespace
 
-TEST_CASE("Rules of any shape say the same over columns as bar by bar, and remember the same") {
-  std::size_t said_at_all = 0, together = 0;
+TEST_CASE("Random rules give the same intents and state in columnar and bar-by-bar evaluation") {
+  std::size_t intents_seen = 0, together = 0;
   CHECK(rc::check("a market in columns", [&] {
     Dice dice;
     const StrategyDefinition definition = random_strategy(dice);
     const Market market = random_market(dice, 900);
-    const bool at_once = dice.below(3) == 0;  // then it is judged in several blocks
+    const bool at_once = dice.below(3) == 0;  // one large chunk is evaluated in several blocks
     const std::vector<std::uint32_t> series_of_role{2, 0};
     StrategyExtensions extensions;
     if (dice.below(2) == 0)
@@ -148,10 +148,11 @@ TEST_CASE("Rules of any shape say the same over columns as bar by bar, and remem
     const strategy::CorporateAction split{ProductId("P-main"), Time{midnight + 300 * minute}, 21, 20};
     if (dice.below(3) == 0) by_bar.schedule(split), by_column.schedule(split);
     strategy::MarketColumns columns;
-    std::vector<StrategyIntent> said;
+    std::vector<StrategyIntent> emitted;
     for (std::size_t from = 0, to = 0; from < market.bars.size(); from = to) {
       to = at_once ? market.bars.size() : std::min(market.bars.size(), from + 1 + dice.below(900));
-      while (to < market.bars.size() && market.bars[to].closed_at == market.bars[to - 1].closed_at) ++to;  // whole moments
+      // Do not split a time step.
+      while (to < market.bars.size() && market.bars[to].closed_at == market.bars[to - 1].closed_at) ++to;
       const auto chunk = std::span(market.bars).subspan(from, to - from);
       const auto series = std::span(market.series).subspan(from, to - from);
       std::vector<StrategyIntent> expected;
@@ -166,17 +167,17 @@ TEST_CASE("Rules of any shape say the same over columns as bar by bar, and remem
       expected.insert(expected.end(), by_bar.intents().begin(), by_bar.intents().end());
       columns.read(chunk, series);
       together += columns.together(series_of_role);
-      const std::size_t count = by_column.foresee(columns, series_of_role, said);
-      RC_ASSERT(text_of(std::span(said).first(count)) == text_of(expected));
+      const std::size_t count = by_column.foresee(columns, series_of_role, emitted);
+      RC_ASSERT(text_of(std::span(emitted).first(count)) == text_of(expected));
       RC_ASSERT(by_column.checkpoint() == by_bar.checkpoint());
-      said_at_all += count;
+      intents_seen += count;
     }
   }));
-  CHECK(said_at_all > 100);
+  CHECK(intents_seen > 100);
   CHECK(together > 20);
 }
 
-TEST_CASE("Columns hold the doubles nearest to prices and volumes, large ones, too") {
+TEST_CASE("Columns hold the nearest doubles even for large prices and volumes") {
   std::vector<BarObserved> bars;
   std::vector<std::uint32_t> series;
   for (const char* price : {"0.1", "-37.63", "9007199.254740993", "1234567890.123456789", "100"}) {

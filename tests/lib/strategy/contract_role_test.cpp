@@ -1,4 +1,5 @@
-// A role that trades contracts, step by step, and what holds for every history of wishes, rolls, rejections and restarts.
+// The state machine of a strategy role that trades futures or options: single steps, and invariants over random histories of
+// intents, rolls, rejections and restarts.
 #include <rapidcheck.h>
 
 #include <algorithm>
@@ -19,7 +20,7 @@ constexpr Time noon{1'387'000'000 * ns_per_s};
 
 Time minute(std::int64_t number) { return noon + number * 60 * ns_per_s; }
 
-StrategyIntent said(std::int64_t at, int direction) {
+StrategyIntent intent_at(std::int64_t at, int direction) {
   StrategyIntent intent;
   intent.strategy = SignalSourceId("trend");
   intent.version = 1;
@@ -49,8 +50,7 @@ InstrumentRejected rejected(Time at) {
   return none;
 }
 
-// An account with some subscriptions, of which each does what signals want after a while; and the role, folded from what is
-// recorded.
+// A model account whose subscriptions follow signals with a delay. The role's state is folded from the recorded events.
 struct Account {
   struct Held {
     std::int8_t position = 0, wanted = 0;
@@ -77,7 +77,7 @@ struct Account {
   void refresh() {
     for (std::size_t i = 0; i < held.size(); ++i) subscribers[i].flat = held[i].position == 0 && !held[i].working();
   }
-  // What the role would do if somebody else took over now.
+  // The role as another node would recover it after a failover.
   ContractRole taken_over() const {
     ContractRole fresh;
     fresh.underlying = es;
@@ -90,25 +90,26 @@ struct Account {
     return fresh;
   }
 
-  void hear(const StrategyIntent& intent) {
+  void deliver(const StrategyIntent& intent) {
     const SendSignal signal = signal_of(intent);
     const auto [known, is_new] =
         keys.emplace(std::pair(std::string(signal.product.text()), std::string(signal.key.text())), signal.direction.value);
-    CHECK(known->second == signal.direction.value);  // else the account denies it: KEY_REUSED
+    CHECK(known->second == signal.direction.value);  // a real account would deny it with KEY_REUSED
     if (!is_new) return;
     for (std::size_t i = 0; i < held.size(); ++i)
       if (subscribers[i].product == signal.product) held[i].wanted = signal.direction.value;
     signals.push_back(std::string(signal.product.text()) + ' ' + std::to_string(signal.direction.value));
   }
-  void hear(const ChangeSubscription& change) {
+  void deliver(const ChangeSubscription& change) {
     for (std::size_t i = 0; i < held.size(); ++i) {
       if (subscribers[i].subscription != change.subscription) continue;
-      CHECK((subscribers[i].flat || subscribers[i].product == *change.product));  // else POSITION_OPEN
+      // A real account would deny it with POSITION_OPEN.
+      CHECK((subscribers[i].flat || subscribers[i].product == *change.product));
       subscribers[i].product = *change.product;
     }
   }
 
-  // One step; false where there is none. `answer` is the resolver's.
+  // Takes one step, or returns false if there is none. `answer` is the contract resolver's result.
   bool step(const std::optional<ProductId>& answer, const ContractOutlook& outlook = {}) {
     refresh();
     const ContractStep next = next_step(role, subscribers, outlook);
@@ -122,17 +123,17 @@ struct Account {
       product.product = define->contract;
       record(product);
     } else if (const auto* move = std::get_if<ChangeSubscription>(&next)) {
-      hear(*move);
+      deliver(*move);
       record(*move);
-    } else if (const auto* say = std::get_if<SayDirection>(&next)) {
-      hear(say->intent);
-      record(say->intent);
+    } else if (const auto* send = std::get_if<SayDirection>(&next)) {
+      deliver(send->intent);
+      record(send->intent);
     } else {
       return false;
     }
     return true;
   }
-  void go_on(const std::optional<ProductId>& answer, const ContractOutlook& outlook = {}) {
+  void run_steps(const std::optional<ProductId>& answer, const ContractOutlook& outlook = {}) {
     for (int steps = 0; step(answer, outlook); ++steps) REQUIRE(steps < 100);
   }
   void fill() {
@@ -153,10 +154,10 @@ int drawn(int from, int to) { return *rc::gen::resize(rc::kNominalSize, rc::gen:
 
 }  // namespace
 
-TEST_CASE("An opening goes to the contract that is meant, once everybody trades it") {
+TEST_CASE("An entry goes to the selected contract once every subscription has moved to it") {
   Account account(2);
-  account.record(said(1, 1));
-  account.go_on(december);
+  account.record(intent_at(1, 1));
+  account.run_steps(december);
   CHECK(account.signals == Signals{"ES-2013-12-20 1"});
   CHECK(account.subscribers[0].product == december);
   CHECK(account.subscribers[1].product == december);
@@ -166,21 +167,21 @@ TEST_CASE("An opening goes to the contract that is meant, once everybody trades 
   CHECK(opening.evidence.back().value == "ES-2013-12-20");
 }
 
-TEST_CASE("A roll leaves the old contract, waits until nobody holds it, and says the same in the next") {
+TEST_CASE("A roll exits the old contract, waits until all are flat, and repeats the signal in the next contract") {
   Account account(2);
-  account.record(said(1, -1));
-  account.go_on(december);
+  account.record(intent_at(1, -1));
+  account.run_steps(december);
   account.fill();
   account.record(resolved(minute(900), march));
-  account.go_on(march);
+  account.run_steps(march);
   CHECK(account.signals == Signals{"ES-2013-12-20 -1", "ES-2013-12-20 0"});
-  account.held[0].position = 0;  // one of two
-  account.go_on(march);
+  account.held[0].position = 0;  // only one of the two subscriptions has exited
+  account.run_steps(march);
   CHECK(account.signals.size() == 2);
   account.fill();
-  account.go_on(march, {false, false});  // nobody knows a price of the next one so far
+  account.run_steps(march, {false, false});  // the next contract has no price yet
   CHECK(account.signals.size() == 2);
-  account.go_on(march);
+  account.run_steps(march);
   CHECK(account.signals.back() == "ES-2014-03-21 -1");
   const auto& again = std::get<StrategyIntent>(account.recorded.back());
   CHECK(again.rule == "roll");
@@ -188,59 +189,59 @@ TEST_CASE("A roll leaves the old contract, waits until nobody holds it, and says
   CHECK(again.anchor_closed_at == minute(900));
 }
 
-TEST_CASE("An exit while a role is between two contracts opens nothing any more") {
+TEST_CASE("An exit during a roll cancels the entry in the next contract") {
   Account account;
-  account.record(said(1, 1));
-  account.go_on(december);
+  account.record(intent_at(1, 1));
+  account.run_steps(december);
   account.fill();
   account.record(resolved(minute(900), march));
-  account.go_on(march);
-  account.record(said(901, 0));
+  account.run_steps(march);
+  account.record(intent_at(901, 0));
   account.fill();
-  account.go_on(march);
+  account.run_steps(march);
   CHECK(account.signals == Signals{"ES-2013-12-20 1", "ES-2013-12-20 0"});
 }
 
-TEST_CASE("Where no contract is found nothing is opened, and what is held stays until it ends") {
+TEST_CASE("If no contract is found, nothing is opened and an existing position is kept until its contract ends") {
   Account account;
-  account.record(said(1, 1));
-  account.go_on({});
+  account.record(intent_at(1, 1));
+  account.run_steps({});
   CHECK(account.signals.empty());
-  account.record(said(2, 0));
-  account.record(said(3, 1));
-  account.go_on(december);
+  account.record(intent_at(2, 0));
+  account.record(intent_at(3, 1));
+  account.run_steps(december);
   account.fill();
   account.record(rejected(minute(900)));
-  account.go_on({});
+  account.run_steps({});
   CHECK(account.signals == Signals{"ES-2013-12-20 1"});
-  account.go_on({}, {true, true});
+  account.run_steps({}, {true, true});
   CHECK(account.signals == Signals{"ES-2013-12-20 1", "ES-2013-12-20 0"});
   CHECK(account.role.interrupted);  // so the roller keeps looking for a contract
-  account.record(said(1'000, 0));
+  account.record(intent_at(1'000, 0));
   CHECK_FALSE(account.role.interrupted);
 }
 
-TEST_CASE("A reversal that finds no contract closes what is held") {
+TEST_CASE("A reversal that finds no contract closes the position") {
   Account account;
-  account.record(said(1, 1));
-  account.go_on(december);
+  account.record(intent_at(1, 1));
+  account.run_steps(december);
   account.fill();
-  account.record(said(2, -1));
-  account.go_on({});
+  account.record(intent_at(2, -1));
+  account.run_steps({});
   CHECK(account.signals == Signals{"ES-2013-12-20 1", "ES-2013-12-20 0"});
 }
 
-TEST_CASE("A reversal in the contract that is still meant is one signal") {
+TEST_CASE("A reversal within the selected contract is one signal") {
   Account account;
-  account.record(said(1, 1));
-  account.go_on(december);
+  account.record(intent_at(1, 1));
+  account.run_steps(december);
   account.fill();
-  account.record(said(2, -1));
-  account.go_on(december);
+  account.record(intent_at(2, -1));
+  account.run_steps(december);
   CHECK(account.signals == Signals{"ES-2013-12-20 1", "ES-2013-12-20 -1"});
 }
 
-TEST_CASE("Contracts are told from products by their names") {
+TEST_CASE("Contracts are distinguished from products by their names") {
   CHECK(is_contract_of(es, december));
   CHECK(is_contract_of(ProductId("TWX"), ProductId("TWX-2014-06-21-C-72.5")));
   CHECK_FALSE(is_contract_of(es, es));
@@ -249,27 +250,25 @@ TEST_CASE("Contracts are told from products by their names") {
   CHECK_FALSE(is_contract_of(es, ProductId("ES-2013-12-201")));
 }
 
-TEST_CASE(
-    "Whatever comes when, nobody holds two contracts, a step taken twice changes nothing, and in the end all hold what is "
-    "wished") {
+TEST_CASE("In any order of events, a subscription holds at most one contract, steps are idempotent, and the target is reached") {
   REQUIRE(rc::check([] {
     Account account(drawn(1, 3));
     const std::vector<ProductId> contracts{december, march, june};
-    std::size_t meant = 0;
-    int wish = 0;
+    std::size_t selected = 0;
+    int target = 0;
     const int events = drawn(1, 40);
     for (int at = 1; at <= events; ++at) {
       switch (drawn(0, 5)) {
         case 0: {
           const int next = drawn(-1, 1);
-          if (next != wish) account.record(said(at, next));
-          wish = next;
+          if (next != target) account.record(intent_at(at, next));
+          target = next;
           break;
         }
-        case 1:  // the next one is meant, and a role that holds something is looked at
-          meant = std::min(meant + 1, contracts.size() - 1);
-          if (account.role.told.value != 0 && account.role.contract != contracts[meant])
-            account.record(resolved(minute(at) + ns_per_ms, contracts[meant]));
+        case 1:  // the next contract is selected, so a role with a position must roll
+          selected = std::min(selected + 1, contracts.size() - 1);
+          if (account.role.told.value != 0 && account.role.contract != contracts[selected])
+            account.record(resolved(minute(at) + ns_per_ms, contracts[selected]));
           break;
         case 2:
           if (account.role.told.value != 0) account.record(rejected(minute(at) + ns_per_ms));
@@ -277,23 +276,23 @@ TEST_CASE(
         case 3:
           account.fill();
           break;
-        case 4: {  // one of them
+        case 4: {  // one subscription is filled
           Account::Held& one = account.held[static_cast<std::size_t>(drawn(0, static_cast<int>(account.held.size()) - 1))];
           one.position = one.wanted;
           break;
         }
         default:
-          account.role = account.taken_over();  // somebody else goes on
+          account.role = account.taken_over();  // failover
       }
       const int steps = drawn(0, 8);
       for (int i = 0; i < steps; ++i) {
         const ContractRole before = account.role;
-        if (!account.step(drawn(0, 5) == 0 ? std::nullopt : std::optional(contracts[meant]))) break;
+        if (!account.step(drawn(0, 5) == 0 ? std::nullopt : std::optional(contracts[selected]))) break;
         if (drawn(0, 3) == 0 && !std::holds_alternative<InstrumentRejected>(account.recorded.back()) &&
             !std::holds_alternative<InstrumentResolved>(account.recorded.back())) {
-          account.role = before;  // recorded, and nobody remembers: the same step again
+          account.role = before;  // the step took effect, but the role lost its state and repeats it
           account.recorded.pop_back();
-          RC_ASSERT(account.step(contracts[meant]));
+          RC_ASSERT(account.step(contracts[selected]));
         }
       }
       std::optional<ProductId> held;
@@ -303,17 +302,17 @@ TEST_CASE(
         held = account.subscribers[i].product;
       }
     }
-    if (wish == 0)
-      account.record(said(events + 1, 1)), wish = 1;
+    if (target == 0)
+      account.record(intent_at(events + 1, 1)), target = 1;
     else
-      account.record(said(events + 1, wish = -wish));
+      account.record(intent_at(events + 1, target = -target));
     for (int i = 0; i < 4; ++i) {
-      account.go_on(contracts[meant]);
+      account.run_steps(contracts[selected]);
       account.fill();
     }
     for (std::size_t i = 0; i < account.held.size(); ++i) {
-      RC_ASSERT(account.subscribers[i].product == contracts[meant]);
-      RC_ASSERT(account.held[i].position == wish);
+      RC_ASSERT(account.subscribers[i].product == contracts[selected]);
+      RC_ASSERT(account.held[i].position == target);
     }
   }));
 }

@@ -1,4 +1,5 @@
-// The laws at the head of strategy/engine/damping.hpp: whatever a model says, over random bars.
+// The damper, which lets a model withhold a strategy's entries. The invariants in strategy/engine/damping.hpp are checked with
+// random advice and bars.
 #include <rapidcheck.h>
 
 #include "tests/support/catch.hpp"
@@ -12,7 +13,7 @@ namespace {
 
 const std::string calm = "calm";
 
-// splitmix64, so that rapidcheck's first tries are as wild as its last.
+// A splitmix64 generator, so that RapidCheck's early test cases vary as much as its late ones.
 class Dice {
  public:
   explicit Dice(std::uint64_t seed) : state_(seed) {}
@@ -36,7 +37,7 @@ std::vector<AnchorBar> random_walk(std::size_t count) {
   return test::closes(closes);
 }
 
-// Another opinion at every second bar or so; sometimes none.
+// Advice that changes about every second bar, and sometimes has no confidence value.
 std::shared_ptr<AdviceBook> random_advice(std::size_t bars, bool live = true) {
   Dice dice(*rc::gen::arbitrary<std::uint64_t>());
   auto book = std::make_shared<AdviceBook>();
@@ -49,7 +50,7 @@ std::shared_ptr<AdviceBook> random_advice(std::size_t bars, bool live = true) {
   return book;
 }
 
-// Rules that reverse at crossings, that hold while something is so, and that leave; with and without a limit.
+// Random rules that reverse at crossings, hold while a condition is true, or exit. Some have a rate limit.
 StrategyDefinition some_rules() {
   StrategyDefinition definition =
       *rc::gen::element(with_rules("crosses_above(ema(3), ema(8))", "crosses_below(ema(3), ema(8))"),
@@ -80,49 +81,49 @@ constexpr std::size_t length = 200;
 
 }  // namespace
 
-TEST_CASE("However a model advises, a damped strategy never stands against its plain twin, nor is open where that is flat") {
-  std::uint64_t withheld = 0, let = 0, limited = 0;
+TEST_CASE("With any advice, a damped strategy is either flat or on the same side as the undamped one") {
+  std::uint64_t withheld = 0, allowed = 0, limited = 0;
   CHECK(rc::check("never against", [&] {
     const StrategyDefinition definition = some_rules();
     const auto bars = random_walk(length);
     Strategy plain = started(definition), twin = damped(definition, random_advice(length));
-    std::int8_t wanted = 0, said = 0;
+    std::int8_t wanted = 0, emitted = 0;
     for (const AnchorBar& bar : bars) {
       plain.advance({&bar, 1});
       for (const StrategyIntent& intent : plain.intents()) wanted = intent.direction.value;
       twin.advance({&bar, 1});
       for (const StrategyIntent& intent : twin.intents()) {
-        RC_ASSERT(intent.direction.value != said);  // an intent is a change
-        said = intent.direction.value;
-        let += said != 0;
+        RC_ASSERT(intent.direction.value != emitted);  // every intent changes the direction
+        emitted = intent.direction.value;
+        allowed += emitted != 0;
       }
-      RC_ASSERT(said == 0 || said == wanted);
+      RC_ASSERT(emitted == 0 || emitted == wanted);
     }
     withheld += twin.damping()->counts().withheld;
     limited += twin.counts().withheld_rate_limit;
     RC_ASSERT(twin.counts().withheld_rate_limit == plain.counts().withheld_rate_limit);
   }));
   CHECK(withheld > 500);
-  CHECK(let > 500);
+  CHECK(allowed > 500);
   CHECK(limited > 100);
 }
 
-TEST_CASE("Without advice, or while a model is only looked at, a damper changes no intent") {
+TEST_CASE("Without advice, or with a model in shadow mode, a damper changes no intent") {
   std::uint64_t would = 0;
   CHECK(rc::check("no model, no change", [&] {
     const StrategyDefinition definition = some_rules();
     const auto bars = random_walk(length);
-    Strategy plain = started(definition), nobody = damped(definition, nullptr),
+    Strategy plain = started(definition), unadvised = damped(definition, nullptr),
              looked_at = damped(definition, random_advice(length, false));
     const std::string expected = keys(run(plain, bars));
-    RC_ASSERT(keys(run(nobody, bars)) == expected);
+    RC_ASSERT(keys(run(unadvised, bars)) == expected);
     RC_ASSERT(keys(run(looked_at, bars)) == expected);
     would += looked_at.damping()->counts().would_withhold;
   }));
   CHECK(would > 500);
 }
 
-TEST_CASE("A damped strategy says the same in one go, after a checkpoint anywhere, and when the tape is taken again") {
+TEST_CASE("A damped strategy emits the same intents in one run, after any checkpoint, and in a replay") {
   CHECK(rc::check("restarts", [] {
     const StrategyDefinition definition = some_rules();
     const auto bars = random_walk(length);
@@ -131,9 +132,9 @@ TEST_CASE("A damped strategy says the same in one go, after a checkpoint anywher
     const std::string expected = keys(run(straight, bars));
 
     Strategy ahead = damped(definition, advice);
-    std::vector<StrategyIntent> said;
-    ahead.foresee(bars, said);
-    RC_ASSERT(keys(said) == expected);
+    std::vector<StrategyIntent> emitted;
+    ahead.foresee(bars, emitted);
+    RC_ASSERT(keys(emitted) == expected);
 
     const auto cut = *rc::gen::inRange<std::size_t>(0, length + 1);
     Strategy first = damped(definition, advice);
@@ -148,36 +149,36 @@ TEST_CASE("A damped strategy says the same in one go, after a checkpoint anywher
   }));
 }
 
-TEST_CASE("Of a reversal that is withheld the closing half is said, with the confidence that was too little") {
+TEST_CASE("A withheld reversal still emits its exit, with the insufficient confidence") {
   const auto advice = std::make_shared<AdviceBook>();
-  const auto say = [&](std::size_t bar, const char* confidence) {
+  const auto advise = [&](std::size_t bar, const char* confidence) {
     advice->write(calm, ProductId("P-main"), {bar_at(bar, 0).closed_at, Ratio::parse(confidence), true, true, Symbol("a1b2c3")});
   };
-  say(0, "0.6");  // in rising: 0.4 in falling
+  advise(0, "0.6");  // confidence in a rise, so 0.4 in a fall
   Strategy strategy = damped(with_rules("close > 100", "close < 100"), advice, "0.45");
-  const auto said = run(strategy, closes({101, 102, 99, 98, 101}));
-  CHECK(told(said) == "0:+1 2:0 4:+1");
-  REQUIRE(said.size() == 3);
-  CHECK(said[1].rule == "short");
-  CHECK(said[1].evidence.back().name == "advice of calm (a1b2c3)");
-  CHECK(said[1].evidence.back().value == "0.4");
-  REQUIRE(strategy.damping()->missed().size() == 2);  // the short of bar 2, over at bar 4
+  const auto emitted = run(strategy, closes({101, 102, 99, 98, 101}));
+  CHECK(told(emitted) == "0:+1 2:0 4:+1");
+  REQUIRE(emitted.size() == 3);
+  CHECK(emitted[1].rule == "short");
+  CHECK(emitted[1].evidence.back().name == "advice of calm (a1b2c3)");
+  CHECK(emitted[1].evidence.back().value == "0.4");
+  REQUIRE(strategy.damping()->missed().size() == 2);  // the withheld short starts at bar 2 and ends at bar 4
   CHECK(strategy.damping()->missed()[0].direction == -1);
   CHECK(strategy.damping()->missed()[1].direction == 0);
 }
 
-TEST_CASE("What was withheld is lost: it is not said when the model thinks better of it") {
+TEST_CASE("A withheld entry is not emitted later when the confidence rises") {
   const auto advice = std::make_shared<AdviceBook>();
-  const auto say = [&](std::size_t bar, const char* confidence) {
+  const auto advise = [&](std::size_t bar, const char* confidence) {
     advice->write(calm, ProductId("P-main"), {bar_at(bar, 0).closed_at, Ratio::parse(confidence), true, true, Symbol("a1b2c3")});
   };
-  say(0, "0.2"), say(2, "0.9");
+  advise(0, "0.2"), advise(2, "0.9");
   Strategy strategy = damped(with_rules("close > 100", "", "close < 100"), advice);
   CHECK(told(run(strategy, closes({101, 102, 103, 104, 99, 101}))) == "5:+1");
   CHECK(strategy.damping()->counts().withheld == 1);
 }
 
-TEST_CASE("A strategy leaves a position that its rules do not want, whatever the journal says that it was") {
+TEST_CASE("A strategy exits a position from the journal that its rules do not call for") {
   Strategy strategy = damped(with_rules("close > 100", "", "close < 100"), nullptr);
   StrategyIntent strange;
   strange.role = "main";
@@ -187,7 +188,7 @@ TEST_CASE("A strategy leaves a position that its rules do not want, whatever the
   CHECK(told(run(strategy, closes({99, 99, 99, 99, 101}))) == "2:0 4:+1");
 }
 
-TEST_CASE("A version that gets a damper begins with what its strategy wants, and one that loses it goes on") {
+TEST_CASE("A new version that adds or removes a damper continues from the current target direction") {
   const StrategyDefinition definition = with_rules("close > 100", "", "close < 100");
   const auto advice = std::make_shared<AdviceBook>();
   advice->write(calm, ProductId("P-main"), {0, Ratio::parse("0.1"), true, true, Symbol("a1b2c3")});
@@ -199,7 +200,7 @@ TEST_CASE("A version that gets a damper begins with what its strategy wants, and
   strategy.adopt(strategy.adoption_of(*plain, bound(definition)));
   CHECK(told(run(strategy, std::span(bars).subspan(0, 2))) == "0:+1");
   strategy.adopt(strategy.adoption_of(*with, bound(definition)));
-  CHECK(told(run(strategy, std::span(bars).subspan(2, 2))) == "2:0");  // it left, and the next opening is withheld
+  CHECK(told(run(strategy, std::span(bars).subspan(2, 2))) == "2:0");  // it exits, and the next entry is withheld
   strategy.adopt(strategy.adoption_of(*plain, bound(definition)));
   CHECK(told(run(strategy, std::span(bars).subspan(4, 2))) == "5:+1");
 }

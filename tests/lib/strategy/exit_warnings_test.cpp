@@ -10,7 +10,7 @@ using namespace tally::test;
 
 namespace {
 
-// The codes, which must not depend on whether the bars come one by one or in columns.
+// Returns the warning codes, which must be the same in bar-by-bar and columnar evaluation.
 std::string warnings_of(const StrategyDefinition& definition, const std::vector<AnchorBar>& bars,
                         const StrategyExtensions& extensions = {}) {
   const auto texts = [](const Strategy& strategy) {
@@ -44,7 +44,7 @@ std::vector<AnchorBar> two_sessions(int length, int from, int until) {
 
 }  // namespace
 
-TEST_CASE("An exit rule that loses against the entry rule is reported, unless it is meant to") {
+TEST_CASE("An exit rule that the entry rule overrides is reported, unless that is intended") {
   struct Row {
     const char *long_when, *short_when, *exit_when;
     bool warns;

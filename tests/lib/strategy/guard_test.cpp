@@ -1,4 +1,4 @@
-// Which rules a strategy may skip between its scheduled days.
+// The optimization that skips a strategy's rules between its scheduled days.
 #include "strategy/engine/compile.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/lib/strategy/stage.hpp"

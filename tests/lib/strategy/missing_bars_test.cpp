@@ -11,7 +11,7 @@ struct Gap {
   std::uint32_t role;
   int from, until;    // days of 2024, from 0; 31 is 1 February
   double later_a;     // a starts at 3 and has this price from day 10 on; b is always 2
-  bool ends = false;  // by a merger
+  bool ends = false;  // the product is delisted by a merger
 };
 
 // The intents after the first day, as "DAY ROLE DIRECTION". The strategy restarts from a checkpoint every day.

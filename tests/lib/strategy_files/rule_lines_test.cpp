@@ -1,4 +1,4 @@
-// The line that decided, as a page shows it.
+// The line numbers of a strategy file's rules, which are used to show the rule behind a signal.
 #include "node/strategies/rule_lines.hpp"
 
 #include "tests/support/catch.hpp"
@@ -11,7 +11,7 @@ TEST_CASE("Each rule of a strategy file is found by its line") {
   CHECK(lines == RuleLines{{"main", {{"long", 4}, {"short", 6}}}, {"other", {{"exit", 9}, {"long", 9}}}});
 }
 
-TEST_CASE("A file that is half written has no lines of rules") {
+TEST_CASE("An incomplete file yields no rule lines") {
   for (const char* text : {"", "rules", "rules: [", "rules: 1", "rules:\n  main: 1", "- a"}) {
     CAPTURE(text);
     CHECK(rule_lines(text).empty());

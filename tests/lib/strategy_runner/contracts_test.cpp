@@ -1,4 +1,4 @@
-// A role that trades futures in a running node: it rolls by itself, and whoever takes over goes on where the last one stopped.
+// A strategy role that trades futures in a running node. It rolls automatically, and continues a roll after a restart.
 #include <fstream>
 
 #include "node/account/account_node.hpp"
@@ -30,7 +30,7 @@ class World {
   void write(const std::string& name, const std::string& text) const { std::ofstream(directory_.path() / name) << text; }
   std::string path(const std::string& name) const { return (directory_.path() / name).string(); }
 
-  // As a person writes it.
+  // Parses the profile from YAML, as a user would write it.
   Profile profile() const {
     std::ifstream file(TALLY_SOURCE_DIR "/cfg/default.yaml");
     std::string text(std::istreambuf_iterator<char>(file), {});
@@ -48,7 +48,7 @@ class World {
     node_ = std::make_unique<AccountNode>(profile(), journal_);
     if (journal_->end(account) > 0 && has_investor_) return;
     has_investor_ = true;
-    say(DepositFunds{IdempotencyKey("deposit"), InvestorId("ann"), Money::whole(10'000'000)});
+    submit_command(DepositFunds{IdempotencyKey("deposit"), InvestorId("ann"), Money::whole(10'000'000)});
     AddSubscription add;
     add.key = IdempotencyKey("subscription");
     add.subscription = SubscriptionId("ann-es");
@@ -58,11 +58,11 @@ class World {
     add.capital = Money::whole(10'000'000);
     add.terms.risk_fraction = Ratio::parse("0.0021");
     add.terms.leverage_max = Ratio::whole(1);
-    say(add);
+    submit_command(add);
   }
   void stop() { node_.reset(); }
 
-  // Both futures rise by a tick a minute; the next one is 60 dearer.
+  // Both futures rise by one tick per minute. The later contract costs 60 more.
   void minutes(int from, int to) {
     for (int minute = from; minute < to; ++minute) {
       std::vector<BarObserved> bars;
@@ -88,7 +88,7 @@ class World {
     });
     return all;
   }
-  // Each signal once, however often it was said.
+  // The distinct signals, without retries.
   std::vector<std::string> signals() const {
     std::vector<std::string> all;
     each<SignalReceived>([&](const SignalReceived& signal) {
@@ -106,7 +106,7 @@ class World {
   }
 
  private:
-  void say(Message message) {
+  void submit_command(Message message) {
     const Outcome outcome = node_->command(std::move(message), "test");
     REQUIRE(outcome.accepted);
     node_->settle();
@@ -120,11 +120,11 @@ class World {
 
 }  // namespace
 
-TEST_CASE("In a node a future that is held is sold when the next one is meant, and that one is bought") {
+TEST_CASE("A node rolls a futures position when the next contract is selected") {
   World world;
   world.start();
   world.minutes(0, 40);
-  // Time is what bars say here: midnight is known to be over when the first bar after it closes.
+  // The bars drive the clock, so the node notices midnight only when the first bar after it closes.
   CHECK(world.fills() ==
         std::vector<std::string>{"ES-2024-03-15 4 at 5000.5", "ES-2024-03-15 -4 at 5007.5", "ES-2024-06-21 4 at 5068.25"});
   std::size_t chosen = 0;
@@ -132,7 +132,7 @@ TEST_CASE("In a node a future that is held is sold when the next one is meant, a
   CHECK(chosen == 2);
 }
 
-TEST_CASE("A node that starts anew after any minute of a roll says and does the same") {
+TEST_CASE("A restart at any minute of a roll changes no signal and no fill") {
   World straight;
   straight.start();
   straight.minutes(0, 36);

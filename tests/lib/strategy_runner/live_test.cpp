@@ -179,7 +179,7 @@ struct LiveAccount {
     });
     return found;
   }
-  std::string signals() const {  // L, S or F for each
+  std::string signals() const {  // one letter per signal: long, short or flat
     std::string text;
     for (const SendSignal& signal : facts<SendSignal>()) text += "SFL"[signal.direction.value + 1];
     return text;
@@ -350,7 +350,7 @@ TEST_CASE("An edited and rolled-back strategy keeps its stop without a checkpoin
   live.play({185});
   live.edit(original);
   live.play({185});
-  live.edit(long_only + "exits: {stop: atr(500) / close}");  // unknown for now
+  live.edit(long_only + "exits: {stop: atr(500) / close}");  // the ATR has not warmed up yet
   live.crash();
   live.tape->lose_directory();
   live.start();
@@ -452,7 +452,7 @@ TEST_CASE("A warm-up reflects a split exactly once") {
   const auto [adjusts, recorded] =
       GENERATE(std::pair(false, 'b'), std::pair(true, 'b'), std::pair(true, 'a'), std::pair(true, '-'));
   const int bars_since = GENERATE(0, 3);
-  CAPTURE(adjusts, recorded, bars_since);  // before the start, after it, or never
+  CAPTURE(adjusts, recorded, bars_since);  // the split is recorded before the start (b), after it (a), or never (-)
   LiveAccount live("rules: {main: {long: close > sma(10)}}");
   live.tape->adjusts = adjusts;
   live.play(std::vector(20, 200));

@@ -1,4 +1,4 @@
-// Models that advise a running strategy: what stands in the account's log is all that anybody needs to say the same again.
+// Models that advise a running strategy. The account's journal alone must be enough to reproduce the strategy's intents.
 #include <spdlog/spdlog.h>
 
 #include <boost/json.hpp>
@@ -58,7 +58,7 @@ class Tape final : public BarTape {
   MemoryJournal journal_;
 };
 
-// An account's log, a tape and a folder of models, with or without somebody who runs the strategy.
+// An account's journal, a tape of bars, a folder of models, and optionally a strategy runner.
 struct World {
   World() {
     spdlog::set_level(spdlog::level::critical);
@@ -98,7 +98,7 @@ struct World {
       runner->settle();
     }
   }
-  // Somebody else's copy of the log, as far as it was durable.
+  // Another node's copy of the journal, up to the offset that was durable.
   std::shared_ptr<MemoryJournal> log_up_to(Offset end) const {
     auto copy = std::make_shared<MemoryJournal>();
     for_each_entry(*log, account, 1, end, [&](const Entry& entry) { copy->append(account, entry); });
@@ -113,8 +113,8 @@ struct World {
     });
     return found;
   }
-  // Everything but what models said and what was said of them.
-  std::string but_for_models() const {
+  // The journal as text, without advice and other data about models.
+  std::string log_without_models() const {
     std::string text;
     for_each_entry(*log, account, 1, log->end(account), [&](const Entry& entry) {
       for (const Event& event : entry.events)
@@ -141,13 +141,13 @@ constexpr std::size_t length = 400;
 
 }  // namespace
 
-TEST_CASE("Without a model, switched off or only looked at, the journal is equal but for what is said of models") {
+TEST_CASE("A model that is switched off or in shadow mode changes only the journal's model data") {
   const auto bars = some_bars(length);
-  World nobody;
-  nobody.start();
-  nobody.show(bars, 0, length);
-  REQUIRE(nobody.facts<StrategyIntent>().size() > 20);
-  CHECK(nobody.facts<AdviceGiven>().empty());
+  World no_model;
+  no_model.start();
+  no_model.show(bars, 0, length);
+  REQUIRE(no_model.facts<StrategyIntent>().size() > 20);
+  CHECK(no_model.facts<AdviceGiven>().empty());
 
   World off, shadow, live;
   for (World* world : {&off, &shadow, &live}) {
@@ -157,14 +157,14 @@ TEST_CASE("Without a model, switched off or only looked at, the journal is equal
     if (world == &off) world->decide(StrategyRunner::ModelChange::switch_over, "off", {}, ModelMode::off);
     world->show(bars, 0, length);
   }
-  CHECK(off.but_for_models() == nobody.but_for_models());
+  CHECK(off.log_without_models() == no_model.log_without_models());
   CHECK(off.facts<AdviceGiven>().empty());
-  CHECK(shadow.but_for_models() == nobody.but_for_models());
+  CHECK(shadow.log_without_models() == no_model.log_without_models());
   CHECK(shadow.facts<AdviceGiven>().size() > 20);
-  CHECK(live.but_for_models() != nobody.but_for_models());  // and a live one is heard
+  CHECK(live.log_without_models() != no_model.log_without_models());  // a live model does change the intents
 }
 
-TEST_CASE("Advice is recorded where it changes, in the entry of the intent that it led to") {
+TEST_CASE("Advice is recorded when it changes, in the same entry as the resulting intent") {
   const auto bars = some_bars(length);
   World world;
   const ModelHash hash = SmallModel{}.kept_in(world.models());
@@ -176,7 +176,7 @@ TEST_CASE("Advice is recorded where it changes, in the entry of the intent that 
   for_each_entry(*world.log, account, 1, world.log->end(account), [&](const Entry& entry) {
     const StrategyIntent* intent = nullptr;
     for (const Event& event : entry.events) {
-      if (const auto* said = std::get_if<StrategyIntent>(&event.body)) intent = said;
+      if (const auto* emitted = std::get_if<StrategyIntent>(&event.body)) intent = emitted;
       const auto* given = std::get_if<AdviceGiven>(&event.body);
       if (!given) continue;
       CHECK(given->confidence != last);
@@ -188,7 +188,7 @@ TEST_CASE("Advice is recorded where it changes, in the entry of the intent that 
   CHECK(beside > 5);
 }
 
-TEST_CASE("Wherever a leader is killed, the next one with the model says what the first would have, each intent once") {
+TEST_CASE("After a failover at any point, a leader with the model emits the same intents, each once") {
   const auto bars = some_bars(length);
   World straight;
   const ModelHash hash = SmallModel{}.kept_in(straight.models());
@@ -208,7 +208,7 @@ TEST_CASE("Wherever a leader is killed, the next one with the model says what th
   }
 }
 
-TEST_CASE("Wherever a leader is killed, the next one without the model's file says the same of what was advised") {
+TEST_CASE("After a failover at any point, a leader without the model's file follows the recorded advice") {
   const auto bars = some_bars(length);
   World straight;
   const ModelHash hash = SmallModel{}.kept_in(straight.models());
@@ -226,7 +226,7 @@ TEST_CASE("Wherever a leader is killed, the next one without the model's file sa
     const auto advised = next.facts<AdviceGiven>();
     next.start();
     CAPTURE(end, given.size(), advised.size());
-    // Up to the next change that was not recorded any more, what was advised last holds.
+    // The last recorded advice is correct until the first change that was not recorded.
     const Time until = advised.size() < given.size() ? Time{given[advised.size()].anchor_closed_at.ns - 1} : Time{INT64_MAX};
     CHECK(texts(next.facts<StrategyIntent>(), until) == texts(expected, until));
     withheld = std::max(withheld, next.runner->status().at(0).withheld_by_model);
@@ -241,7 +241,7 @@ TEST_CASE("Wherever a leader is killed, the next one without the model's file sa
 TEST_CASE("Without the model's file a node trades undamped from the next bar on, and the advice comes back with the file") {
   const auto bars = some_bars(length);
   World world;
-  const ModelHash hash = SmallModel{.above = 10, .below = 90}.kept_in(world.models());  // withholds all that crosses
+  const ModelHash hash = SmallModel{.above = 10, .below = 90}.kept_in(world.models());  // withholds the entry at every crossing
   world.start();
   world.adopt(hash, "adopt");
   world.show(bars, 0, 150);
@@ -277,7 +277,7 @@ TEST_CASE("After a rollback the next advice is the old model's, and intents name
   CHECK(world.facts<AdviceGiven>().back().hash == young);
   world.decide(StrategyRunner::ModelChange::roll_back, "back");
   world.decide(StrategyRunner::ModelChange::roll_back, "back");  // a retry
-  const std::size_t advised = world.facts<AdviceGiven>().size(), said = world.facts<StrategyIntent>().size();
+  const std::size_t advised = world.facts<AdviceGiven>().size(), emitted = world.facts<StrategyIntent>().size();
   world.show(bars, 200, length);
   const auto given = world.facts<AdviceGiven>();
   REQUIRE(given.size() > advised);
@@ -285,14 +285,14 @@ TEST_CASE("After a rollback the next advice is the old model's, and intents name
   CHECK(given[advised].anchor_closed_at == bars[200].closed_at);
   CHECK((*given[advised].confidence == Ratio::parse("0.6") || *given[advised].confidence == Ratio::parse("0.4")));
   const auto intents = world.facts<StrategyIntent>();
-  REQUIRE(intents.size() > said);
-  CHECK(intents[said].evidence.back().name == "advice of calm (" + std::string(old.text().substr(0, 12)) + ")");
+  REQUIRE(intents.size() > emitted);
+  CHECK(intents[emitted].evidence.back().name == "advice of calm (" + std::string(old.text().substr(0, 12)) + ")");
   CHECK(world.facts<ModelAdopted>().size() == 3);
   CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::roll_back, "again"), Denied);
   CHECK_THROWS_WITH(world.decide(StrategyRunner::ModelChange::roll_back, "again"), ContainsSubstring("NO_MODEL_BEFORE"));
 }
 
-TEST_CASE("What cannot be adopted is refused with its reason, and nothing is recorded") {
+TEST_CASE("An invalid model adoption is refused with its reason, and nothing is recorded") {
   World world;
   const ModelHash nothing = SmallModel{.verdict = advice::Verdict::nothing_here}.kept_in(world.models());
   const ModelHash column = SmallModel{.columns = {"sentiment"}}.kept_in(world.models());
@@ -301,16 +301,17 @@ TEST_CASE("What cannot be adopted is refused with its reason, and nothing is rec
   CHECK_THROWS_WITH(world.adopt(nothing, "a"), ContainsSubstring("NO_EDGE"));
   CHECK_THROWS_WITH(world.adopt(column, "b"), ContainsSubstring("NEEDS_COLUMN"));
   CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::adopt, "c", "fedcba98"), NotFound);
-  CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::adopt, "d", ""), BadRequest);  // it begins both
+  // The empty hash prefix matches both models.
+  CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::adopt, "d", ""), BadRequest);
   CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::switch_over, "e"), NotFound);
   CHECK(world.log->end(account) == before);
 }
 
-TEST_CASE("A model that does worse than none steps back by itself, on record, and cannot be live again") {
+TEST_CASE("A model that does worse than no model is demoted to shadow mode in the journal, and cannot go live again") {
   const auto bars = some_bars(6'000);
   World world;
   world.start();
-  // Prices that go on as they went: saying the opposite is worse than saying nothing.
+  // The prices trend, so a contrarian model does worse than no model.
   std::vector<BarObserved> wave = bars;
   for (std::size_t k = 0; k < wave.size(); ++k) {
     const auto at = static_cast<std::int64_t>(k % 60);
@@ -331,7 +332,7 @@ TEST_CASE("A model that does worse than none steps back by itself, on record, an
   CHECK_THROWS_WITH(world.decide(StrategyRunner::ModelChange::switch_over, "live"), ContainsSubstring("DOUBTFUL"));
 }
 
-TEST_CASE("A runner that goes on from its kept place says what it would have said without a pause") {
+TEST_CASE("A runner that resumes from its checkpoint emits the same intents as an uninterrupted one") {
   const auto bars = some_bars(length);
   World straight, paused;
   for (World* world : {&straight, &paused}) {
@@ -347,21 +348,21 @@ TEST_CASE("A runner that goes on from its kept place says what it would have sai
     paused.runner.reset();
     paused.start();
   }
-  paused.show(bars, shown, length);  // a model looks at the market again with the next bar
-  CHECK(paused.but_for_models() == straight.but_for_models());
+  paused.show(bars, shown, length);  // the model is evaluated again at the next bar
+  CHECK(paused.log_without_models() == straight.log_without_models());
   const auto rows = [](World& world) {
     boost::json::array all = world.runner->models();
     for (boost::json::value& strategy : all.at(0).as_object()["strategies"].as_array())
       for (const char* moved : {"withheld_moved", "would_withhold_moved"}) {
         double& share = strategy.as_object()[moved].as_double();
-        share = std::round(share * 1e9) / 1e9;  // JSON's last bit
+        share = std::round(share * 1e9) / 1e9;  // JSON may change the last bit
       }
     return boost::json::serialize(all);
   };
   CHECK(rows(paused) == rows(straight));
 }
 
-TEST_CASE("Where the disk is nearly full a flat gets in with the advice that led to it, and advice alone does not") {
+TEST_CASE("A nearly full disk admits a flat signal with its advice, but not advice alone") {
   Entry flat, advice;
   flat.events.push_back({{}, 0, SendSignal{}});
   flat.events.push_back({{}, 0, StrategyIntent{}});

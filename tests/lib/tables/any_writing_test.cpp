@@ -1,5 +1,5 @@
-// Any writing of the same table reads the same: encoding, line ends, separators, quotes, numbers, times, names and order of the
-// columns, order of the rows, and what stands between them.
+// A table must be read the same in any format. The test varies the encoding, line endings, separators, quotes, number and time
+// formats, column names and order, row order, and the filler between rows.
 #include <zlib.h>
 #include <zstd.h>
 
@@ -34,9 +34,9 @@ std::vector<Bar> random_bars(test::RandomValues& random) {
   return bars;
 }
 
-class Writing {
+class RandomFormat {
  public:
-  explicit Writing(test::RandomValues& random) : random_(random) {
+  explicit RandomFormat(test::RandomValues& random) : random_(random) {
     separator_ = one_of({",", ";", "\t", "|"});
     decimal_comma_ = separator_ != "," && chance();
     thousands_ = separator_ != "," || chance() ? one_of({"", decimal_comma_ ? "." : ",", " ", "'"}) : "";
@@ -208,12 +208,12 @@ std::vector<std::string> expected_of(const std::vector<Bar>& bars) {
 
 }  // namespace
 
-TEST_CASE("Any writing of the same bars reads the same") {
+TEST_CASE("The same bars are read alike in any file format") {
   for (std::uint64_t seed = 1; seed <= 2'000; ++seed) {
     if (!seed_rotation::includes(seed)) continue;
     test::RandomValues random(seed);
     const std::vector<Bar> bars = random_bars(random);
-    const std::string file = Writing(random).file(bars);
+    const std::string file = RandomFormat(random).file(bars);
     CAPTURE(seed, file.substr(0, 600));
     REQUIRE(bars_in(file) == expected_of(bars));
   }

@@ -18,7 +18,7 @@ TableOptions with(std::string TableOptions::*option, const std::string& value) {
   return options;
 }
 
-// "1w: 2024-01-01 to 2024-01-08", for the last bar of a file with these stamps.
+// Returns the period of the last bar in a file with these timestamps, such as "1w: 2024-01-01 to 2024-01-08".
 std::string last_period(const std::vector<std::string>& stamps, bool at_end = false) {
   std::string text = daily_header;
   for (const std::string& stamp : stamps) text += stamp + ",2,4,1,3,10\n";

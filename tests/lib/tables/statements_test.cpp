@@ -1,4 +1,4 @@
-// Fills as brokers' statements tell them.
+// Reading fills from brokers' statements.
 #include "files/lots/fill_file.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/lib/tables/written_file.hpp"
@@ -7,13 +7,13 @@ using namespace tally;
 
 namespace {
 
-// "2024-01-02T14:30:00Z AAPL buy 10 185.64 fee 1 USD x1", a trade each.
-std::vector<std::string> fills_in(const std::string& text, TableOptions words = {}, std::string* said = nullptr) {
+// Returns one string per trade, such as "2024-01-02T14:30:00Z AAPL buy 10 185.64 fee 1 USD x1".
+std::vector<std::string> fills_in(const std::string& text, TableOptions options = {}, std::string* note = nullptr) {
   const WrittenFile file(text);
-  words.say = [&](const std::string& sentence) {
-    if (said) *said = sentence;
+  options.say = [&](const std::string& sentence) {
+    if (note) *note = sentence;
   };
-  FillFile fills(file.path(), false, words);
+  FillFile fills(file.path(), false, options);
   std::vector<std::string> all;
   for (Trade trade; fills.next(trade);)
     all.push_back(exact_iso_time(trade.at) + ' ' + trade.key.symbol + (trade.side == Side::buy ? " buy " : " sell ") +
@@ -26,9 +26,8 @@ using Fills = std::vector<std::string>;
 
 }  // namespace
 
-TEST_CASE(
-    "A Flex statement of Interactive Brokers: costs are below zero, closed lots are no trades, its order is that of symbols") {
-  std::string said;
+TEST_CASE("An Interactive Brokers Flex statement has negative fees, closed lots to skip, and rows ordered by symbol") {
+  std::string note;
   CHECK(
       fills_in(
           "\"ClientAccountID\",\"CurrencyPrimary\",\"Symbol\",\"DateTime\",\"Buy/"
@@ -37,12 +36,12 @@ TEST_CASE(
           "\"U1\",\"USD\",\"MSFT\",\"20240103;093000\",\"SELL\",\"-5\",\"370.5\",\"-1.00\",\"USD\",\"1\",\"7\",\"EXECUTION\"\n"
           "\"U1\",\"USD\",\"MSFT\",\"20240103;093000\",\"SELL\",\"-5\",\"370.5\",\"-1.00\",\"USD\",\"1\",\"\",\"CLOSED_LOT\"\n"
           "\"U1\",\"USD\",\"SPY C470\",\"20240102;143000\",\"BUY\",\"2\",\"1.5\",\"0.25\",\"USD\",\"100\",\"6\",\"EXECUTION\"\n",
-          {}, &said) == Fills{"2024-01-02T14:30:00Z SPY C470 buy 2 1.5 fee -0.25 USD x100",
+          {}, &note) == Fills{"2024-01-02T14:30:00Z SPY C470 buy 2 1.5 fee -0.25 USD x100",
                               "2024-01-03T09:30:00Z MSFT sell 5 370.5 fee 1.00 USD x1"});
-  CHECK(said.find("negative fees treated as costs") != std::string::npos);
+  CHECK(note.find("negative fees treated as costs") != std::string::npos);
 }
 
-TEST_CASE("An activity statement of Interactive Brokers: one section among others, sides by sign, multipliers by what was paid") {
+TEST_CASE("In an Interactive Brokers activity statement, the sign gives the side and the proceeds give the multiplier") {
   CHECK(fills_in("Statement,Header,Field Name,Field Value\nStatement,Data,Title,Activity Statement\n"
                  "Trades,Header,DataDiscriminator,Asset Category,Currency,Symbol,Date/Time,Quantity,T. Price,C. "
                  "Price,Proceeds,Comm/Fee,Basis,Realized P/L,MTM P/L,Code\n"
@@ -67,30 +66,30 @@ TEST_CASE("Binance's trades: amounts with their coins, newest first, a fee in th
   CHECK(fills_in(other, {"fee=none", "", "", "", nullptr}) == Fills{"2024-01-02T14:30:00Z BTCUSDT buy 0.5 43000 fee 0 USDT x1"});
 }
 
-TEST_CASE("Coinbase's fills and its report of transactions, where some are no trades") {
+TEST_CASE("Coinbase's fills and transaction report are read, without the rows that are not trades") {
   CHECK(fills_in("portfolio,trade id,product,side,created at,size,size unit,price,fee,total,price/fee/total unit\n"
                  "default,17,BTC-USD,BUY,2024-01-02T14:30:00.123Z,0.01,BTC,43000,2.15,-432.15,USD\n") ==
         Fills{"2024-01-02T14:30:00.123Z BTC-USD buy 0.01 43000 fee 2.15 USD x1"});
-  std::string said;
+  std::string note;
   CHECK(fills_in("You can use this report for your taxes\n\nTransactions\nUser,Ann,1\n"
                  "ID,Timestamp,Transaction Type,Asset,Quantity Transacted,Price Currency,Price at Transaction,Subtotal,Total "
                  "(inclusive of fees and/or spread),Fees and/or Spread,Notes\n"
                  "a3,2024-01-04 10:00:00 UTC,Deposit,USD,2.2,USD,$1,$2.2,$2.2,$0,x\n"
                  "a2,2024-01-03 10:00:00 UTC,Advanced Trade Sell,BTC,-0.01,USD,\"$43,500\",$435,$433,$2,x\n"
                  "a1,2024-01-02 10:00:00 UTC,Buy,BTC,0.01,USD,\"$43,000\",$430,$432,$2,x\n",
-                 {}, &said) ==
+                 {}, &note) ==
         Fills{"2024-01-02T10:00:00Z BTC buy 0.01 43000 fee 2 USD x1", "2024-01-03T10:00:00Z BTC sell 0.01 43500 fee 2 USD x1"});
-  CHECK(said.find("1 row of type Deposit skipped") != std::string::npos);
+  CHECK(note.find("1 row of type Deposit skipped") != std::string::npos);
 }
 
 TEST_CASE("Alpaca's activities: no fees, long ids, shares sold short") {
-  std::string said;
+  std::string note;
   CHECK(fills_in("activity_type,cum_qty,id,leaves_qty,order_id,order_status,price,qty,side,symbol,transaction_time,type\n"
                  "FILL,5,20240102143000123::2d7be4ff-d1f3-43e9-856a-0f5cf5c5088e,0,o1,filled,185.64,5,sell_short,AAPL,2024-01-"
                  "02T14:30:00.123456Z,fill\n"
                  "DIV,,20240103000000000::45ca031b,,,,,,,AAPL,2024-01-03T00:00:00Z,\n",
-                 {}, &said) == Fills{"2024-01-02T14:30:00.123456Z AAPL sell 5 185.64 fee 0 USD x1"});
-  CHECK(said.find("no fees found") != std::string::npos);
+                 {}, &note) == Fills{"2024-01-02T14:30:00.123456Z AAPL sell 5 185.64 fee 0 USD x1"});
+  CHECK(note.find("no fees found") != std::string::npos);
 }
 
 TEST_CASE("Fills of the standard format are sorted, with a note, if those of one book are out of order") {
@@ -117,31 +116,31 @@ TEST_CASE("An unreadable statement is refused with its real cause") {
   CHECK_THROWS_WITH(fills_in("<Statement type=\"AF\">\n</Statement>\n"), ContainsSubstring("is XML"));
 }
 
-TEST_CASE("A trade that was taken back is a doubt") {
+TEST_CASE("A statement with a cancelled trade is refused") {
   CHECK_THROWS_WITH(
       fills_in("Symbol,DateTime,Buy/Sell,Quantity,TradePrice,IBCommission\nAAPL,20240102;143000,BUY (Ca.),-5,185,1\n"),
       ContainsSubstring("Remove cancelled trades"));
 }
 
-TEST_CASE("Where all fees are below zero they are costs, whatever stands before decimals") {
+TEST_CASE("If all fees are negative they are read as costs, with either decimal separator") {
   const std::string rows = "Date;Symbol;Side;Quantity;Price;Fee;ID\n2024-01-02 10:00:00;A;Kauf;10;5,25;-1,50;1\n";
   CHECK(fills_in(rows) == Fills{"2024-01-02T10:00:00Z A buy 10 5.25 fee 1.50 USD x1"});
 }
 
-TEST_CASE("A column of nothing but sides says them, whatever it is called; without one all are purchases, which is said") {
+TEST_CASE("A side column is recognized by its values, and without one all trades are read as buys with a note") {
   const std::string rows =
       "Date,Symbol,Retning,Quantity,Price,Fee\n2024-01-02 10:00:00,A,Buy,10,5.25,1\n2024-01-02 12:00:00,A,Sell,10,6.25,1\n";
-  std::string said;
-  CHECK(fills_in(rows, {}, &said) ==
+  std::string note;
+  CHECK(fills_in(rows, {}, &note) ==
         Fills{"2024-01-02T10:00:00Z A buy 10 5.25 fee 1 USD x1", "2024-01-02T12:00:00Z A sell 10 6.25 fee 1 USD x1"});
-  CHECK(said.find("side read from column Retning") != std::string::npos);
-  CHECK(fills_in("Date,Symbol,Quantity,Price,Fee\n2024-01-02 10:00:00,A,10,5.25,1\n", {}, &said).size() == 1);
-  CHECK(said.find("all rows are treated as buys") != std::string::npos);
+  CHECK(note.find("side read from column Retning") != std::string::npos);
+  CHECK(fills_in("Date,Symbol,Quantity,Price,Fee\n2024-01-02 10:00:00,A,10,5.25,1\n", {}, &note).size() == 1);
+  CHECK(note.find("all rows are treated as buys") != std::string::npos);
   CHECK(fills_in("Date,Symbol,Quantity,Price,Fee\n2024-01-02 10:00:00,A,-10,5.25,1\n") ==
         Fills{"2024-01-02T10:00:00Z A sell 10 5.25 fee 1 USD x1"});
 }
 
-TEST_CASE("Beside dates with points, 33.500 may have thousands or decimals") {
+TEST_CASE("The number 33.500 is ambiguous in a file whose dates contain points") {
   const std::string head = "Datum;Symbol;Art;Menge;Preis;ID\n", row = "02.01.2024 10:00:00;NK;Kauf;1;33.500;1\n";
   CHECK_THROWS_WITH(fills_in(head + row), ContainsSubstring("decimal=comma"));
   CHECK(fills_in(head + row, {"decimal=comma", "", "", "", nullptr}).front().find(" 33500 ") != std::string::npos);

@@ -1,4 +1,4 @@
-// Times and numbers in the writings that programs have for them.
+// Parsing of times and numbers in the formats that other programs write.
 #include "files/tables/number_text.hpp"
 #include "files/tables/written_time.hpp"
 #include "files/time_text.hpp"
@@ -8,8 +8,9 @@ using namespace tally;
 
 namespace {
 
-// "2024-01-31T14:30:00Z" of what is told, without regard to the zone; a date or a time of day alone as such.
-std::string told(std::string_view text, DateOrder order = DateOrder::unknown) {
+// Returns the parsed time in ISO form, such as "2024-01-31T14:30:00Z", or only the date or time of day if the text has no more. A
+// missing zone counts as UTC, and " ?" marks an ambiguous date.
+std::string parsed_as_iso(std::string_view text, DateOrder order = DateOrder::unknown) {
   const auto time = written_time(text, order);
   if (!time) return "none";
   if (!time->of_day) return iso_date({*time->day * ns_per_day}) + (time->doubtful ? " ?" : "");
@@ -24,7 +25,7 @@ std::string number(std::string_view cell, char decimal = '.') {
 
 }  // namespace
 
-TEST_CASE("A moment is read in every usual writing") {
+TEST_CASE("A timestamp is read in every common format") {
   for (const char* const text : {"2024-01-31T14:30:00Z",
                                  "2024-01-31T14:30:00.000Z",
                                  "2024-01-31 14:30:00",
@@ -54,37 +55,37 @@ TEST_CASE("A moment is read in every usual writing") {
                                  "1706711400.0",
                                  "2024-01-31T15:30:00+01:00[Europe/Oslo]"}) {
     CAPTURE(text);
-    CHECK(told(text) == "2024-01-31T14:30:00Z");
+    CHECK(parsed_as_iso(text) == "2024-01-31T14:30:00Z");
   }
-  CHECK(told("1706711400.25") == "2024-01-31T14:30:00.250Z");
-  CHECK(told("20240131 143000123") == "2024-01-31T14:30:00.123Z");
-  CHECK(told("12/31/2024 12:00 AM") == "2024-12-31T00:00:00Z");
+  CHECK(parsed_as_iso("1706711400.25") == "2024-01-31T14:30:00.250Z");
+  CHECK(parsed_as_iso("20240131 143000123") == "2024-01-31T14:30:00.123Z");
+  CHECK(parsed_as_iso("12/31/2024 12:00 AM") == "2024-12-31T00:00:00Z");
 }
 
-TEST_CASE("Dates and times of day are told apart, and a date that may be two is a doubt") {
+TEST_CASE("Dates are distinguished from times of day, and an ambiguous date is flagged") {
   for (const char* const text :
        {"2024-01-31", "20240131", "31.01.2024", "31/1/2024", "01/31/24", "31 January 2024", "31. Januar 2024"}) {
     CAPTURE(text);
-    CHECK(told(text) == "2024-01-31");
+    CHECK(parsed_as_iso(text) == "2024-01-31");
   }
-  CHECK(told("02/01/2024") == "2024-01-02 ?");
-  CHECK(told("02/01/2024", DateOrder::month_first) == "2024-02-01");
-  CHECK(told("02.01.2024") == "2024-01-02");
-  CHECK(told("03/03/2024") == "2024-03-03");
-  CHECK(told("14:30") == "14:30:00Z");
-  CHECK(told("930") == "09:30:00Z");
-  CHECK(told("143000") == "14:30:00Z");
+  CHECK(parsed_as_iso("02/01/2024") == "2024-01-02 ?");
+  CHECK(parsed_as_iso("02/01/2024", DateOrder::month_first) == "2024-02-01");
+  CHECK(parsed_as_iso("02.01.2024") == "2024-01-02");
+  CHECK(parsed_as_iso("03/03/2024") == "2024-03-03");
+  CHECK(parsed_as_iso("14:30") == "14:30:00Z");
+  CHECK(parsed_as_iso("930") == "09:30:00Z");
+  CHECK(parsed_as_iso("143000") == "14:30:00Z");
 }
 
-TEST_CASE("What is no time is none") {
+TEST_CASE("Invalid times are refused") {
   for (const char* const text : {"", "yesterday", "2024-13-02", "2024-02-30", "2024-01-02T25:00:00Z", "31/31/2024", "1", "12.5",
                                  "Total", "-", "2024-01-02T14:30:00 7", "99999999999999999999", "2024-01-02T14:3"}) {
     CAPTURE(text);
-    CHECK(told(text) == "none");
+    CHECK(parsed_as_iso(text) == "none");
   }
 }
 
-TEST_CASE("A number is read in every usual writing, with the decimals that it has") {
+TEST_CASE("A number is read in every common format, and keeps its decimals") {
   struct Row {
     const char* cell;
     char decimal;
@@ -123,7 +124,7 @@ TEST_CASE("A number is read in every usual writing, with the decimals that it ha
   }
 }
 
-TEST_CASE("A cell tells what stands before its decimals, or leaves it open") {
+TEST_CASE("The decimal separator is inferred from a cell unless it is ambiguous") {
   CHECK(decimal_sign_in("1.234,5") == ',');
   CHECK(decimal_sign_in("1,234.5") == '.');
   CHECK(decimal_sign_in("43210,5") == ',');
@@ -134,7 +135,7 @@ TEST_CASE("A cell tells what stands before its decimals, or leaves it open") {
   CHECK_FALSE(decimal_sign_in("-0.0009296.0025941"));
 }
 
-TEST_CASE("Words for nothing are empty cells") {
+TEST_CASE("Placeholders such as null and NaN count as empty cells") {
   for (const char* const cell : {"", "null", "NaN", "N/A", "#N/A", "-", "None"}) CHECK(says_nothing(cell));
   for (const char* const cell : {"0", "-1", "x", "nullify"}) CHECK_FALSE(says_nothing(cell));
 }

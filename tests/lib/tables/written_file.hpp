@@ -1,4 +1,4 @@
-// A file of a test's own, and what readers make of it.
+// A temporary file with given contents, and helpers that read it as a table of bars.
 #pragma once
 
 #include <fstream>
@@ -22,14 +22,14 @@ class WrittenFile {
   std::filesystem::path path_;
 };
 
-// "2024-01-02T14:30:00Z 1 3 0.5 2 10", a row each; "-" where it has no price. `said` gets the sentence of what was taken for
-// what.
-inline std::vector<std::string> bars_in(const std::string& bytes, TableOptions words = {}, std::string* said = nullptr) {
+// Returns one string per row, such as "2024-01-02T14:30:00Z 1 3 0.5 2 10", with "-" for a row without prices. `note` receives the
+// reader's note on how it interpreted the file.
+inline std::vector<std::string> bars_in(const std::string& bytes, TableOptions options = {}, std::string* note = nullptr) {
   const WrittenFile file(bytes);
-  words.say = [&](const std::string& sentence) {
-    if (said) *said = sentence;
+  options.say = [&](const std::string& sentence) {
+    if (note) *note = sentence;
   };
-  BarRows rows(file.path(), std::nullopt, words);
+  BarRows rows(file.path(), std::nullopt, options);
   std::vector<std::string> all;
   for (BarRow row; rows.next(row);) {
     all.push_back(exact_iso_time(row.at) + (row.priced ? "" : " -"));
@@ -40,10 +40,10 @@ inline std::vector<std::string> bars_in(const std::string& bytes, TableOptions w
   return all;
 }
 
-// What is said instead of reading.
-inline std::string refusal_of(const std::string& bytes, const TableOptions& words = {}) {
+// Returns the error message with which the file is refused.
+inline std::string refusal_of(const std::string& bytes, const TableOptions& options = {}) {
   try {
-    bars_in(bytes, words);
+    bars_in(bytes, options);
   } catch (const TextFileError& error) {
     return error.what();
   }

@@ -1,4 +1,4 @@
-// Events that follow from a log and stand in none.
+// Topic events that are computed from the journal but not stored in it.
 #include "node/views/topics/computed_rows.hpp"
 
 #include "tests/support/catch.hpp"
@@ -31,15 +31,15 @@ FillSplit filled(const char* name, std::int64_t quantity, std::int64_t price, st
 
 }  // namespace
 
-TEST_CASE("A subscription's profit is said after its fills, and of whoever holds after a new price") {
+TEST_CASE("A subscription's P&L is published after its fills, and after each new price while it has a position") {
   ComputedRows rows(TopicFilter({"pnl.update"}), {});
   REQUIRE(rows.any());
   CHECK(rows.take(added("a")).empty());
   CHECK(rows.take(added("b")).empty());
   const auto only = [&](const Message& event) {
-    const std::vector<Message> said = rows.take(event);
-    REQUIRE(said.size() == 1);
-    return std::get<PnlUpdated>(said[0]);
+    const std::vector<Message> published = rows.take(event);
+    REQUIRE(published.size() == 1);
+    return std::get<PnlUpdated>(published[0]);
   };
   only(filled("a", 3, 100, 1));
   const PnlUpdated marked = only(MarkCaptured{btc, Price::whole(110), "bar", {2}, {}});
@@ -56,20 +56,20 @@ TEST_CASE("A subscription's profit is said after its fills, and of whoever holds
   CHECK(rows.take(MarkCaptured{btc, Price::whole(200), "bar", {6}, {}}).empty());
 }
 
-TEST_CASE("Indicators that the profile names are said after each bar; nothing is computed that nobody asked for") {
+TEST_CASE("The profile's indicators are published after each bar, and computed only if requested") {
   const std::vector<IndicatorSetting> settings{{btc, "1m", {"sma(2)"}}};
   ComputedRows rows(TopicFilter({"indicator.*"}), settings);
   BarObserved bar;
   bar.product = btc;
-  std::vector<Message> said;
+  std::vector<Message> published;
   for (std::int64_t i = 1; i <= 3; ++i) {
     bar.open = bar.high = bar.low = bar.close = Price::whole(i * 10);
     bar.opened_at = {i * 60 * ns_per_s};
     bar.closed_at = {(i + 1) * 60 * ns_per_s};
-    said = rows.take(bar);
+    published = rows.take(bar);
   }
-  REQUIRE(said.size() == 1);
-  const auto& value = std::get<IndicatorUpdated>(said[0]);
+  REQUIRE(published.size() == 1);
+  const auto& value = std::get<IndicatorUpdated>(published[0]);
   CHECK(value.value == "25");
   CHECK(value.bar_at == bar.closed_at);
   CHECK_FALSE(ComputedRows(TopicFilter({"order.*"}), settings).any());

@@ -1,4 +1,4 @@
-// One account that reaches its venue over a socket, and a venue that a test plays itself.
+// Test fixtures: an account that connects to its venue over a socket, and a mock venue that the test scripts.
 #pragma once
 
 #include <sys/socket.h>
@@ -36,13 +36,13 @@ struct OneOrder {
     profile.account.reconcile_every_ms = 0;
     node = std::make_unique<AccountNode>(remote(std::move(profile), address), journal, "a", std::move(right));
   }
-  void say(const Message& message) { REQUIRE(node->command(message, "test").accepted); }
+  void submit_command(const Message& message) { REQUIRE(node->command(message, "test").accepted); }
   void fund() {
     DepositFunds deposit;
     deposit.key = IdempotencyKey("d");
     deposit.investor = InvestorId("ada");
     deposit.amount = Money::whole(100'000);
-    say(deposit);
+    submit_command(deposit);
     AddSubscription add;
     add.key = IdempotencyKey("s");
     add.subscription = SubscriptionId("ada-spy");
@@ -52,8 +52,9 @@ struct OneOrder {
     add.capital = Money::whole(50'000);
     add.terms.risk_fraction = Ratio::parse("0.02");
     add.terms.leverage_max = Ratio::parse("1.5");
-    say(add);
+    submit_command(add);
   }
+  // Sends a signal for SPY.
   void wish(int direction, const char* key) {
     SendSignal signal;
     signal.key = IdempotencyKey(key);
@@ -61,9 +62,9 @@ struct OneOrder {
     signal.product = ProductId("SPY");
     signal.direction.value = static_cast<std::int8_t>(direction);
     signal.stop_loss_ratio = Ratio::parse("0.037");
-    say(signal);
+    submit_command(signal);
   }
-  // What became of the wish, for a test that expected something else.
+  // The account's history as text, for the message of a failed assertion.
   std::string story() const {
     std::string text;
     for_each_entry(*journal, Symbol("demo"), 1, journal->committed(Symbol("demo")), [&](const Entry& entry) {
@@ -80,40 +81,41 @@ struct OneOrder {
   std::unique_ptr<AccountNode> node;
 };
 
-// A venue that a test plays itself. It runs in a second thread, where Catch2 cannot assert, so it throws on a protocol error.
+// A mock venue that the test scripts. It runs in a second thread, where Catch2 cannot assert, so it throws on a protocol error.
 class PlayedVenue {
  public:
   PlayedVenue() : listener_(LineSocket::listen_tcp("127.0.0.1:0")) {}
 
   std::string address() const { return listener_.local_address(); }
-  // The next connection, logged in, told the time and welcomed.
+  // Accepts the next connection and completes its handshake: login, clock and welcome.
   void welcome(bool simulated = true) {
     const int fd = ::accept4(listener_.fd(), nullptr, nullptr, SOCK_CLOEXEC);
     if (fd < 0) throw std::runtime_error("the played venue could not accept a connection");
     socket_ = LineSocket(fd);
     socket_.give_up_after(10);
     if (!std::holds_alternative<protocol::Login>(hear().value())) throw std::runtime_error("the node did not log in first");
-    say(protocol::Bars{0, {bar_of(0)}});
-    say(protocol::Welcome{++sessions_, "venue/paper", 0, simulated});
+    send_to_node(protocol::Bars{0, {bar_of(0)}});
+    send_to_node(protocol::Welcome{++sessions_, "venue/paper", 0, simulated});
   }
+  // Receives the next message from the node, and responds to pings meanwhile.
   std::optional<protocol::ToVenue> hear() {
     for (;;) {
       const auto line = socket_.read_line(protocol::request_bytes_max);
       if (!line) return std::nullopt;
-      protocol::ToVenue said = protocol::read_to_venue(*line);
-      if (std::holds_alternative<protocol::Ping>(said))
-        say(protocol::Pong{});
+      protocol::ToVenue received = protocol::read_to_venue(*line);
+      if (std::holds_alternative<protocol::Ping>(received))
+        send_to_node(protocol::Pong{});
       else
-        return said;
+        return received;
     }
   }
-  // The next message of that kind; questions before it are answered as a venue that has nothing.
+  // Returns the next message of type M. Queries that arrive before it get an empty response.
   template <class M>
   M wait_for() {
     for (;;) {
-      auto said = hear();
-      if (!said) throw std::runtime_error("the node disconnected before it sent the expected message");
-      auto& send = std::get<protocol::Send>(*said);
+      auto received = hear();
+      if (!received) throw std::runtime_error("the node disconnected before it sent the expected message");
+      auto& send = std::get<protocol::Send>(*received);
       if (auto* wanted = std::get_if<M>(&send.message)) {
         number_ = send.number;
         return *wanted;
@@ -129,10 +131,10 @@ class PlayedVenue {
     state.account = question.account;
     state.executions = std::move(executions);
     state.positions = std::move(positions);
-    say(protocol::Report{++reports_, state});
-    say(protocol::Taken{number, true, ""});
+    send_to_node(protocol::Report{++reports_, state});
+    send_to_node(protocol::Taken{number, true, ""});
   }
-  void say(const protocol::FromVenue& line) { socket_.write_line(protocol::text_of(line)); }
+  void send_to_node(const protocol::FromVenue& line) { socket_.write_line(protocol::text_of(line)); }
   void cut() { socket_.close(); }
   std::uint64_t number() const { return number_; }
 

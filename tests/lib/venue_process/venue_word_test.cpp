@@ -1,4 +1,4 @@
-// What a venue says that changes what was booked, or cannot be believed, and what an account does while it is away.
+// How an account handles a venue's trade busts, invalid reports and outages.
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -9,8 +9,8 @@
 using namespace tally;
 using namespace tally::test;
 
-TEST_CASE("A trade that was given to somebody as a drift is a drift again, at once, where the venue takes it back") {
-  const bool beyond_an_order = GENERATE(false, true);  // else of no order of ours
+TEST_CASE("If the venue busts a trade that was assigned as a drift, a new drift opens at once") {
+  const bool beyond_an_order = GENERATE(false, true);  // an overfill, or else a trade of an unknown order
   PlayedVenue venue;
   std::atomic<std::int64_t> held{0};
   const auto trade = [&](ClientOrderId order, std::int64_t quantity) {
@@ -24,26 +24,26 @@ TEST_CASE("A trade that was given to somebody as a drift is a drift again, at on
     fill.at = bar_of(0).closed_at;
     fill.account = AccountId("demo");
     held = quantity;
-    venue.say(protocol::Report{0, fill});
+    venue.send_to_node(protocol::Report{0, fill});
   };
   std::thread playing([&] {
     venue.welcome();
     try {
-      while (const auto said = venue.hear()) {
-        const auto& send = std::get<protocol::Send>(*said);
+      while (const auto received = venue.hear()) {
+        const auto& send = std::get<protocol::Send>(*received);
         if (const auto* question = std::get_if<VenueStateRequested>(&send.message))
           venue.answer(*question, send.number, {}, {{ProductId("SPY"), Quantity::whole(held)}});
         const auto* order = std::get_if<OrderCommanded>(&send.message);
         if (!order) continue;
-        venue.say(protocol::Taken{send.number, true, ""});
+        venue.send_to_node(protocol::Taken{send.number, true, ""});
         trade(order->order, static_cast<std::int64_t>(order->quantity.units() / Quantity::whole(1).units()) + 7);
       }
-    } catch (const SocketError&) {  // the account left while it was answered
+    } catch (const SocketError&) {  // the account disconnected during the response
     }
   });
   {
     OneOrder account(venue.address());
-    const auto drift = [&] {  // of the position; the newest
+    const auto drift = [&] {  // the newest position drift
       const auto all = account.all<DriftDetected>();
       return all.empty() ? DriftDetected{} : all.back();
     };
@@ -65,7 +65,7 @@ TEST_CASE("A trade that was given to somebody as a drift is a drift again, at on
     given.reason = "a test";
     given.subscription = SubscriptionId("ada-spy");
     given.price = Price::parse("475.31");
-    account.say(given);
+    account.submit_command(given);
     account.node->settle();
     CHECK(account.all<ReconciliationCompleted>().back().clean);
 
@@ -75,13 +75,13 @@ TEST_CASE("A trade that was given to somebody as a drift is a drift again, at on
     bust.revision = ExecutionId("b-1");
     bust.account = AccountId("demo");
     held = 0;
-    venue.say(protocol::Report{0, bust});
+    venue.send_to_node(protocol::Report{0, bust});
     CHECK(eventually([&] { return drift().difference == Quantity::whole(-7); }));
   }
   playing.join();
 }
 
-TEST_CASE("While the venue is away nobody who holds a position takes money out: what it is worth now, nobody knows") {
+TEST_CASE("While the venue is unreachable, an investor with a position cannot withdraw, because its value is unknown") {
   PlayedVenue venue;
   std::atomic<bool> leave{false};
   std::promise<void> back;
@@ -89,14 +89,14 @@ TEST_CASE("While the venue is away nobody who holds a position takes money out: 
     std::vector<VenuePosition> held;
     const auto play = [&] {
       venue.welcome();
-      while (const auto said = venue.hear()) {
-        const auto& send = std::get<protocol::Send>(*said);
+      while (const auto received = venue.hear()) {
+        const auto& send = std::get<protocol::Send>(*received);
         if (leave.exchange(false)) return venue.cut();
         if (const auto* question = std::get_if<VenueStateRequested>(&send.message))
           venue.answer(*question, send.number, {}, held);
         const auto* order = std::get_if<OrderCommanded>(&send.message);
         if (!order) continue;
-        venue.say(protocol::Taken{send.number, true, ""});
+        venue.send_to_node(protocol::Taken{send.number, true, ""});
         ExecutionReported fill;
         fill.order = order->order;
         fill.execution = ExecutionId("x-1");
@@ -106,24 +106,24 @@ TEST_CASE("While the venue is away nobody who holds a position takes money out: 
         fill.last_price = Price::parse("475.31");
         fill.account = order->account;
         held = {{fill.product, fill.last_quantity}};
-        venue.say(protocol::Report{0, fill});
+        venue.send_to_node(protocol::Report{0, fill});
       }
     };
     play();
     back.get_future().wait();
     try {
       play();
-    } catch (const SocketError&) {  // the account left while it was answered
+    } catch (const SocketError&) {  // the account disconnected during the response
     }
   });
   {
     OneOrder account(venue.address());
     const auto withdraw = [&](const char* investor, const std::string& key) {
-      WithdrawFunds ask;
-      ask.key = IdempotencyKey(key);
-      ask.investor = InvestorId(investor);
-      ask.amount = Money::whole(1);
-      return account.node->command(ask, "test");
+      WithdrawFunds withdrawal;
+      withdrawal.key = IdempotencyKey(key);
+      withdrawal.investor = InvestorId(investor);
+      withdrawal.amount = Money::whole(1);
+      return account.node->command(withdrawal, "test");
     };
     REQUIRE(eventually([&] { return !account.all<ReconciliationCompleted>().empty(); }));
     account.fund();
@@ -131,17 +131,17 @@ TEST_CASE("While the venue is away nobody who holds a position takes money out: 
     deposit.key = IdempotencyKey("d");
     deposit.investor = InvestorId("bob");
     deposit.amount = Money::whole(100);
-    account.say(deposit);
+    account.submit_command(deposit);
     account.wish(1, "w-1");
     CHECK(eventually([&] { return !account.all<FillSplit>().empty(); }));
     CHECK(withdraw("ada", "before").accepted);
 
     leave = true;
-    account.say(RequestReconciliation{IdempotencyKey("q"), "a test"});
-    int asked = 0;
-    CHECK(eventually([&] { return withdraw("ada", "w-" + std::to_string(++asked)).refusal.starts_with("PRICE_UNKNOWN: "); }));
-    CHECK(withdraw("ada", "before").accepted);  // it was paid; said again it changes nothing
-    CHECK(withdraw("bob", "w").accepted);       // he holds nothing
+    account.submit_command(RequestReconciliation{IdempotencyKey("q"), "a test"});
+    int queried = 0;
+    CHECK(eventually([&] { return withdraw("ada", "w-" + std::to_string(++queried)).refusal.starts_with("PRICE_UNKNOWN: "); }));
+    CHECK(withdraw("ada", "before").accepted);  // a retry of a paid withdrawal has no effect
+    CHECK(withdraw("bob", "w").accepted);       // bob has no position
 
     back.set_value();
     CHECK(eventually([&] { return withdraw("ada", "after").accepted; }));
@@ -149,24 +149,24 @@ TEST_CASE("While the venue is away nobody who holds a position takes money out: 
   playing.join();
 }
 
-TEST_CASE("No drill is put on record, and nothing made to fail, where the venue has not said that it is simulated") {
-  for (const bool says : {false, true}) {
+TEST_CASE("Drills and fault injection are refused unless the venue reports that it is simulated") {
+  for (const bool is_simulated : {false, true}) {
     PlayedVenue venue;
-    std::promise<void> asked;
+    std::promise<void> queried;
     std::thread playing([&] {
-      venue.welcome(says);
+      venue.welcome(is_simulated);
       try {
-        for (bool first = true; auto said = venue.hear();) {
-          if (std::exchange(first, false)) asked.set_value();
-          const auto* send = std::get_if<protocol::Send>(&*said);
+        for (bool first = true; auto received = venue.hear();) {
+          if (std::exchange(first, false)) queried.set_value();
+          const auto* send = std::get_if<protocol::Send>(&*received);
           if (const auto* question = send ? std::get_if<VenueStateRequested>(&send->message) : nullptr)
             venue.answer(*question, send->number, {}, {});
         }
-      } catch (const SocketError&) {  // the account left while it was answered
+      } catch (const SocketError&) {  // the account disconnected during the response
       }
     });
     OneOrder account(venue.address());
-    asked.get_future().wait();  // it has been welcomed
+    queried.get_future().wait();  // the handshake is complete
     auto operations = node_operations(*account.node, [] {});
     const auto outcome_of = [&](const char* op, const boost::json::object& request) {
       try {
@@ -176,17 +176,17 @@ TEST_CASE("No drill is put on record, and nothing made to fail, where the venue 
         return std::string(failed.what()).substr(0, 13);
       }
     };
-    const std::string expected = says ? "done" : "NOT_SIMULATED";
+    const std::string expected = is_simulated ? "done" : "NOT_SIMULATED";
     CHECK(outcome_of("drill", {{"drill", "d"}, {"what", "begun"}, {"text", "t"}}) == expected);
     CHECK(outcome_of("fail", {{"entity", "signal/SPY"}, {"times", 1}, {"cause", "c"}}) == expected);
-    CHECK(account.all<AlertTriggered>().size() == (says ? 1u : 0u));
+    CHECK(account.all<AlertTriggered>().size() == (is_simulated ? 1u : 0u));
     operations.clear();  // their health monitor has a thread that uses the node
     account.node.reset();
     playing.join();
   }
 }
 
-TEST_CASE("A trade at a price that cannot be is not booked, and the venue's own records say what it was") {
+TEST_CASE("A trade with an invalid price is not booked, and is recovered from the venue's records") {
   PlayedVenue venue;
   std::thread playing([&] {
     venue.welcome();
@@ -200,11 +200,11 @@ TEST_CASE("A trade at a price that cannot be is not booked, and the venue's own 
     fill.last_quantity = fill.cumulative_quantity = sent.quantity;
     fill.last_price = Price::parse("-475.40");
     fill.account = sent.account;
-    venue.say(protocol::Taken{venue.number(), true, ""});
-    venue.say(protocol::Report{1'000, fill});
+    venue.send_to_node(protocol::Taken{venue.number(), true, ""});
+    venue.send_to_node(protocol::Report{1'000, fill});
     fill.last_price = Price::parse("475.40");
-    while (auto said = venue.hear())
-      if (const auto* send = std::get_if<protocol::Send>(&*said))
+    while (auto received = venue.hear())
+      if (const auto* send = std::get_if<protocol::Send>(&*received))
         if (const auto* question = std::get_if<VenueStateRequested>(&send->message))
           venue.answer(*question, send->number, {fill}, {{sent.batch.product, sent.quantity}});
   });
@@ -223,20 +223,20 @@ TEST_CASE("A trade at a price that cannot be is not booked, and the venue's own 
   playing.join();
 }
 
-TEST_CASE("A venue whose word cannot be read is on record once, is tried seldom, and is taken again when it can be read") {
+TEST_CASE("A venue that sends unreadable messages is recorded once, retried rarely, and used again when it recovers") {
   const LineSocket listener = LineSocket::listen_tcp("127.0.0.1:0");
   std::atomic<bool> understood{false}, over{false};
   std::atomic<int> logins{0};
   const auto play = [&](LineSocket socket) {
     while (const auto line = socket.read_line(protocol::request_bytes_max)) {
-      const protocol::ToVenue said = protocol::read_to_venue(*line);
+      const protocol::ToVenue received = protocol::read_to_venue(*line);
       const auto answer_with = [&](const protocol::FromVenue& with) { socket.write_line(protocol::text_of(with)); };
-      if (std::holds_alternative<protocol::Ping>(said)) answer_with(protocol::Pong{});
-      if (std::holds_alternative<protocol::Login>(said)) {
+      if (std::holds_alternative<protocol::Ping>(received)) answer_with(protocol::Pong{});
+      if (std::holds_alternative<protocol::Login>(received)) {
         ++logins;
         answer_with(protocol::Welcome{1, "venue/paper", 0, true});
       }
-      const auto* send = std::get_if<protocol::Send>(&said);
+      const auto* send = std::get_if<protocol::Send>(&received);
       const auto* question = send ? std::get_if<VenueStateRequested>(&send->message) : nullptr;
       if (!question) continue;
       VenueStateReported state;
@@ -257,7 +257,7 @@ TEST_CASE("A venue whose word cannot be read is on record once, is tried seldom,
       socket.give_up_after(10);
       try {
         play(std::move(socket));
-      } catch (const SocketError&) {  // the node went away
+      } catch (const SocketError&) {  // the node disconnected
       }
     }
   });
