@@ -1,4 +1,4 @@
-// The rows of a fill, stored as columns.
+// The columnar encoding of a fill's allocation rows (FillSplit).
 #include <thread>
 
 #include "messages/fixed_divisor.hpp"
@@ -17,13 +17,13 @@ std::vector<std::byte> bytes_of(const Message& message) { return test::stored(me
 
 constexpr Int128 units_max = static_cast<Int128>(~static_cast<unsigned __int128>(0) >> 1);
 
-struct Wanted {
+struct FillShape {
   std::size_t rows = 3;
-  bool keeps = false;  // the venue keeps a part as its fee
+  bool fee_in_kind = false;  // the venue takes its fee in kind, from the quantity
 };
 
-// A fill that was divided as the book divides one: money to the last unit, fees pro rata and up to one unit beyond.
-FillSplit divided(test::RandomValues& random, Wanted wanted) {
+// A random fill, allocated as the netting book does it. Cash is exact, and each fee is its pro rata share or one unit more.
+FillSplit allocated_fill(test::RandomValues& random, FillShape shape) {
   static constexpr std::int64_t lots[] = {1, 1'000, 1'000'000'000, 25'000'000'000};
   FillSplit split;
   split.batch = {ProductId("BTC-USD"), BatchKind::shared, random.below(1'000)};
@@ -36,15 +36,16 @@ FillSplit divided(test::RandomValues& random, Wanted wanted) {
   const bool sells = random.below(2) == 0;
   std::vector<std::int64_t> parts;
   std::int64_t all = 0;
-  for (std::size_t i = 0; i < wanted.rows; ++i) all += parts.emplace_back(1 + random.below(random.below(2) ? 9 : 1'000'000));
+  for (std::size_t i = 0; i < shape.rows; ++i) all += parts.emplace_back(1 + random.below(random.below(2) ? 9 : 1'000'000));
   const Int128 fee = (static_cast<Int128>(random.bits()) << random.below(20)) * (random.below(4) == 0 ? -1 : 1);
-  for (std::size_t i = 0; i < wanted.rows; ++i) {
+  for (std::size_t i = 0; i < shape.rows; ++i) {
     SplitRow row;
     row.intent = {SubscriptionId("sub-" + std::to_string(10'000 + 3 * i)), 1 + random.below(3)};
     row.investor = InvestorId("inv-" + std::to_string(i / 2));
     row.quantity = Quantity::from_units(split.lot.units() * (sells ? -parts[i] : parts[i]));
-    if (wanted.keeps) row.quantity -= Quantity::from_units(static_cast<Int128>(random.below(2)));
-    row.fee = Money::from_units(fee * parts[i] / all + (wanted.keeps ? static_cast<Int128>(random.below(1'000'000'000)) : 0));
+    if (shape.fee_in_kind) row.quantity -= Quantity::from_units(static_cast<Int128>(random.below(2)));
+    row.fee =
+        Money::from_units(fee * parts[i] / all + (shape.fee_in_kind ? static_cast<Int128>(random.below(1'000'000'000)) : 0));
     const WholeUnits change = whole_units(-notional(split.price, row.quantity, split.multiplier) - row.fee, split.minimum_unit);
     row.cash = change.whole;
     row.residual = change.residual;
@@ -66,11 +67,11 @@ void check_read_back(const FillSplit& split) {
   REQUIRE(bytes_of(again) == bytes);
 }
 
-// All but the rows, and not their form.
+// The encoded fields that precede the rows and their format tag.
 std::vector<std::byte> head_of(FillSplit split) {
   split.rows.clear();
   auto bytes = bytes_of(split);
-  bytes.resize(bytes.size() - 2);  // form 0, none
+  bytes.resize(bytes.size() - 2);  // drop the format tag (0) and the row count (0)
   return bytes;
 }
 
@@ -104,10 +105,10 @@ TEST_CASE("A division by a fixed divisor is exact for every number of 128 bits")
   }
 }
 
-TEST_CASE("The rows of a divided fill are read back from columns, which are far shorter") {
+TEST_CASE("Allocation rows survive a round trip through the much shorter columnar encoding") {
   for (std::uint64_t seed = 0; seed < 600; ++seed) {
     test::RandomValues random(seed);
-    const FillSplit split = divided(random, {1 + random.below(40), seed % 3 == 0});
+    const FillSplit split = allocated_fill(random, {1 + random.below(40), seed % 3 == 0});
     INFO("seed " << seed << ": " << test::hex(bytes_of(split)));
     check_read_back(split);
     CHECK(bytes_of(split).size() < in_full(split).size());
@@ -117,7 +118,7 @@ TEST_CASE("The rows of a divided fill are read back from columns, which are far 
 
 TEST_CASE("A journal entry keeps a fill's rows in columns, with and without a fractional multiplier") {
   test::RandomValues random(3);
-  FillSplit split = divided(random, {30});
+  FillSplit split = allocated_fill(random, {30});
   split.lot = Quantity::whole(1);
   split.multiplier = 1;
   split.contract_size = Ratio::parse(GENERATE("0", "0.01"));
@@ -135,13 +136,13 @@ TEST_CASE("A journal entry keeps a fill's rows in columns, with and without a fr
   CHECK(same(std::get<FillSplit>(read_entry(bytes).events.at(0).body), split));
 }
 
-TEST_CASE("Rows that do not follow from their fill are kept as they are") {
+TEST_CASE("Rows that cannot be derived from their fill are stored unchanged") {
   const auto change = [](auto& amount, std::int64_t by) {
     amount = std::remove_reference_t<decltype(amount)>::from_units(amount.units() + by);
   };
   for (std::uint64_t seed = 0; seed < 600; ++seed) {
     test::RandomValues random(seed);
-    FillSplit split = divided(random, {1 + random.below(20), seed % 5 == 0});
+    FillSplit split = allocated_fill(random, {1 + random.below(20), seed % 5 == 0});
     SplitRow& row = split.rows[random.below(split.rows.size())];
     const std::int64_t by = static_cast<std::int64_t>(random.below(5)) - 2;
     switch (random.below(12)) {
@@ -187,10 +188,10 @@ TEST_CASE("Rows that do not follow from their fill are kept as they are") {
   }
 }
 
-TEST_CASE("Money that stands in a row's residual instead of its cash, or the other way round, stays where it is") {
+TEST_CASE("A round trip keeps the division of a row's money into cash and residual") {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     test::RandomValues random(seed);
-    FillSplit split = divided(random, {1 + random.below(6), seed % 2 == 0});
+    FillSplit split = allocated_fill(random, {1 + random.below(6), seed % 2 == 0});
     SplitRow& row = split.rows[random.below(split.rows.size())];
     const Money one = Money::from_units(1);
     for (const Money moved : {split.minimum_unit, -split.minimum_unit, one, -one}) {
@@ -204,11 +205,11 @@ TEST_CASE("Money that stands in a row's residual instead of its cash, or the oth
   }
 }
 
-TEST_CASE("Columns are right or refused: cut, with a bit flipped, or in a form that another one stands for") {
+TEST_CASE("Truncated, bit-flipped or non-canonical columns are either decoded exactly or refused") {
   std::size_t accepted = 0;
   for (std::uint64_t seed = 0; seed < 40; ++seed) {
     test::RandomValues random(seed);
-    const FillSplit split = divided(random, {1 + random.below(12), seed % 2 == 0});
+    const FillSplit split = allocated_fill(random, {1 + random.below(12), seed % 2 == 0});
     auto bytes = bytes_of(split);
     INFO("seed " << seed << ": " << test::hex(bytes));
     for (std::size_t size = 0; size < bytes.size(); ++size) REQUIRE_THROWS_AS(read(std::span(bytes).first(size)), StoredError);
@@ -237,9 +238,9 @@ TEST_CASE("Columns are right or refused: cut, with a bit flipped, or in a form t
   CHECK(accepted > 1'000);
 }
 
-TEST_CASE("Fees are stored as numbers only where a bit each cannot say them") {
+TEST_CASE("Fees are stored as numbers only if one bit per row cannot represent them") {
   test::RandomValues random(1);
-  FillSplit split = divided(random, {2, false});
+  FillSplit split = allocated_fill(random, {2, false});
   auto bytes = bytes_of(split);
   const std::size_t form = head_of(split).size();
   REQUIRE(bytes[form] == std::byte{1});
@@ -252,8 +253,8 @@ TEST_CASE("Fees are stored as numbers only where a bit each cannot say them") {
 
 TEST_CASE("Ten thousand rows take eight bytes each, whatever the thread stored before") {
   test::RandomValues random(3);
-  const FillSplit one = divided(random, {10'000, false});
-  FillSplit other = divided(random, {10'000, false});
+  const FillSplit one = allocated_fill(random, {10'000, false});
+  FillSplit other = allocated_fill(random, {10'000, false});
   other.rows[5'000].intent.number += 1'000'000;
   const auto fresh = [](const FillSplit& split) {
     std::vector<std::byte> bytes;
@@ -268,20 +269,20 @@ TEST_CASE("Ten thousand rows take eight bytes each, whatever the thread stored b
   }
 }
 
-TEST_CASE("More rows than the bytes can hold are refused before there is memory for them") {
+TEST_CASE("A row count that exceeds the input is refused before memory is allocated") {
   test::RandomValues random(1);
-  auto bytes = head_of(divided(random, {2, false}));
+  auto bytes = head_of(allocated_fill(random, {2, false}));
   for (const int byte : {1, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F, 0, 0, 0, 0}) bytes.push_back(static_cast<std::byte>(byte));
   CHECK_THROWS_WITH(read(bytes), "stored bytes: count exceeds the remaining bytes");
 }
 
-TEST_CASE("Thirty thousand damaged entries with rows in columns are refused or read as what they say") {
+TEST_CASE("Thirty thousand damaged entries with columnar rows are either refused or decoded exactly") {
   test::RandomValues random(11);
   std::size_t accepted = 0;
   for (int run = 0; run < 30'000; ++run) {
     Entry entry{7, 1, 6, 6, Time{1}, Time{2}, {}, {}};
     entry.events.push_back(
-        {{EntityKind::netting_book, Symbol("BTC-USD")}, 1, divided(random, {1 + random.below(4), run % 2 == 0})});
+        {{EntityKind::netting_book, Symbol("BTC-USD")}, 1, allocated_fill(random, {1 + random.below(4), run % 2 == 0})});
     auto bytes = test::stored(entry);
     for (auto damages = 1 + random.below(3); damages > 0; --damages)
       bytes[random.below(bytes.size())] = static_cast<std::byte>(random.bits());

@@ -1,4 +1,4 @@
-// Varints of every length, with much or nothing behind them, are what reading them byte by byte says: also what is refused.
+// The varint decoder must agree with a byte-by-byte reference, for every length, for any trailing bytes and for invalid input.
 #include <optional>
 #include <random>
 #include <vector>
@@ -18,7 +18,7 @@ struct Read {
   bool operator==(const Read&) const = default;
 };
 
-// Nothing where the value does not end, is longer than needed, or has more than `bits`.
+// The reference decoder. Returns nullopt if the value is truncated, overlong, or wider than `bits`.
 std::optional<Read> by_bytes(const std::vector<std::byte>& bytes, int bits) {
   Read read;
   for (int shift = 0; read.size < bytes.size(); shift += 7) {
@@ -43,7 +43,7 @@ std::optional<Read> taken(const std::vector<std::byte>& bytes, Take take) {
 
 }  // namespace
 
-TEST_CASE("A varint is read, or refused, as byte by byte, whatever its length and whatever follows") {
+TEST_CASE("The varint decoder agrees with the reference for every length and any trailing bytes") {
   std::mt19937 random(7);
   std::size_t refused = 0, wide = 0;
   for (int round = 0; round < 200'000; ++round) {

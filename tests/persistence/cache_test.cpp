@@ -1,4 +1,4 @@
-// What a cache gives back is what was written, all that belongs together or nothing, whatever happened to its files.
+// Corruption of the cache. A read returns either all related rows as they were written, or none.
 #include <algorithm>
 #include <fstream>
 
@@ -27,7 +27,7 @@ void fill(const fs::path& directory) {
   }
 }
 
-// All rows or none, and it takes new ones.
+// Checks that the cache has either all of its rows or none, and that it still accepts writes.
 bool whole_or_empty(const fs::path& directory) {
   RocksDbCache cache(directory / "cache", directory / "log");
   const auto rows = cache.read_prefix("row-");
@@ -53,12 +53,12 @@ Journal::SnapshotRow snapshot(EntityKind kind, std::string_view name, Offset off
 
 }  // namespace
 
-TEST_CASE("A cache with one flipped bit anywhere in a table gives all of its rows or none, and goes on") {
+TEST_CASE("After a bit flip in a table file, the cache returns all of its rows or none, and stays usable") {
   const samples::QuietLog quiet;
   const samples::TemporaryDirectory origin, flipped;
   fs::create_directories(origin.path() / "log");
   fill(origin.path());
-  CHECK(whole_or_empty(origin.path()));  // what its log held is a table now
+  CHECK(whole_or_empty(origin.path()));  // reopening moves the WAL into a table file
   const std::vector<fs::path> tables = tables_of(origin.path());
   REQUIRE(!tables.empty());
   for (const fs::path& table : tables) {
@@ -76,7 +76,7 @@ TEST_CASE("A cache with one flipped bit anywhere in a table gives all of its row
   }
 }
 
-TEST_CASE("A row's value is believed under its own key alone, and with every bit as it was") {
+TEST_CASE("A row's checksum covers its key and every bit of its value") {
   const std::string value = checked_value("key", "body");
   CHECK(checked_body("key", value) == "body");
   CHECK_FALSE(checked_body("kez", value));
@@ -89,7 +89,7 @@ TEST_CASE("A row's value is believed under its own key alone, and with every bit
   }
 }
 
-TEST_CASE("Where the newest snapshot of one entity is damaged, a shard has none") {
+TEST_CASE("If the newest snapshot of one entity is damaged, the shard uses no snapshots") {
   const samples::QuietLog quiet;
   MemoryCache cache;
   for (const Offset offset : {3, 6}) {
@@ -105,7 +105,7 @@ TEST_CASE("Where the newest snapshot of one entity is damaged, a shard has none"
     CacheRow damaged = stored[i];
     damaged.value.back() = static_cast<char>(damaged.value.back() ^ 1);
     cache.write(std::span(&damaged, 1), {});
-    const bool newest = i % 2 == 1;  // an older one is of no interest
+    const bool newest = i % 2 == 1;  // damage to an older snapshot does not matter
     CHECK(snapshot_rows::newest_of_each(cache, shard()).size() == (newest ? 0 : 3));
     cache.write(std::span(&stored[i], 1), {});
   }

@@ -1,4 +1,4 @@
-// What is brought in from elsewhere is there as a whole, or not at all: at a refusal, and killed at any moment.
+// Creating or importing a journal is atomic, even if the import is refused or the process is killed.
 #include <cstdlib>
 #include <fstream>
 #include <thread>
@@ -45,7 +45,7 @@ TEST_CASE("child: makes a journal", "[.child]") {
   samples::report(2);
 }
 
-TEST_CASE("A journal that is being made when its process is killed is not there, or is there whole") {
+TEST_CASE("A process that is killed while creating a journal leaves either a complete journal or none") {
   std::size_t whole = 0, none = 0;
   for (int round = 0; round < 40; ++round) {
     const TemporaryDirectory data;
@@ -57,7 +57,7 @@ TEST_CASE("A journal that is being made when its process is killed is not there,
     CAPTURE(round);
     if (!fs::exists(journal)) {
       ++none;
-      // What was left is in nobody's way.
+      // Leftover files do not block another attempt.
       make_journal(journal, [](Journal& again) { samples::append_up_to(again, shard(), 5); });
       CHECK(files_in(data.path()) == 1);
       CHECK(verify(journal).sound());
@@ -73,7 +73,7 @@ TEST_CASE("A journal that is being made when its process is killed is not there,
   CHECK(whole > 0);
 }
 
-TEST_CASE("A refused import leaves nothing, and what was there as it was") {
+TEST_CASE("A refused import leaves no files behind and changes no existing ones") {
   const TemporaryDirectory place;
   const fs::path out = place.path() / "out", journal = place.path() / "data/journal";
   {
@@ -92,7 +92,7 @@ TEST_CASE("A refused import leaves nothing, and what was there as it was") {
   CHECK(files_in(place.path() / "data") == 0);
 
   write_file_atomically(file, good);
-  { const RocksDbJournal empty(journal); }  // as a node that was never told anything leaves it
+  { const RocksDbJournal empty(journal); }  // the journal of a node that never had an input
   const std::string node = read_file(journal / "NODE");
   import();
   CHECK(read_file(journal / "NODE") == node);
@@ -101,18 +101,18 @@ TEST_CASE("A refused import leaves nothing, and what was there as it was") {
   CHECK(verify(journal).sound());
   CHECK(files_in(place.path() / "data") == 1);
 
-  // What nobody knows is not thrown away, be it a journal that lost the file that names it.
+  // An import never deletes unrecognized files, such as a journal that has lost its marker file.
   fs::remove(journal / "JOURNAL");
   const std::size_t files = files_in(journal);
   CHECK_THROWS_AS(import(), DirectoryTaken);
   CHECK(files_in(journal) == files);
 }
 
-TEST_CASE("A staged directory takes the place of another at once, and two processes never write the same") {
+TEST_CASE("A staged directory replaces another atomically, and has only one writer") {
   const TemporaryDirectory place;
   const fs::path name = place.path() / "out";
   const auto make = [&](const std::string& text, StagedDirectory::Terms terms = {}) {
-    StagedDirectory staged(name.string() + "/", terms);  // as a shell completes it
+    StagedDirectory staged(name.string() + "/", terms);  // shell completion adds the slash
     CHECK_THROWS_AS(StagedDirectory(name, {.replaces = true}), DirectoryTaken);
     write_file_atomically(staged.path() / "file", text);
     staged.commit();

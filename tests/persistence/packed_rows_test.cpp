@@ -1,5 +1,5 @@
-// Many entries in one row: whatever is packed with whatever, dropped in the middle, cut short or flipped, each entry is what was
-// written, or is named.
+// Packing of several journal entries into one database row. After any packing, truncation or corruption, each entry is either
+// read as it was written or reported as damaged.
 #include <rapidcheck.h>
 #include <rocksdb/db.h>
 
@@ -53,7 +53,7 @@ class Rows final : public LogRows, public RowBatch {
   std::vector<std::pair<std::string, std::optional<std::string>>> batch_;
 };
 
-// Entries of every size, some larger than a row of many may be.
+// Entries of varying size. Some exceed the size limit of a packed row.
 std::string value_of(std::uint64_t term, Offset offset) {
   const std::size_t size = offset % 31 == 0 ? 70'000 : offset * term % 97;
   Bytes value;
@@ -61,7 +61,7 @@ std::string value_of(std::uint64_t term, Offset offset) {
   return std::string(wire::text_of(value));
 }
 
-// A log, what should be in it, and rounds of writing both.
+// A log together with a model of its expected contents. Each write updates both.
 struct Log {
   Rows disk;
   std::vector<std::string> model;
@@ -109,7 +109,7 @@ struct Log {
   }
 };
 
-// The first offset that whoever reads everything is told to be bad; 0 where nothing is.
+// The first offset that a full read reports as damaged, or 0 if there is none.
 Offset first_bad(const LogRows& log) {
   try {
     walk_entries(log, 0, shard, 1, [](Offset, std::string_view, auto) {});
@@ -121,7 +121,7 @@ Offset first_bad(const LogRows& log) {
 
 }  // namespace
 
-TEST_CASE("Whatever rounds append, drop and pack, each entry is read as it was written, from wherever one begins") {
+TEST_CASE("After random appends, truncations and packing, a read from any offset returns the written entries") {
   REQUIRE(rc::check([] {
     Log log;
     const int rounds = *rc::gen::inRange(1, 12);
@@ -133,7 +133,7 @@ TEST_CASE("Whatever rounds append, drop and pack, each entry is read as it was w
         log.push(drop, *rc::gen::inRange<std::size_t>(0, 50),
                  static_cast<std::uint64_t>(round) * 4 + static_cast<std::uint64_t>(part));
       }
-      // Once rows hold many, they always may.
+      // Once packing is enabled, it stays enabled.
       log.write(round > 2);
       RC_ASSERT(log.read(1, ~Offset{0}) == log.model);
     }
@@ -147,7 +147,7 @@ TEST_CASE("Whatever rounds append, drop and pack, each entry is read as it was w
   }));
 }
 
-TEST_CASE("What waits together shares rows, up to their bound; where it may not, each entry has its own") {
+TEST_CASE("Entries of one write share rows up to the size limit, unless packing is disabled") {
   Log packed, single;
   for (Log* log : {&packed, &single})
     for (int part = 0; part < 30; ++part) log->push(0, 20, 1);
@@ -159,7 +159,7 @@ TEST_CASE("What waits together shares rows, up to their bound; where it may not,
   CHECK(packed.read(1, 601) == single.read(1, 601));
 }
 
-TEST_CASE("A flipped bit, a cut or a missing row names the first entry that it concerns, and none before it") {
+TEST_CASE("A flipped bit, a truncated row or a missing row is reported at the first affected entry") {
   Log log;
   log.push(0, 5, 1);
   log.write(true);
@@ -170,7 +170,7 @@ TEST_CASE("A flipped bit, a cut or a missing row names the first entry that it c
   REQUIRE(log.disk.rows.size() == 3);
   const std::string key(log_format::view(log_format::entry_key(0, 14)));
   const std::string whole = log.disk.rows.at(key);
-  // Where the bytes of each of the row's entries end.
+  // The end position of each entry within the row.
   std::vector<std::size_t> ends{whole.size()};
   for (Offset offset = 14; offset > 6; --offset) ends.insert(ends.begin(), ends.front() - log.model[offset - 1].size());
   const auto entry_of = [&](std::size_t byte) {
@@ -188,7 +188,7 @@ TEST_CASE("A flipped bit, a cut or a missing row names the first entry that it c
     else if (byte < 5)
       CHECK(first_bad(log.disk) == 6);
     else
-      CHECK(first_bad(log.disk) == 6 + (byte - 5) / 4);  // the size of one entry
+      CHECK(first_bad(log.disk) == 6 + (byte - 5) / 4);  // the byte is in that entry's size field
     log.disk.rows[key] = whole.substr(0, byte);
     CHECK(first_bad(log.disk) >= 6);
     CHECK(first_bad(log.disk) <= (byte >= head ? entry_of(byte) : 6));
@@ -197,7 +197,7 @@ TEST_CASE("A flipped bit, a cut or a missing row names the first entry that it c
   CHECK(first_bad(log.disk) == 6);
 }
 
-TEST_CASE("A journal says that its rows hold many entries before one does, and not before") {
+TEST_CASE("A journal's marker file announces packed rows just before the first one is written") {
   samples::TemporaryDirectory directory;
   const auto marker = [&] { return read_file(directory.path() / "JOURNAL"); };
   RocksDbOptions options;

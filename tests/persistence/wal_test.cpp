@@ -1,4 +1,4 @@
-// The write-ahead log of a journal that was never closed: killed, or its machine's power cut in the middle of a write.
+// Recovery of the write-ahead log after a kill, or after a power failure during a write.
 #include <fstream>
 #include <iostream>
 #include <random>
@@ -27,7 +27,7 @@ RocksDbOptions without_reserve() {
   return options;
 }
 
-// The files of a journal as they are while it is being written.
+// Copies the files of a journal that is still open.
 void copy_files(const fs::path& from, const fs::path& to) {
   fs::remove_all(to);
   fs::copy(from, to, fs::copy_options::recursive);
@@ -50,7 +50,7 @@ void commit_up_to(RocksDbJournal& journal, Offset last) {
   }
 }
 
-// Where it ends; what it holds is what was written.
+// Returns the journal's last offset, and checks that its entries are the ones that were written.
 Offset end_of(const fs::path& directory) {
   const RocksDbJournal journal(directory, without_reserve());
   Offset next = 1;
@@ -62,7 +62,7 @@ Offset end_of(const fs::path& directory) {
   return journal.end(account);
 }
 
-// `before`, and of what `after` has in its place each sector or none.
+// Simulates a torn write: each sector comes at random from `before` or from `after`.
 std::string half_written(const std::string& before, const std::string& after, std::mt19937& random) {
   std::string bytes = before;
   bytes.resize(std::max(before.size(), after.size()));
@@ -77,7 +77,7 @@ void write_over(const fs::path& file, const std::string& bytes) { std::ofstream(
 
 }  // namespace
 
-TEST_CASE("A log that nobody closed ends where its last record does, whatever zeros are behind it") {
+TEST_CASE("An unclosed log ends at its last record, even if zeros follow") {
   const TemporaryDirectory live, copy;
   RocksDbJournal journal(live.path(), without_reserve());
   for (Offset last = 1; last <= 30; ++last) {
@@ -93,7 +93,7 @@ TEST_CASE("A log that nobody closed ends where its last record does, whatever ze
   }
 }
 
-TEST_CASE("Of the write in which the power was cut, any sectors may be on disk: all before it is there") {
+TEST_CASE("A torn write loses no earlier entry, whichever of its sectors reached the disk") {
   const std::uint32_t seed = std::getenv("TALLY_SEED") ? std::stoul(std::getenv("TALLY_SEED")) : 20261224;
   std::mt19937 random(seed);
   const TemporaryDirectory live, earlier, cut;
@@ -119,7 +119,7 @@ TEST_CASE("Of the write in which the power was cut, any sectors may be on disk: 
   CHECK(whole > 5);
 }
 
-TEST_CASE("A flipped bit in a log that nobody closed is refused, not taken for the rest of a write") {
+TEST_CASE("A flipped bit in an unclosed log is refused, and not mistaken for a torn write") {
   const samples::QuietLog quiet;
   const TemporaryDirectory live, flipped;
   RocksDbJournal journal(live.path(), without_reserve());

@@ -1,4 +1,4 @@
-// The core's own assertions, and the commit index that it restores from disk.
+// The Raft core's assertions, and the commit index that it restores from disk.
 #include "messages/assert.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/persistence/consensus/cluster.hpp"

@@ -1,4 +1,4 @@
-// The commit index that a cluster node saves, which is all that a reader of the stopped node goes by.
+// The commit index that a cluster node saves. A reader of the stopped node's journal relies on it alone.
 #include "persistence/log_database.hpp"
 #include "persistence/read_only_journal.hpp"
 #include "persistence/replication/stored_group.hpp"
