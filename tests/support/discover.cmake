@@ -1,5 +1,5 @@
 # Registers each test case of a Catch2 program with ctest, whatever its title: cmake -DPROGRAM= -DPREFIX= -DLABEL= -DFILE= -DSLOTS= -P.
-# (Catch2's own script splits titles at a semicolon, and what it then asks for matches no test.)
+# Catch2's own script splits titles at semicolons, and the resulting names match no test.
 execute_process(COMMAND ${PROGRAM} --list-test-names-only OUTPUT_VARIABLE titles ERROR_VARIABLE complaint RESULT_VARIABLE count)
 set(unmatched "--warn NoTests")
 if(NOT complaint STREQUAL "")  # Catch2 v3
@@ -8,7 +8,7 @@ if(NOT complaint STREQUAL "")  # Catch2 v3
 endif()
 string(REPLACE "\\" "<backslash>" titles "${titles}")
 string(REPLACE ";" "<semicolon>" titles "${titles}")
-string(REPLACE "[" "<open>" titles "${titles}")  # a bracket would hold a list together
+string(REPLACE "[" "<open>" titles "${titles}")  # CMake does not split a list inside brackets
 string(REPLACE "]" "<close>" titles "${titles}")
 string(REPLACE "\n" ";" titles "${titles}")
 set(script "")

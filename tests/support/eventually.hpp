@@ -1,4 +1,4 @@
-// Waits until something is so; only a broken program waits for long.
+// Polling of a condition in tests. The timeout is generous, because only a failing test reaches it.
 #pragma once
 
 #include <algorithm>
@@ -11,23 +11,23 @@
 
 namespace tally {
 
-// An answer that lacks something, so that reading it throws, is not so yet: a node that has just begun knows little. What it
-// lacked last is told with the failure.
+// An exception from the condition counts as false, because the responses of a node that has just started may lack fields. The
+// last exception is reported with the failure.
 template <class Condition>
-bool eventually(Condition condition, std::chrono::seconds patience = std::chrono::seconds(30)) {
+bool eventually(Condition condition, std::chrono::seconds timeout = std::chrono::seconds(30)) {
   using Clock = std::chrono::steady_clock;
   constexpr Clock::duration pause_min = std::chrono::milliseconds(5), pause_max = std::chrono::milliseconds(200);
   const auto start = Clock::now();
   for (;;) {
     const auto attempt = Clock::now();
-    std::string lacked;
+    std::string last_error;
     try {
       if (condition()) return true;
     } catch (const std::exception& error) {
-      lacked = error.what();
+      last_error = error.what();
     }
-    if (Clock::now() > start + patience) {
-      if (!lacked.empty()) UNSCOPED_INFO("asked last, it said: " << lacked);
+    if (Clock::now() > start + timeout) {
+      if (!last_error.empty()) UNSCOPED_INFO("asked last, it said: " << last_error);
       return false;
     }
     // During a long wait, a costly condition, such as one that runs a program, must not keep a core busy.

@@ -8,7 +8,7 @@
 
 namespace tally::seed_rotation {
 
-// A test divides its expected totals by this.
+// The number of shares into which the seeds are divided. A test divides its expected totals by it.
 inline unsigned shares() { return std::getenv("TALLY_TURN") != nullptr ? 4 : 1; }
 
 inline bool includes(std::uint64_t seed) {

@@ -1,4 +1,4 @@
-// Skipping a test, or a part of one, because this machine lacks a tool, a right or recorded data.
+// Skipping a test, or a part of one, because this machine lacks a tool, a permission or recorded data.
 #pragma once
 
 #include <string>

@@ -6,7 +6,7 @@
 
 namespace {
 
-// Zero is no version. It means that the rules are not known yet.
+// A comparison with zero is allowed, because zero means that the rules version is not known yet.
 bool compares_rules_with_number(const std::string& line) {
   static const std::regex comparison(R"(rules(_|\(\)|_of_format\([^()]*\))? *([<>]=?|[=!]=) *[1-9])"
                                      R"(|\b[1-9]\d* +([<>]=?|[=!]=) *(\w+(\(\))?(\.|->))*rules(_|_of_format)?\b(?![.:]))");

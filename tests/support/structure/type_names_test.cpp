@@ -1,4 +1,4 @@
-// Of two types with one name a linker takes one's constructor or destructor for both, and says nothing.
+// A check for ODR violations. If two types share a name, the linker silently uses one constructor or destructor for both.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// What a file defines directly in a namespace that others see, by whole names.
+// The qualified names of the types that a file defines at namespace scope with external linkage.
 std::vector<std::string> types_in(const fs::path& file) {
   static const std::regex opens(R"(^namespace ?([\w:]*) \{ *(//.*)?$)");
   static const std::regex defines(R"(^(struct|class|union|enum class|enum) ([\w:]+)( final)? (: (?![\w:]+;)|\{))");
