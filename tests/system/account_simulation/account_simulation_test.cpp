@@ -190,7 +190,7 @@ TEST_CASE("A fill that is reported after a later funding payment lets nobody wit
   run_without_failure({17861, 1}, "No investor*");
 }
 
-TEST_CASE("A leaver repays a currency debt even if all their equity is held back") {
+TEST_CASE("A departing investor repays a currency debt even if all their equity is held back") {
   SeedRange range{282, 1};
   range.scenario = accounting_scenario_of;
   run_without_failure(range, "Each subscription*");

@@ -1,5 +1,6 @@
-// The broker of the accounting histories. It keeps the true positions and one balance per currency, charges commissions with a
-// minimum and a cap, and applies facts to its net position by its own arithmetic. It loses nothing, so any drift is a fault.
+// The simulated broker of the accounting histories. It keeps the true positions and one balance per currency, and charges
+// commissions with a minimum and a cap. It applies facts (corporate actions and payments) to its net position by its own
+// arithmetic. It loses no report, so any drift (reconciliation break) is a bug.
 #pragma once
 
 #include <deque>
@@ -18,9 +19,9 @@ inline constexpr Time accounting_start{1'705'327'200 * ns_per_s};  // 2024-01-15
 
 const Universe& accounting_universe();
 
-// Price x quantity x multiplier in the product's currency, computed without the product's code.
+// Price x quantity x multiplier in the product's currency, computed without the code under test.
 Money traded_value(ProductId product, Price price, Quantity quantity);
-// To the nearest cent, halves away from zero.
+// Rounds to the nearest cent, with halves away from zero.
 Money nearest_cent(Money amount);
 inline Money times_ratio(Money amount, Ratio ratio) { return fraction_of(amount, ratio.units(), Ratio::whole(1).units()); }
 
@@ -47,7 +48,7 @@ class AccountingBroker {
   void fill(const ClientOrderId& id, Quantity quantity, Random& random);
   void cancel_orders(ProductId product);
   const ExecutionReported* trade(const ExecutionId& execution) const;
-  // Nothing if the trade that it draws was corrected before.
+  // Corrects a random trade. Returns nullopt if that trade was already corrected.
   std::optional<TradeRevisionReported> correct_some_trade(Random& random);
 
   // Books a change in the product's currency, or in the account's if `product` is empty.

@@ -1,4 +1,5 @@
-// The steps of an accounting history other than facts: trading, capital, fees, transfers and groups.
+// Random steps of an accounting history: trading, capital, fees, transfers and groups. Corporate actions and payments are in
+// fact_generators.cpp.
 #include "node/views/statements/closing.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
 #include "tests/system/account_simulation/generators.hpp"
@@ -14,7 +15,7 @@ const std::array rotated{acme, beta_share, euro_share, fee_coin};
 
 OperatorId some_operator(Random& random) { return OperatorId(random.chance(50) ? "ada" : "max"); }
 
-// Null if there is none.
+// Returns a random element, or null if the map is empty.
 template <class Map>
 const typename Map::value_type* some_entry_of(const Map& map, Random& random) {
   return map.empty() ? nullptr : &*std::next(map.begin(), random.below(static_cast<std::int64_t>(map.size())));
@@ -308,7 +309,7 @@ void close_january(AccountingWorld& world, Random& random) {
   world.command(close);
 }
 
-// The broker does not act again, so a command that did would cause a drift.
+// The broker does not repeat its part, so a command that took effect twice would cause a drift.
 void repeat_command(AccountingWorld& world, Random& random) {
   const Message command = random.one_of(world.commands());
   if (std::holds_alternative<BookFact>(command) || std::holds_alternative<ReverseFact>(command) ||

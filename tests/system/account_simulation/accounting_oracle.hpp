@@ -1,7 +1,8 @@
 // An independent ledger for the accounting histories. It includes no header of the entities and calls none of their functions.
 //
-// It computes each holder's share of a fact from the fact's own figures and the positions at its effective time. From the journal
-// it takes only the account's choices, such as who gets an odd lot or the last unit of a rounding, and it validates each of them.
+// It computes each holder's share of a fact (a corporate action or payment) from the fact's own figures and the positions at its
+// effective time. From the journal it takes only the account's choices, such as who gets an odd lot or the last unit of a
+// rounding, and it validates each of them.
 #pragma once
 
 #include <set>
@@ -10,7 +11,7 @@
 
 namespace tally::account_simulation {
 
-// For comparisons with a tolerance.
+// Converts to floating point, for comparisons with a tolerance.
 template <class Number>
 long double approximately(Number value) {
   return static_cast<long double>(value.units()) / static_cast<long double>(Number::whole(1).units());
@@ -57,7 +58,7 @@ class AccountingOracle {
   using Holder = std::pair<InvestorId, SubscriptionId>;
   struct KnownFact {
     AccountFact fact;
-    std::map<Holder, Money> booked;  // by CashAttributed
+    std::map<Holder, Money> booked;  // the sums of the CashAttributed events
   };
   struct PositionChange {
     Time at;
@@ -92,7 +93,7 @@ class AccountingOracle {
   std::map<ClientOrderId, std::map<SubscriptionId, OrderShare>> orders_;
   std::map<InvestorId, long double> coin_fees_;  // owed for fees in the coin, less those that were charged
   std::set<ProductId> ended_;
-  Price corrected_price_;  // of the newest CorrectFill
+  Price corrected_price_;  // the price in the newest CorrectFill
 };
 
 }  // namespace tally::account_simulation

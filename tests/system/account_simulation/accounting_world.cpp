@@ -71,7 +71,7 @@ void AccountingWorld::start() {
   command(ChangeLimits{next_key(), universe().operator_name, limits});
   deliver_reports();
   schedule_expiries(*this);
-  log_.text.clear();  // the same in every history
+  log_.text.clear();  // the setup is the same in every history
 }
 
 void AccountingWorld::finish() {
@@ -318,7 +318,7 @@ void AccountingWorld::take_accrual(const CashAttributed& attributed) {
   log_.coverage.count("daily accrual");
 }
 
-// A written option counts by its strike, and a future needs its margin whoever offsets it.
+// A written option counts at its strike. A future needs its margin even if another subscription offsets it.
 void AccountingWorld::check_entry(const IntentCreated& intent) const {
   if (intent.open == Quantity{}) return;
   const SubscriptionId subscription = intent.intent.subscription;

@@ -1,5 +1,5 @@
-// One account over several weeks of facts, fees, transfers and rotations, under all accounting checks. Generators act on the
-// account only through this class, which checks the invariants after every input and throws Violation.
+// One simulated account over several weeks of facts (corporate actions and payments), fees, transfers and rotations. Generators
+// act on the account only through this class, which checks the accounting invariants after every input and throws Violation.
 #pragma once
 
 #include <functional>
@@ -22,8 +22,8 @@ class AccountingWorld {
   IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
   // Returns whether the account accepted it.
   bool command(Message command);
-  bool submit(const Message& input);  // one that the node makes itself
-  // A command or a broker's report of a fact. It must be accepted, and must send no order of its own.
+  bool submit(const Message& input);  // for inputs that the node generates itself
+  // Books a fact by a command or a broker's report. The account must accept it, and must send no order because of it.
   void book(const AccountFact& fact, bool by_broker);
   void deliver_reports();
   void fill_and_deliver();
@@ -44,7 +44,7 @@ class AccountingWorld {
   void reconcile();
   // Without rates or fees, the account records no closing prices by itself.
   void reconcile_daily_until(Time until) { reconciles_until_ = std::max(reconciles_until_, until); }
-  void set_splitting(bool splitting) { splitting_ = splitting; }  // no price moves meanwhile
+  void set_splitting(bool splitting) { splitting_ = splitting; }  // no price moves during a stock split
   // False if a fact of this kind took effect in the product so recently that the next would be taken for its repetition.
   bool begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns);
 
@@ -62,7 +62,7 @@ class AccountingWorld {
   const std::map<GroupId, GroupUpdated>& groups() const { return groups_; }
   const std::vector<Message>& commands() const { return commands_; }
   const Journal& journal() const { return node_.journal(); }
-  bool accrues() const { return scenario_.seed % 3 == 0; }  // interest and borrow fees, daily
+  bool accrues() const { return scenario_.seed % 3 == 0; }  // whether interest and borrow fees accrue daily
   bool is_quiet();                                          // no intent and no withdrawal is open
   bool has_open_withdrawal();
   bool charge_was_deferred() const { return charge_deferred_; }

@@ -121,7 +121,8 @@ std::map<AccrualOracle::Cost, AccrualOracle::Days> AccrualOracle::daily_amounts(
   return all;
 }
 
-// A day counts by the account's net balance or market value, if that is on the amount's side. The holders on that side share it.
+// Each day is weighted by the account's net balance or market value, if that has the same sign as the amount. The holders with
+// that sign share the day's weight.
 AccrualOracle::Amounts AccrualOracle::shares_of(const AccountFact& fact) const {
   const long double amount = approximately(*fact.broker_amount);
   Amounts weights, shares;
@@ -141,7 +142,8 @@ bool AccrualOracle::expect_shared(const AccountFact& fact) {
   return true;
 }
 
-// Each line's difference to the accruals of its own side counts on the last day of its period. A single line replaces all days.
+// The difference between a posted debit or credit and its accruals counts on the last day of the period. A posting with only one
+// line replaces the accruals of all days.
 const std::map<AccrualOracle::Cost, AccrualOracle::Days>& AccrualOracle::posted_amounts() const {
   if (computed_) return *computed_;
   std::map<Cost, Days>& all = computed_.emplace(daily_amounts());

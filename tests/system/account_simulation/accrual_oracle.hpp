@@ -24,11 +24,11 @@ class AccrualOracle {
   void end_day(Time midnight);
   // The broker's lines for the unposted days of one month. Their amounts are `percent` of the accruals.
   std::vector<AccountFact> post(const Cost& cost, std::int64_t percent);
-  // Announces an amount that has no rate and covers whole days. False if the account was never on the amount's side.
+  // Announces an amount that has no rate and covers whole days. False if the account's balance or position never had its sign.
   bool expect_shared(const AccountFact& fact);
   void check() const;
 
-  // In dollars at this rate of the euro. The first counts the days that ended by `until`.
+  // Both return dollars, converted at `euro_rate`. expected() counts the days that ended by `until`.
   long double expected(InvestorId investor, Time until, long double euro_rate) const;
   long double booked(InvestorId investor, long double euro_rate) const;
 
@@ -55,7 +55,7 @@ class AccrualOracle {
     Amounts booked{};
   };
   struct DayBooks {
-    std::map<std::string, Amounts> balances;  // that bear interest, by currency
+    std::map<std::string, Amounts> balances;  // interest-bearing balances, by currency
     std::map<ProductId, Amounts> positions;
   };
 

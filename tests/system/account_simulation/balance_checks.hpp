@@ -1,4 +1,4 @@
-// Checks that the books plus the open drifts equal the broker's cash and positions.
+// Checks that the books plus the open drifts (reconciliation breaks) equal the broker's cash and positions.
 //
 // The account cannot know a change before it is reported. After every input, the books plus drifts are therefore compared with
 // the sum of the reported changes. Their difference may move only when a reconciliation finds something, or when cash changed
@@ -33,7 +33,7 @@ class BalanceChecks {
   Balances difference_;
   bool positions_may_move_ = false;
   bool cash_may_move_ = false;
-  bool cause_for_drift_ = false;  // within the account
+  bool cause_for_drift_ = false;  // an event within the account may explain a drift
   bool missed_revision_ = false;
 };
 

@@ -27,7 +27,7 @@ class CloseOutChecks {
     bool closing = false;
   };
   struct Cover {
-    Money excess{};     // of the equity over the level
+    Money excess{};     // equity above the close-out level
     Money tolerance{};  // the account may value a position at its last fill
     bool has_position_to_close = false;
   };

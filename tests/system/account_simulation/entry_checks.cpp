@@ -14,7 +14,7 @@ void EntryChecks::take(const Message& event, Time at) {
   const auto end_entry = [&](SubscriptionId subscription) { end_entries({ScopeKind::subscription, subscription.symbol()}); };
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
     Follower& follower = followers_.try_emplace(updated->subscription, Follower{*updated}).first->second;
-    if (follower.terms.investor != updated->investor) return;  // the name is taken
+    if (follower.terms.investor != updated->investor) return;  // another investor owns this subscription name
     follower.terms = *updated;
     if (!updated->terms.active) end_entry(updated->subscription);
   }
@@ -63,7 +63,7 @@ void EntryChecks::take(const Message& event, Time at) {
 void EntryChecks::take_signal(const SignalReceived& signal, SubscriptionId subscription) {
   Follower& follower = followers_.at(subscription);
   if (follower.terms.product != signal.product) return;
-  if (signal.roll && signal.direction.value != 0) {  // it moves the entry of an earlier signal, or is ignored
+  if (signal.roll && signal.direction.value != 0) {  // a roll moves the entry of an earlier signal, or is ignored
     Time latest;
     for (const auto& [key, until] : follower.may_wait) latest = std::max(latest, until);
     follower.may_wait[signal.key] = latest;
@@ -129,7 +129,7 @@ void EntryChecks::end_entries(const TradingScope& scope) {
   }
 }
 
-// These obstacles have a wait of their own, whatever the signal allows.
+// These obstacles have their own timeouts, regardless of the signal's expiry.
 void EntryChecks::extend_wait(const EntryDeferred& deferred) {
   Follower& follower = followers_.at(deferred.subscription);
   const std::string obstacle(deferred.obstacle.text());
@@ -180,7 +180,7 @@ void EntryChecks::check_intent(const IntentCreated& intent, Time at) {
   log_.coverage.count("entry retried");
   if (follower.ended.contains(intent.signal)) violate("nothing revives an entry that was ended", subscription, intent.signal);
   if (!earlier.empty()) violate("only a quantity that cannot fill is retried", subscription, earlier.begin()->second);
-  // A staged retry begins in time, and may then wait for its slot or its currency.
+  // In a group or with currency conversion, a retry that starts in time may still wait for its slot or its currency.
   const bool staged = follower.terms.group || follower.terms.auto_convert;
   if (!staged && follower.renewed.contains(intent.signal) && intent.price_at > follower.may_wait.at(intent.signal))
     violate("an expired entry is renewed only if the market has not traded", subscription, intent.signal);

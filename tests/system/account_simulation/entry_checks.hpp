@@ -20,15 +20,15 @@ class EntryChecks {
  private:
   struct Follower {
     SubscriptionUpdated terms{};
-    IdempotencyKey signal{};                       // the last one
+    IdempotencyKey signal{};                       // the latest signal
     std::map<IdempotencyKey, Time> may_wait{};     // signals, with their latest expiry
     std::set<IdempotencyKey> ended{};              // signals whose entries must not be retried
-    std::optional<EntryDeferred> deferred{};       // until the next attempt
+    std::optional<EntryDeferred> deferred{};       // set until the next attempt
     std::map<std::uint64_t, Quantity> unfilled{};  // by intent
     std::set<IdempotencyKey> renewed{};            // signals whose expired entries a split has renewed
     BrokerQuote quote{};
     Time quoted_at{};
-    Direction direction{};                 // of `signal`
+    Direction direction{};                 // the direction of `signal`
     std::set<IdempotencyKey> purchases{};  // deposits, rebalances and late entries that may add to the position
   };
 
@@ -45,7 +45,7 @@ class EntryChecks {
   HistoryLog& log_;
   std::map<SubscriptionId, Follower> followers_;
   std::map<std::pair<SignalSourceId, ProductId>, Direction> directions_;
-  std::set<std::string> unalerted_;  // products with an expired entry
+  std::set<std::string> unalerted_;  // products with an expired entry and no alert yet
   bool account_halted_ = false;      // until an operator resumes
   Time paused_until_{};
 };

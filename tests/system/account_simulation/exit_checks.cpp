@@ -14,14 +14,14 @@ void check_held_exits(ProductId product, const NettingBook::State& book, History
   if (held > abs(book.drift)) violate("no more than the unassigned quantity is held back", product);
   if (held > Quantity{}) log.coverage.count("exit held back");
 
-  Quantity sent, unsent;  // of the exits in the drift's direction
+  Quantity sent, unsent;  // total quantities of the exits in the drift's direction
   for (const auto& [subscription, exit] : book.returned_exits)
     if (sign(exit.quantity) == sign(book.drift)) unsent += abs(exit.quantity);
   for (const Batch& batch : book.open)
     for (std::size_t i = 0; i < batch.members.size(); ++i) {
-      const BatchRow& wish = batch.members[i].wish;
-      const Quantity rest = abs(unfilled(batch, i)) - abs(wish.open);
-      if (sign(wish.close) != sign(book.drift) || rest < book.lot) continue;
+      const BatchRow& requested = batch.members[i].wish;
+      const Quantity rest = abs(unfilled(batch, i)) - abs(requested.open);
+      if (sign(requested.close) != sign(book.drift) || rest < book.lot) continue;
       (batch.phase == BatchPhase::ordered && !batch.cancel_requested ? sent : unsent) += rest;
     }
   if (sent > Quantity{} && unsent + book.lot <= abs(book.drift)) violate("no exit repeats an unassigned trade", product);

@@ -1,4 +1,4 @@
-// Facts at the broker, and the ways in which the account learns of them: in advance, at the time, late, and twice.
+// Generators of facts (corporate actions and payments). The account learns of them in advance, on time, late, or twice.
 #include "tests/system/account_simulation/accounting_world.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 #include "tests/system/account_simulation/undo_generators.hpp"
@@ -29,7 +29,8 @@ void pay_dividend(AccountingWorld& world, AccountFact fact, Quantity net, bool t
   world.oracle().check_shares(fact);
 }
 
-// It is announced before its ex-date, or becomes known only when it is paid. A fill from before the ex-date may arrive after it.
+// The dividend is announced before its ex-date, or becomes known only when it is paid. A fill from before the ex-date may be
+// reported after that date.
 void declare_dividend(AccountingWorld& world, Random& random) {
   const std::array shares{acme, acme, beta_share, newco, euro_share};
   const ProductId product = random.one_of(shares);
@@ -61,7 +62,7 @@ void pay_funding(AccountingWorld& world, Random& random) {
   world.oracle().check_shares(fact);
 }
 
-// A borrow fee, interest or an account charge. The broker may take it back.
+// A borrow fee, interest or an account charge. The broker may refund it.
 void post_amount(AccountingWorld& world, Random& random) {
   const std::array kinds{FactKind::borrow_fee, FactKind::borrow_fee, FactKind::interest, FactKind::account_charge};
   AccountFact fact{random.one_of(kinds), {}};
@@ -283,7 +284,7 @@ void assign_early(AccountingWorld& world, Random& random) {
   world.show_all_prices();
 }
 
-// Nobody reports it. The account must act on its own deadline.
+// The expiry is not reported, so the account must act on its own timer.
 void expire(AccountingWorld& world, const ProductDefined& contract) {
   AccountingBroker& broker = world.broker();
   const ContractTerms& terms = *contract.contract;

@@ -9,12 +9,12 @@ namespace tally::account_simulation {
 
 struct FeeChecks::Expected {
   long double high_water_mark = 0;
-  long double performance = 0;  // charged
-  long double management = 0;   // accrued or charged
+  long double performance = 0;  // the performance fee charged so far
+  long double management = 0;   // the management fee accrued or charged so far
   long double management_charged = 0;
-  long double last_day = 0;   // of the management fee
+  long double last_day = 0;   // the last day's management fee
   long double mark_days = 0;  // the sum of the period's daily high-water marks, of the money that is still invested
-  long double last_mark = 0;  // the last day's part of that
+  long double last_mark = 0;  // the last day's part of `mark_days`
   bool charged_above_hurdle = false;
   int roundings = 1;
 
@@ -131,7 +131,7 @@ void FeeChecks::take_dated_flow(const InvestorLedgerUpdated& flow) {
   all.insert(next, dated);
 }
 
-// Other terms end the period, and a loss that is carried forward stays.
+// A change of terms ends the fee period, but keeps any loss carryforward.
 void FeeChecks::take_terms(const FeeTermsSet& set) {
   const InvestorId named = set.terms.front().investor;
   const Terms terms{approximately(set.terms.at(1).rate), approximately(set.terms.front().rate), set.terms.front().period_months,
@@ -146,7 +146,7 @@ void FeeChecks::take_terms(const FeeTermsSet& set) {
   terms_[named] = terms;
 }
 
-// A day's own accruals count for it.
+// A day's accruals count towards that same day's equity.
 void FeeChecks::take_change(const LedgerChange& change) {
   if (change.investor == recipient() || change.effective_at == Time{} || (accruals_ && AccrualOracle::is_accrual(change))) return;
   Payer& payer = payers_[change.investor];

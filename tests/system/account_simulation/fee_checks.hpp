@@ -45,7 +45,7 @@ class FeeChecks {
     long double euro_rate = 0;
     std::map<ProductId, long double> unit_values{};
     bool leaves = false;
-    long double withdrawn = 0;  // with this day as its value date. `equity` is without it
+    long double withdrawn = 0;  // withdrawals with this day as their value date; `equity` excludes them
   };
   struct Payer {
     long double performance_booked = 0;
@@ -66,14 +66,14 @@ class FeeChecks {
   const AccountingOracle& oracle_;
   const AccrualOracle* accruals_;
   std::map<InvestorId, Payer> payers_;
-  std::map<InvestorId, Terms> terms_;  // the empty name has the default
+  std::map<InvestorId, Terms> terms_;  // the empty investor id holds the default terms
   std::map<InvestorId, Time> insolvent_since_;
-  ShortfallWrittenOff written_off_;  // the newest
+  ShortfallWrittenOff written_off_;  // the newest write-off
   RestatedFeeCosts restated_;
   bool charged_above_hurdle_ = false;
   Time assessed_at_;
   Time day_end_;
-  Time awaited_;  // the end of the day that waits
+  Time awaited_;  // the end of the day that waits for its closing marks
 };
 
 }  // namespace tally::account_simulation

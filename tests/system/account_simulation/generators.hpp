@@ -23,7 +23,7 @@ struct Generator {
 
 const std::vector<Generator>& generators();
 
-// The sections of that table.
+// The sections of the table that generators() returns.
 std::vector<Generator> investor_generators();
 std::vector<Generator> trading_generators();
 std::vector<Generator> operator_generators();
@@ -37,11 +37,11 @@ RiskLimits generous_limits();
 void assign_every_drift(World& world);
 void open_every_market(World& world);
 
-// From 1 to `most`, in whole cents.
+// A random amount from 1 to `most`, in whole cents.
 Money some_amount(Random& random, std::int64_t most);
 // An existing subscription if there is one.
 SubscriptionId some_subscription(const World& world, Random& random);
-// Mostly the product of a subscription.
+// A random product, usually one that has a subscription.
 ProductId some_product(const World& world, Random& random);
 
 }  // namespace tally::account_simulation

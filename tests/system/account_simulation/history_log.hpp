@@ -9,12 +9,12 @@
 namespace tally::account_simulation {
 
 struct Coverage {
-  std::array<std::uint64_t, std::variant_size_v<AnyMessage>> messages{};  // by alternative
+  std::array<std::uint64_t, std::variant_size_v<AnyMessage>> messages{};  // counts, by variant index
   std::map<std::string, std::uint64_t, std::less<>> situations;
 
   void count(std::string_view situation);
   void add(const Coverage& other);
-  // By the name of a message type, the rule of an alert, denial or hold, or the name of a situation.
+  // Returns the count for a message type, for the rule of an alert, denial or hold, or for a named situation.
   std::uint64_t of(std::string_view name) const;
 };
 
@@ -26,7 +26,7 @@ class HistoryLog {
 
   void take_input(const Message& input);
   void take_event(const Event& event);
-  // Something that happened outside the journal.
+  // Records a situation that does not appear in the journal.
   template <class... Values>
   void note(std::string_view situation, const Values&... details) {
     coverage.count(situation);

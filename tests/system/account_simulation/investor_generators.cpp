@@ -12,7 +12,7 @@ InvestorStatement statement_for(World& world, InvestorId investor) {
   return found == all.end() ? InvestorStatement{} : *found;
 }
 
-// Mostly the subscription's owner.
+// A random investor, usually the subscription's owner.
 InvestorId some_owner(const World& world, Random& random, SubscriptionId subscription) {
   const InvestorId anybody = random.one_of(universe().investors);
   const auto found = world.oracle().subscriptions().find(subscription);

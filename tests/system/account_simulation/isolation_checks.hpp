@@ -23,7 +23,7 @@ class IsolationChecks {
   std::optional<std::vector<InvestorStatement>> previous_;
 };
 
-// Empty for a message that is no command, or has no key.
+// Returns the command's idempotency key. It is empty if the message is not a command or has no key.
 IdempotencyKey command_key(const Message& command);
 
 }  // namespace tally::account_simulation

@@ -40,8 +40,8 @@ Money misplaced_fee_days(const FactRecord& record, const CostTrail& late, const 
   return sum;
 }
 
-// The money that the postings have given to other investors. Each counts apart, because a fee may be charged between two that
-// cancel.
+// The money that the late run's postings allocate to different investors than the punctual run's. Each posting counts separately,
+// because a fee may be charged between two whose differences cancel.
 Money misplaced_shares(const TreasuryState& treasury, const CostTrail& late, const CostTrail& punctual) {
   std::map<Time, std::map<InvestorId, Money>> postings{{Time{INT64_MAX}, {}}};
   for (const auto& [number, record] : treasury.facts.records)

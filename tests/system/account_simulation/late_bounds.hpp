@@ -1,6 +1,7 @@
-// How far late news may move shares of interest and account charges in an account with fees.
+// Bounds on how far late reports may change the investors' shares of interest and account charges, in an account with fees.
 //
-// The correction of a fee counts for those shares only from its booking. Until then the money weighs for somebody else.
+// A fee correction affects those shares only from the time it is booked. Until then, the money counts towards another investor's
+// share.
 #pragma once
 
 #include "actors/accounting/dated_changes.hpp"
@@ -13,7 +14,7 @@ struct CostTrail {
   std::vector<accounting::DatedChange> fee_changes{};
   std::vector<accounting::DatedChange> share_changes{};
   std::map<InvestorId, Money> fees{};
-  std::map<InvestorId, Money> shares{};    // of interest and account charges
+  std::map<InvestorId, Money> shares{};    // shares of interest and account charges
   std::map<InvestorId, Money> rounding{};  // a cent for each charge that the investor has paid or received
 
   void take(const Message& event);

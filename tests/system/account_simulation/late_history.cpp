@@ -46,7 +46,7 @@ class Run {
       deliver_news(day_);
     }
     move_to(-1);
-    for (const Time end : {history_start + (7 * 24 + 10) * hour_ns, time_of(-1)})  // of January, and of the history
+    for (const Time end : {history_start + (7 * 24 + 10) * hour_ns, time_of(-1)})  // the ends of January and of the history
       for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee})
         if (accrues_ && posts(kind)) book(posting(kind, end), 0);
     deliver_news(INT32_MAX);
@@ -55,7 +55,7 @@ class Run {
     return results();
   }
 
-  // By the names of the results. All others must be equal.
+  // The tolerances, by result name. Results that are not listed must be equal in both runs.
   Results bounds(const Run& punctual) {
     Results all;
     const Money shares = share_difference_max(treasury(), costs_, punctual.costs_);
@@ -73,7 +73,7 @@ class Run {
     SubscriptionId subscription{};
     InvestorId investor{};
     ProductId product{};
-    int locked_until = 0;  // a day
+    int locked_until = 0;  // the holder does not trade until this day
     bool holds = false;
   };
 
@@ -184,7 +184,7 @@ class Run {
     send(RequestReconciliation{key(), "operator"});
   }
 
-  // At the instant of the close, so that the order fills before the next news.
+  // Enters at the instant of the close, so that the order fills before the next report.
   void enter_on_paper() {
     SignalReceived signal;
     std::tie(signal.key, signal.source, signal.product) = std::tuple(key(), SignalSourceId("paper"), acme);
@@ -203,14 +203,14 @@ class Run {
     holder.holds = direction != 0;
   }
 
-  // ---- news
+  // ---- reports that may arrive late
 
-  void tell(int delay, std::function<void()> news) {
+  void report_after(int delay, std::function<void()> news) {
     if (!late_ || delay == 0) return news();
     pending_.emplace(std::pair(day_ + delay, faults_()), std::move(news));
   }
 
-  // Meanwhile a subscription or an investor may stop at its first input, so that it lags behind the journal.
+  // During the delivery, a subscription or an investor may fail at its first input, so that it lags behind the journal.
   void deliver_news(int until) {
     if (pending_.empty() || pending_.begin()->first.first > until) return;
     const Holder& holder = faults_.one_of(holders_);
@@ -225,7 +225,7 @@ class Run {
   }
 
   void book(const AccountFact& fact, int delay) {
-    tell(delay, [this, fact] { send(BookFact{key(), universe().operator_name, fact}); });
+    report_after(delay, [this, fact] { send(BookFact{key(), universe().operator_name, fact}); });
   }
 
   AccountFact posting(FactKind kind, Time end) {
@@ -271,7 +271,7 @@ class Run {
     holder.holds = false;
     holder.locked_until = day_ + delay;
     unsettled_until_[holder.product] = std::max(unsettled_until_[holder.product], holder.locked_until);
-    tell(delay, std::move(news));
+    report_after(delay, std::move(news));
   }
 
   void liquidate(Holder& holder) {
@@ -303,7 +303,7 @@ class Run {
                                    universe().account};
     if (random_.chance(60)) return close_by_news(holder, [this, revision] { send(revision); });
     revision.price = last_fill_.price + Price::whole(1);
-    tell(some_delay(), [this, revision] { send(revision); });
+    report_after(some_delay(), [this, revision] { send(revision); });
   }
 
   // The month ends during the history. The provider is an investor who pays fees too.

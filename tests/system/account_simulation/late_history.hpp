@@ -1,5 +1,6 @@
-// Late equals on time. One seed gives two weeks of trades, deposits and news, which are played twice: once with all news on time,
-// and once with news that arrives days late, out of order and while entities are stopped.
+// The check that late reports lead to the same books as punctual ones. One seed gives two weeks of trades, deposits and reports,
+// which run twice. In one run, all reports are on time. In the other, they arrive days late, out of order and while entities are
+// stopped.
 #pragma once
 
 #include "tests/system/account_simulation/history_log.hpp"

@@ -1,4 +1,4 @@
-// Investors who arrive with holdings of their own, and investors who are closed.
+// Generators that import investors with existing holdings, and that close investors' accounts.
 #include "actors/investor/first_deposit.hpp"
 #include "node/views/statements/reports.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
@@ -63,7 +63,7 @@ void import_newcomer(AccountingWorld& world, Random& random) {
   Money in_kind = world.oracle().in_dollars(euros);
   for (const OpeningRow& lot : lots) in_kind += deliver_to_broker(world, lot);
   world.broker().book(euro_share, {}, euros);
-  world.broker().book({}, {}, -in_kind);  // it took the whole deposit for cash
+  world.broker().book({}, {}, -in_kind);  // the broker booked the whole deposit as cash
   world.command(command);
   if (abs(world.oracle().equity(investor) - cash - in_kind) > conversion_tolerance)
     violate("an investor opens with the value of their holdings", investor, "has", world.oracle().equity(investor));
@@ -92,7 +92,7 @@ void check_closed(AccountingWorld& world, InvestorId investor) {
   world.log().coverage.count("closed investor checked");
 }
 
-// Some closings go on among the later steps.
+// Sometimes the closure is still in progress during later steps.
 void close_some_investor(AccountingWorld& world, Random& random) {
   const auto& investors = world.oracle().investors();
   if (investors.empty()) return;

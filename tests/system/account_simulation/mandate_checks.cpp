@@ -89,7 +89,7 @@ void MandateChecks::take_change(const ChangeSubscription& change, const Subscrip
   if (names(SubscriptionField::loss_limit) || (!change.only && change.loss_limit)) mandate.loss_limit = change.loss_limit;
 }
 
-// A part may name another contract than its subscription, so all parts of the source count.
+// A part of a plan may name a different contract than its subscription, so all parts with the same source count.
 void MandateChecks::take_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate) {
   if (!updated.terms.active) return mandate.loss_limit.reset();
   Ratio leverage, risk;
@@ -127,7 +127,7 @@ void MandateChecks::check_entry(const IntentCreated& intent) {
   if (intent.open == Quantity{}) return;
   if (forbidden_rolls_.contains({subscription, intent.signal}))
     violate("a roll never reopens what flatten closed", subscription, "opens", intent.open, intent.product);
-  if (oracle_.entity_has_stopped()) return;  // it may have decided on an older state
+  if (oracle_.entity_has_stopped()) return;  // a stopped entity may have decided on an older state
 
   const Mandate& mandate = mandates_.at(subscription);
   const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);

@@ -270,7 +270,7 @@ BrokerReport ModelBroker::take_report(std::size_t index) {
 // An adapter keeps a durable record of everything that moves money, so only a plain trade can be missed, and only for a while.
 void ModelBroker::lose_report(std::size_t index) {
   BrokerReport& report = outbox_[index];
-  if (std::holds_alternative<OrderSendReported>(report.body)) return;  // the node itself makes it
+  if (std::holds_alternative<OrderSendReported>(report.body)) return;  // the node generates this report itself
   if (!report.change)
     outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
   else if (std::holds_alternative<ExecutionReported>(report.body) && trade(report.trade)->ordered)

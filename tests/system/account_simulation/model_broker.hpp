@@ -44,9 +44,9 @@ struct BrokerReport {
   Message body;
   std::optional<std::size_t> change{};  // the balance change that it reports
   ExecutionId trade{};                  // reports on one trade keep their order
-  std::size_t changes_before = 0;       // of an account state: how many balance changes it includes
-  bool overtakes = false;               // of an account state: it may arrive before earlier facts and revisions
-  bool lost = false;                    // of a trade: only an account state will include it
+  std::size_t changes_before = 0;       // account states only: the number of balance changes included
+  bool overtakes = false;               // account states only: may arrive before earlier facts and revisions
+  bool lost = false;                    // trades only: is reported only as part of an account state
   std::uint64_t delivery = 0;           // identifies it while its predecessors are delivered
 };
 
@@ -71,7 +71,7 @@ class ModelBroker {
   void change(const OrderChangeCommanded& command, Random& random, bool reliable);
   void query(const VenueStateRequested& request) { queries_.push_back(request); }
 
-  // ---- its own actions
+  // ---- the broker's own actions
   std::vector<ClientOrderId> open_orders() const;
   const BrokerOrder& order(const ClientOrderId& id) const { return orders_.at(id); }
   // Trades up to `quantity` if the market allows it. A cash venue cancels an order that the balances do not cover.
@@ -89,7 +89,7 @@ class ModelBroker {
 
   // ---- deposits (positive) and withdrawals
   void transfer(Money amount);
-  void delay_transfer(const BookingKey& booking, Money amount);  // one that was just made does not show in the balance yet
+  void delay_transfer(const BookingKey& booking, Money amount);  // hides the transfer just made from the balance
   void complete_transfer(const BookingKey& booking);
   const std::map<BookingKey, Money>& in_transit() const { return in_transit_; }
   // Whether an unreported change happens to have the amount of this transfer in transit.

@@ -26,7 +26,7 @@ const Universe& coin_universe() {
 
 Money exactly(Quantity quantity) { return notional(Price::whole(1), quantity); }
 
-// It keeps coins with 18 decimals, and cuts its cash to four after each fill.
+// The exchange keeps coins with 18 decimals, and truncates its cash to four decimals after each fill.
 struct NoisyExchange {
   Money cash, coins;
   std::optional<Money> accrued;  // fees on sales that have left the cash, and are charged later

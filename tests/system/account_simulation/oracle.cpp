@@ -122,7 +122,7 @@ void Oracle::take_transfer(const InvestorLedgerUpdated& transfer) {
   total_.cash += transfer.amount;
 }
 
-// A name belongs to the first investor who adds it. The account denies it to others, so their events mean nothing.
+// A subscription name belongs to the first investor who adds it. The account denies it to others, so their events are ignored.
 void Oracle::take_subscription(const SubscriptionUpdated& updated) {
   const SubscriptionBook added{updated.investor, updated.source, updated.product, {}, {}, {}};
   SubscriptionBook& book = subscriptions_.try_emplace(updated.subscription, added).first->second;

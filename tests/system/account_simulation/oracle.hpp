@@ -43,7 +43,7 @@ class Oracle {
   bool holds(InvestorId investor, ProductId product) const;
   bool has_position_drift(ProductId product) const;
 
-  // At the broker's current prices.
+  // Equity at the broker's current prices.
   Money equity(const SubscriptionBook& book) const;
   Money equity(InvestorId investor) const;
   // The part of a cash fact that each subscription should bear, by its position at the time of the fact. Empty if that is

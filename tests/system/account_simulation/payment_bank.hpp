@@ -15,7 +15,7 @@ namespace tally::account_simulation {
 enum class MovementKind : std::uint8_t { deposit, payout, wire_fee, interest, refund, loss };
 BOOST_DESCRIBE_ENUM(MovementKind, deposit, payout, wire_fee, interest, refund, loss)
 
-// Once it has moved, it is a line of the broker's statement.
+// A cash movement. Once `moved` is set, it appears on the broker's statement.
 struct Movement {
   MovementKind kind = MovementKind::deposit;
   InvestorId owner;           // empty for interest
@@ -26,7 +26,7 @@ struct Movement {
   bool announced = false;   // an announcement of it is open
   bool pending = false;     // its booking has an open transfer
   bool left_early = false;  // a payout that had moved when the account booked it as a new one
-  Movement* fee = nullptr;  // moves with it
+  Movement* fee = nullptr;  // the wire fee, which moves at the same time
 
   bool is_mistyped() const { return booked != Money{} && booked != amount; }
   bool is_confirmed_early() const { return !moved && booked != Money{} && !pending; }
@@ -44,7 +44,7 @@ class PaymentBank {
 
   // Registers an amount. False if it is neither round nor distinct, or if too many are in use.
   bool claim_amount(Money amount);
-  // Up to `most`, and not round. None if too many are in use.
+  // A random distinct amount up to `most`. Returns nullopt if too many are in use.
   std::optional<Money> distinct_amount(Random& random, std::int64_t most);
   void release_amounts() { remainders_ = {0}; }
 

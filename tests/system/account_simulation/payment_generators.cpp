@@ -1,4 +1,4 @@
-// The steps of a payment history.
+// Random steps of a payment history, which simulates deposits and payouts through a slow bank.
 #include <algorithm>
 
 #include "market/calendar/zone.hpp"
@@ -17,7 +17,7 @@ InvestorId some_depositor(const PaymentWorld& world, Random& random) {
   return world.has_left(investor) ? PaymentWorld::manager() : investor;
 }
 
-// The account cannot protect money that an operator has paid out behind its back, so that investor requests no more.
+// The account cannot protect money that an operator has paid out without recording it, so such an investor is not chosen again.
 std::optional<InvestorId> some_payee(PaymentWorld& world, Random& random) {
   const InvestorId investor = universe().investors[static_cast<std::size_t>(random.below(3))];
   const auto is_unrecorded = [&](const Movement& movement) {

@@ -68,11 +68,12 @@ Message parse_command_line(const std::string& line, const IdempotencyKey& key, T
   return step;
 }
 
-// One sentence of a remedy. Each function below returns whether it has acted, which ends the remedy.
+// One sentence of a task's remedy (its instructions to the operator). Each function below returns whether it has acted, which
+// ends the remedy.
 struct RemedyStep {
   PaymentWorld& world;
   std::string text;
-  std::uint64_t transfer = 0;  // the last one that the task has named
+  std::uint64_t transfer = 0;  // the last transfer that the task has named
 
   Movement& payment() const { return world.movement_of(transfer); }
   bool run_if(bool condition, Movement* subject) const {

@@ -1,4 +1,4 @@
-// An operator who follows the remedies of the account's tasks to the letter, in any order.
+// A simulated operator who follows the remedy (the printed instructions) of each open task literally, in any order.
 //
 // The operator decides each condition from the broker's statement, and runs the command as it is printed. A sentence that the
 // operator does not know fails the history, and so does a denial that offers no way forward.

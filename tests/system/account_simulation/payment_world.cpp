@@ -267,7 +267,7 @@ void PaymentWorld::take_transfer(const TransferUpdated& updated) {
       violate("the balance posts only transfers that have moved", "transfer", std::to_string(transfer.number), "has not");
   }
   if (!transfer.is_open() || unlisted_.erase(&movement) == 0 || movement.due || bank_.claim_amount(movement.amount)) return;
-  // The account has chosen an amount that could coincide with a fee or a loss, so no comparison sees it in transit.
+  // The account has chosen an amount that could coincide with a fee or a loss. Move it now, before a reconciliation sees it.
   move_now(movement);
   inputs_.emplace_front(AdvanceTransfer{next_key(), universe().operator_name, transfer.number, TransferAction::confirm});
 }
@@ -287,7 +287,7 @@ void PaymentWorld::check_comparison() {
       violate(invariant, line.investor, "is held:", line.withdrawal_hold, line.unconfirmed_income);
 }
 
-// An unrecorded credit or a payout that was confirmed early can hide a loss from any comparison, so it counts as cover.
+// An unrecorded credit or a payout that was confirmed early can hide a loss from any reconciliation, so it counts as cover.
 void PaymentWorld::check_holds(const AccountStatement& statement) {
   Money cover = bank_.balance(), claims, suspense, uncovered;
   std::map<InvestorId, Money> absent, pending;

@@ -20,7 +20,7 @@ class PaymentWorld {
   void reconcile();
   void pass_hours(std::int64_t hours);
   void move_now(Movement& movement);
-  // It moves within nine days, and may cost a wire fee.
+  // The transfer completes within nine days, and may cost a wire fee.
   void send_through_bank(Movement& transfer);
   // The operator has paid the withdrawal with this key before the account has booked it.
   void expect_payout(const IdempotencyKey& key, Movement& payout) { payouts_[key] = &payout; }
@@ -67,7 +67,7 @@ class PaymentWorld {
   std::uint64_t keys_ = 0;
 
   Quantity position_;
-  std::deque<Message> inputs_;  // that wait for the node
+  std::deque<Message> inputs_;  // not submitted to the node yet
   std::optional<VenueStateRequested> query_;
   bool is_reachable_ = true;
   bool is_market_closed_ = false;
@@ -80,10 +80,10 @@ class PaymentWorld {
   std::set<std::uint64_t> open_transfers_;
   std::set<InvestorId> leavers_;
   std::set<IdempotencyKey> cut_by_holds_;  // withdrawals of more than was available
-  bool was_compared_ = false;              // by the last input
-  bool was_explained_ = true;              // by whole transfers, at that comparison
-  Money compared_equity_;                  // of the books, at that comparison
-  Money missing_;                          // at the previous comparison
+  bool was_compared_ = false;              // the last input completed a cash reconciliation
+  bool was_explained_ = true;              // whole transfers explained the balance at that reconciliation
+  Money compared_equity_;                  // the books' equity at that reconciliation
+  Money missing_;                          // the cash missing at the previous reconciliation
 };
 
 struct PaymentGenerator {

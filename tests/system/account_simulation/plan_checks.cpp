@@ -260,7 +260,7 @@ void PlanChecks::take_signal(const SignalReceived& signal, SubscriptionId subscr
 void PlanChecks::take_signals(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
     Holding& holding = holdings_.try_emplace(updated->subscription, Holding{*updated}).first->second;
-    if (holding.terms.investor != updated->investor) return;                                    // the name is taken
+    if (holding.terms.investor != updated->investor) return;  // another investor owns this subscription name
     if (is_plan_step(updated->key) && !holding.terms.terms.active) holding.stays_flat = false;  // it joins a plan again
     holding.has_moved = holding.has_moved || updated->previous_product;
     holding.terms = *updated;
@@ -321,7 +321,7 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   const SubscriptionId subscription = intent.intent.subscription;
   Holding& holding = holdings_.at(subscription);
   const bool grows = abs(intent.target) > abs(intent.open);
-  if (entity_has_stopped_) return;  // it may have decided on an older state
+  if (entity_has_stopped_) return;  // a stopped entity may have decided on an older state
   holding.direction = static_cast<std::int8_t>(sign(intent.open));
   if (!grows) holding.stop_ratio = side_of(subscription) == 0 ? intent.stop_loss_ratio : std::nullopt;
   if (!investments_.contains({intent.investor, intent.signal})) return;

@@ -1,4 +1,5 @@
-// An independent model of plans: which deposits are invested and where, and which trades a deposit or a rebalance may cause.
+// An independent model of investment plans: which deposits are invested and where, and which trades a deposit or a rebalance may
+// cause.
 #pragma once
 
 #include <functional>
@@ -20,10 +21,10 @@ class PlanChecks {
  public:
   struct Holding {
     SubscriptionUpdated terms{};
-    std::int8_t direction = 0;  // of its last signal
-    int exit_side = 0;          // of a position that has to be closed
+    std::int8_t direction = 0;  // the direction of the last signal
+    int exit_side = 0;          // the side of a position that has to be closed
     bool stays_flat = false;
-    bool has_moved = false;    // to another contract
+    bool has_moved = false;    // has rolled to another contract
     bool keeps_level = false;  // only purchases have happened since its stop was reported
     std::optional<Ratio> stop_ratio{};
     std::optional<Price> stop_level{};
@@ -62,7 +63,7 @@ class PlanChecks {
     Money amount;
     Money reserved{};
     std::vector<Share> shares{};
-    std::optional<Money> cash{};  // with the deposit; none: a debt or an unknown part has a claim on it
+    std::optional<Money> cash{};  // includes the deposit; empty if a debt or an unknown part has a claim on it
     Money added{};
   };
   struct Pool {
@@ -86,7 +87,7 @@ class PlanChecks {
   void check_sale(const IntentCreated& intent) const;
   void check_purchase(const IntentCreated& intent);
   Money unpooled_cash(InvestorId investor) const;
-  int side_of(SubscriptionId subscription) const;  // a part of a lot is flat
+  int side_of(SubscriptionId subscription) const;  // less than one lot counts as flat
 
   const Scenario& scenario_;
   const Universe& names_;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view ending_invariant = "every deposit, resize, rebalance and exit ends once its obstacles are gone";
 
-// ---- the differences between the two kinds of history
+// ---- differences between fault histories (World) and accounting histories (AccountingWorld)
 
 std::vector<ProductId> plan_products(const World&) {
   return {universe().products[0].product, universe().products[1].product, universe().futures.front()};
@@ -30,7 +30,7 @@ void show_prices(World& world) {
 void post_deposits(AccountingWorld& world) { world.reconcile(); }
 void post_deposits(World& world) { world.command(RequestReconciliation{world.next_key(), "operator"}); }
 
-// ---- steps of both
+// ---- steps for both kinds of history
 
 PlanId some_plan(Random& random) { return PlanId(random.chance(80) ? "main" : "other"); }
 
@@ -152,7 +152,7 @@ void grow_by_hand(AnyWorld& world, Random& random) {
   world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 60'000, random.chance(15)});
 }
 
-// ---- steps of one kind
+// ---- steps for only one kind of history
 
 void crash_while_investing(World& world, Random& random) {
   world.node().crash_after(1 + random.below(30));
@@ -164,7 +164,7 @@ void rebalance_undisturbed(AccountingWorld& world, Random& random) { check_undis
 // The stops rest during the first trades. Then they fill, and more money arrives.
 void invest_beside_stops(AccountingWorld& world, Random& random) {
   const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
-  if (std::ranges::any_of(world.commands(), is_policy)) return;  // their removal could need an approval
+  if (std::ranges::any_of(world.commands(), is_policy)) return;  // removing the stops could need an approval
   const auto set_stops = [&, source = random.one_of(universe().sources)](Ratio multiple) {
     world.command(SetInstructions{
         world.next_key(), universe().operator_name, {{source, multiple}, {SignalSourceId("rotation"), multiple}}});
@@ -188,7 +188,7 @@ void invest_beside_stops(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
 }
 
-// The oracles of fees and interest know no undo. undo_generators.cpp compares those in two copies of the account.
+// The oracles of fees and interest do not model an undo. undo_generators.cpp checks those with two copies of the account.
 void undo_top_up(AccountingWorld& world, Random& random) {
   if (world.accrues() || world.fees().has_terms()) return;
   const auto& bookings = world.node().state<Treasury>(world.node().shard()).bookings;

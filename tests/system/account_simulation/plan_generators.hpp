@@ -1,4 +1,4 @@
-// Plan histories: fault histories and accounting histories with steps about plans between their own.
+// Plan histories, which add steps about investment plans to fault histories and accounting histories.
 //
 // These generators have no weight, so no other history draws them.
 #pragma once

@@ -60,7 +60,7 @@ void check_rebalanced_weights(AccountingWorld& world, InvestorId investor, const
     if (holding.terms.investor != investor) continue;
     if (holding.terms.loss_limit || holding.terms.source == delivery_source()) return;  // these have a claim on the capital
     if (parts.contains(subscription)) continue;
-    if (holding.terms.group) return;  // and so has its pool
+    if (holding.terms.group) return;  // a group's pool has a claim too
     total -= std::max(oracle.equity(oracle.subscriptions().at(subscription)), Money{});
   }
   const Money slack = lot + costs + oracle.receivables(investor);

@@ -11,14 +11,14 @@ namespace {
 
 using InvestorTransfers = std::map<InvestorId, std::vector<Money>>;
 
-// Once an investor is flat in dollars, their gains and income explain their whole result.
+// Once an investor holds only dollars, their gains and income explain their whole P&L.
 void check_yearly_export(const ReportSource& source, const AccountingOracle& oracle, const InvestorTransfers& transfers) {
   std::map<InvestorId, Money> explained;
   const YearlyExport year = yearly_export(source, std::nullopt, "2024");
   for (const RealizedGain& gain : year.gains) explained[gain.investor] += gain.gain;
   for (const IncomeTotal& income : year.income)
     if (income.kind != "return_of_capital" && income.kind != "cash_in_lieu")
-      explained[income.investor] += income.amount;  // in the gains
+      explained[income.investor] += income.amount;  // the gains already include the two other kinds
   for (const auto& [investor, amounts] : transfers)
     for (const Money amount : amounts) explained[investor] += amount;
   for_each_statement(source, "2024", [&](const PeriodStatement& statement) {  // an opening balance includes its old gains
@@ -41,7 +41,7 @@ void check_simple_returns(const ReportSource& source, const AccountingOracle& or
     if (!statement.inception_return.time_weighted && insolvent.contains(statement.investor)) return;
     Money grown = oracle.equity(statement.investor);
     for (const StatementLine& line : statement.lines)
-      if (line.key.ends_with("_earned")) grown -= line.amount;  // fee income is no return
+      if (line.key.ends_with("_earned")) grown -= line.amount;  // fee income does not count as return
     const long double net = approximately(grown) - fees.unassessed(statement.investor);
     const long double expected = net / approximately(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));

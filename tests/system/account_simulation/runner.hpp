@@ -8,7 +8,7 @@
 
 namespace tally::account_simulation {
 
-// Nothing if every invariant holds.
+// Returns the first violation, or nullopt if every invariant holds.
 std::optional<Violation> run_scenario(const Scenario& scenario, HistoryLog& log);
 
 // Removes steps for as long as `fails` still holds.
@@ -17,9 +17,9 @@ Scenario shrink(Scenario scenario, const std::function<bool(const Scenario&)>& f
 struct SeedRange {
   std::uint64_t first = 1;
   std::uint64_t count = 1;
-  LogDetail detail = LogDetail::money;  // of the histories that are printed
+  LogDetail detail = LogDetail::money;  // the detail of printed histories
   Scenario (*scenario)(std::uint64_t seed) = scenario_of;
-  // With TALLY_TURN, the seeds of other turns run only until this holds. Without this function, all seeds run.
+  // With TALLY_TURN, seeds outside this CI run's share run only until this returns true. If it is unset, all seeds run.
   std::function<bool(const Coverage&)> covered{};
   bool shrinks = true;  // otherwise, each failure is printed at once with its whole history
 };

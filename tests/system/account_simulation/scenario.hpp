@@ -39,7 +39,7 @@ struct Scenario {
 };
 
 Scenario scenario_of(std::uint64_t seed);
-// The same at a broker that lends, with the close-out on and more price gaps.
+// Like scenario_of(), but at a margin broker, with the close-out enabled and more price gaps.
 Scenario close_out_scenario_of(std::uint64_t seed);
 // As on a live node, a deposit or a confirmed payout requests a reconciliation. Transfers are slow.
 Scenario booking_scenario_of(std::uint64_t seed);
@@ -49,7 +49,7 @@ struct Universe {
   AccountId account;
   OperatorId operator_name;
   std::vector<ProductDefined> products;  // a coin, a stock, and three futures on one underlying
-  std::vector<Price> first_prices;       // of `products`
+  std::vector<Price> first_prices;       // in the order of `products`
   std::vector<ProductId> futures;
   std::vector<InvestorId> investors;  // the first one is the guarantor, if there is one
   std::vector<SignalSourceId> sources;
@@ -60,7 +60,7 @@ struct Universe {
 
 const Universe& universe();
 
-// Price x quantity x the product's multiplier, computed without the product's code.
+// Price x quantity x the product's multiplier, computed without the code under test.
 Money market_value(ProductId product, Price price, Quantity quantity);
 
 // `value` x `numerator` / `denominator`, rounded towards zero.

@@ -47,7 +47,7 @@ class SimulatedNode {
   const typename E::State& state(Symbol key) {
     return host_->cell({E::kind, key}).template state_of<E>();
   }
-  // Whether a netting book has an intent that is not over.
+  // Whether any netting book has an open intent.
   bool has_open_intents();
 
   std::vector<MarkCaptured> marks() const { return market_.marks(); }

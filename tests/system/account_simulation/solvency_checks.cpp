@@ -42,7 +42,7 @@ void SolvencyChecks::take(const Message& event) {
     if (resolved->kind == DriftKind::cash)
       std::erase_if(unassigned_, [&](const UnassignedShare& share) { return share.product == resolved->product; });
   }
-  // If a position drift includes a trade whose price was never reported, only the broker's balance can show its result.
+  // If a position drift includes a trade whose price was never reported, only the broker's balance can show its P&L.
   if (const auto* drift = std::get_if<DriftDetected>(&event);
       drift && drift->kind == DriftKind::position && !drift->origin.value_or(DriftOrigin{}).cash)
     unpriced_drifts_.insert(drift->drift);

@@ -47,14 +47,14 @@ class SolvencyChecks {
   const TransferChecks& transfers_;
   std::map<ProductId, PriceJump> jumps_;
   std::vector<UnassignedShare> unassigned_;
-  std::map<InvestorId, Severity> alerted_;  // of negative equity
+  std::map<InvestorId, Severity> alerted_;  // the alerts about negative equity
   std::uint64_t last_request_ = 0;
-  std::uint64_t reported_request_ = 0;  // the newest that the broker has answered
+  std::uint64_t reported_request_ = 0;  // the newest request that the broker has responded to
   std::uint64_t request_before_booking_ = 0;
   std::map<BookingKey, std::uint64_t> request_before_payout_;
   bool cash_compared_ = false;
-  std::map<ProductId, std::set<Price>> prices_;  // so far
-  Money peak_equity_;                            // of the books, at the best of those prices
+  std::map<ProductId, std::set<Price>> prices_;  // all prices seen so far
+  Money peak_equity_;                            // the books' highest equity, at the best of those prices
   std::set<std::uint64_t> unpriced_drifts_;
   bool comparing_ = false;     // the current input is an account state
   bool cash_missing_ = false;  // more than 1 % of the equity

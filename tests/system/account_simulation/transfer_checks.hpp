@@ -24,7 +24,7 @@ class TransferChecks {
   const Oracle& oracle_;
   std::map<BookingKey, Money> pending_;  // a payout is negative
   std::set<BookingKey> unlisted_payouts_;
-  std::set<BookingKey> fitted_;  // an operator has assigned an inexact difference, so the rest of it equals such transfers
+  std::set<BookingKey> fitted_;  // transfers that match the remainder after an operator assigned an inexact difference
   bool is_unexplained_ = false;
   bool has_balance_ = false;
 };

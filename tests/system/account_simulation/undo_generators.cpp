@@ -1,6 +1,6 @@
 // Corrections: value dates, postings and undos.
 //
-// Two copies of the account live through the same days. In one of them an operator makes a mistake first, and undoes it last.
+// Two copies of the account run through the same days. In one, an operator makes a mistake at the start and undoes it at the end.
 #include "tests/system/account_simulation/undo_generators.hpp"
 
 #include "actors/subscription/subscription.hpp"

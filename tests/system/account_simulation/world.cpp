@@ -82,7 +82,7 @@ void World::start() {
   if (scenario_.spot) submit(VenuePermissionsReported{universe().account, false, false});
   let_broker_catch_up();
   settling_ = false;
-  log_.text.resize(text_before);  // the same in every history
+  log_.text.resize(text_before);  // the setup is the same in every history
 }
 
 bool World::is_settled() {

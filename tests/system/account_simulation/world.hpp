@@ -72,7 +72,7 @@ class World {
   const Scenario& scenario_;
   HistoryLog& log_;
   Time now_{1'704'153'600 * ns_per_s};
-  Random random_{0};       // of the current step, for the broker's responses
+  Random random_{0};       // the current step's generator, for the broker's responses
   bool settling_ = false;  // the broker is reliable from now on
   ModelBroker broker_;
   SimulatedNode node_;
@@ -96,7 +96,7 @@ class World {
   std::map<std::uint64_t, std::size_t> answers_;     // by request: how many balance changes the account state includes
   std::set<TradingScope> halts_;
   std::uint64_t last_resume_request_ = 0;
-  bool cash_booked_ = false;       // by an operator, during this step
+  bool cash_booked_ = false;       // an operator booked cash during this step
   bool fully_reconciled_ = false;  // the last reconciliation compared everything with the broker's current state
 };
 
