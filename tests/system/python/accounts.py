@@ -1,4 +1,4 @@
-"""An account on a clock of bars, without trading costs, for tests of the accounting commands. Day 1 is 2026-03-01."""
+"""A test account whose clock follows its bars, without trading costs, for the accounting commands. Day 1 is 2026-03-01."""
 
 import datetime
 import json

@@ -29,7 +29,7 @@ class Soak:
         return self.test.tally(*command.split(), "--data", "data")
 
     def open_account(self, capital):
-        """The account is as `tally init` writes it, plus a group, whose entries may wait like those of a strategy."""
+        """Creates the account with `tally init` and adds a group, whose entries may stay pending like those of a strategy."""
         test = self.test
         test.write("keys.yaml", json.dumps(self.started["credentials"])).chmod(0o600)
         money = "real" if self.broker in ("bybit", "coinbase", "kraken") else "paper"  # Bybit's demo has no fee rates
@@ -54,7 +54,7 @@ class Soak:
             time.sleep(pause)
 
     def is_ready(self):
-        """The approval restarts the broker process, and a dry run before that is green too."""
+        """The status alone is not enough: the approval restarts the broker process, and the dry run before it is healthy too."""
         broker = json.loads(self.test.run_tally(*"broker status --json --data data".split()).stdout or "{}")
         return broker.get("live") and broker.get("connected") and self.status().returncode == 0
 

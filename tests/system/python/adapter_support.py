@@ -38,7 +38,10 @@ def install(name, folder):
 
 
 def isolate_with(*names):
-    """Installs the adapters, and restarts the program in the namespace, where this returns. TALLY_ADAPTERS has installed ones."""
+    """Installs the adapters, and restarts this program in the network namespace. Only the restarted program returns.
+
+    TALLY_ADAPTERS may name a folder of installed adapters.
+    """
     if os.environ.get("TALLY_OUTER_NAMESPACE") not in (None, os.readlink("/proc/self/ns/net")):
         bring_up_loopback()
         os.environ.pop("NODE_EXTRA_CA_CERTS", None)  # only npm needs them, and each Node.js process would parse them
@@ -55,7 +58,7 @@ def isolate_with(*names):
 
 
 def adapter_main(name, processes=1):
-    """Unless the command line selects tests, they are divided among this many processes, which share one installation."""
+    """Runs the tests. Unless the command line selects some, they are divided among `processes`, which share one installation."""
     isolate_with(name)
     if processes == 1 or sys.argv[1:]:
         main()

@@ -22,7 +22,7 @@ def profile(price_file=None, strategy=None):
 
 
 def zstd_of_blanks(size):
-    """One frame of run-length blocks."""
+    """A zstd frame of run-length blocks that expands to `size` blanks."""
     def block(last):
         return (128 << 13 | 2 | last).to_bytes(3, "little") + b" "
     return b"\x28\xb5\x2f\xfd\x00\x38" + block(0) * (size // (128 << 10) - 1) + block(1)
@@ -116,7 +116,7 @@ class Guard(Console, ProgramTest):
                      **self.edit(profile(strategy="x.yaml"), {"x.yaml": TREND.replace("rules", "rule")}))
         self.assertEqual(self.audit(), before)
 
-    def test_an_uploaded_name_is_no_file_of_the_machine(self):
+    def test_the_name_of_an_upload_cannot_refer_to_a_local_file(self):
         private = self.write("private.csv", HOLIDAYS)
         self.write("data/keys.json", "{}")
         (self.folder / "prices").mkdir()

@@ -133,7 +133,7 @@ class ExitSafety(ExternalTest):
         self.start_host()
         self.send("s", "flat")
         self.await_event("order.rejected", "latest trades")
-        time.sleep(20)  # of the 30 s that an exit waits
+        time.sleep(20)  # an exit waits for 30 s
         self.assertEqual(self.fill()["size"], "20")
         self.await_event("system.alert", "EXIT_UNCHECKED")
 

@@ -1,4 +1,4 @@
-"""Facts, fees, currencies and groups through the command line, on a running and a stopped node."""
+"""Facts (corporate actions and payments), fees, currencies and groups through the CLI, on a running and a stopped node."""
 
 import contextlib
 import json

@@ -1,4 +1,4 @@
-"""The console's figures: each comes from a read, and equals that of the command line."""
+"""The figures in the console. Each must come from the API, and equal that of the command line."""
 
 import re
 import unittest

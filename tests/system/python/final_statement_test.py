@@ -1,4 +1,4 @@
-"""A leaver's final statement and its supplements, a repeated closing, and the privacy of pending transfers."""
+"""A departing investor's final statement and its supplements, a repeated closure, and the privacy of pending transfers."""
 
 import json
 import socketserver

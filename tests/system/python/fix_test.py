@@ -92,7 +92,7 @@ class FixReconciliation(BrokerTest):
         now = time.time_ns()
         bar = {"message": "BarObserved", "schema_version": 1, "product": "SPY", "volume": "1", "opened_at": now - 10**9,
                "closed_at": now} | dict.fromkeys(("open", "high", "low", "close"), "100")
-        with socket.create_connection(self.listen.split(":")) as door, door.makefile("rw") as lines:
+        with socket.create_connection(self.listen.split(":")) as connection, connection.makefile("rw") as lines:
             print(json.dumps({"op": "show", "number": 1, "source": "test", "bars": [bar]}), file=lines, flush=True)
             self.assertTrue(json.loads(lines.readline())["accepted"])
 

@@ -18,7 +18,7 @@ def commands_under(heading):
 
 class Manual(MachinesTest, ExternalTest):
     def follow(self, heading):
-        """Adds only a loopback address to each node, and the keys that a person would type."""
+        """Runs the commands under a heading. It adds only each node's loopback address, and the keys that a user would type."""
         for machine, command in commands_under(heading):
             if command == "tallyd &":
                 self.boot(machine)

@@ -9,7 +9,7 @@ from accounts import AccountTest, date
 from support import free_port, main
 
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-DAYS = 7  # ann and bob trade once on each
+DAYS = 7  # ann and bob trade once a day
 
 
 class History(AccountTest):

@@ -128,7 +128,7 @@ class WithoutBroker(InitTest):
                                           TALLY_ADAPTERS=str(self.folder / "installed")))
         self.tally("broker", "install", "alpaca")
 
-        def messages():  # it then stops, because there are no keys
+        def messages():  # init stops after these messages, because there are no keys
             return self.run_tally("init", "--yes", "--broker=alpaca", "--money=paper", "--product=SPY").stderr
 
         source = self.folder / "installed/alpaca/alpaca/src/adapter.ts"

@@ -1,4 +1,4 @@
-"""Starts that meet a journal which another process has locked."""
+"""Starting a node or a venue while another process holds the journal's lock."""
 
 import fcntl
 import threading
@@ -28,7 +28,7 @@ class JournalLockTest(ProgramTest):
                 try:
                     fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 except OSError:
-                    return  # the node has it
+                    return  # the node holds the lock
                 time.sleep(0.02)
                 fcntl.lockf(file, fcntl.LOCK_UN)
         locker = threading.Thread(target=lock_repeatedly)

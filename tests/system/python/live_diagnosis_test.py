@@ -65,7 +65,7 @@ class OldAdapterTest(ProgramTest):
             self.close_friday()
             self.await_health(lambda health: "rejected: no buying power" in json.dumps(health["mismatches"]))
         self.await_problems("ENTRY_MISSED")
-        state = self.stack.request("state", shard="rehearsal", entity="subscription/me-1")  # which its investor may read
+        state = self.stack.request("state", shard="rehearsal", entity="subscription/me-1")  # the investor may read this state
         self.assertNotIn("buying power", json.dumps(state))
         self.stack.operate("subscription", "accept", "me-1")
         self.stack.submit({**self.plan.commands[0], "key": "typo", "subscription": "typo", "source": "braekout", "capital": "0"})

@@ -75,7 +75,7 @@ class DailyAccount(ProgramTest):
             self.broker.publish("SPY")
 
     def until(self, condition):
-        """The shifted clock almost stands still, so this moves it on."""
+        """Waits for a condition while advancing the shifted clock, which barely moves by itself."""
         def tick():
             self.broker.advance_to(self.broker.clock.now() + SECOND)
             self.stack.settle()

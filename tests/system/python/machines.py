@@ -1,4 +1,4 @@
-"""Machines as folders. Each has its own working directory with ./data, and all listen on loopback."""
+"""Simulated machines for cluster tests. Each is a working directory with its own ./data, and all listen on loopback."""
 
 import json
 import shlex

@@ -1,4 +1,4 @@
-"""Joining by invitation, removal that revokes, and what a follower reads."""
+"""Cluster membership: joining by invitation, revoking the access of a removed node, and reads on a follower."""
 
 import json
 import shutil

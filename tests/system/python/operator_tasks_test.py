@@ -1,4 +1,4 @@
-"""The operator's list, new investors, and the API routes behind the console's back office."""
+"""The operator's task list, new investors, and the API routes behind the console's back office."""
 
 import json
 from concurrent.futures import ThreadPoolExecutor

@@ -26,7 +26,7 @@ class OrderRecovery(ExternalTest):
         return [query for verb, _, query in self.requests if verb == "POST"]
 
     def breaks(self):
-        """All that were ever found, except for the opening balance before its deposit was recorded."""
+        """All drifts found so far, except for the opening balance before its deposit was recorded."""
         return [event for event in self.events("system.drift") if "playbook" in event and event["amount"] != "10000"]
 
     def replace_record(self, copy=None):
@@ -107,7 +107,7 @@ class OrderRecovery(ExternalTest):
         self.assertEqual(self.fill()["size"], "5")
 
     def lose_an_exit_and_move(self, late_orders, intercept=lambda path, query: None):
-        """The account continues at another address, where nobody knows whether the first process is alive. Returns the exit."""
+        """Loses an exit order, and moves to a new broker process that cannot know if the old one is alive. Returns the order."""
         self.edit("adapter.py", '"late_orders": "deadline"', f'"late_orders": {late_orders!r}')
         self.start_account()
         self.buy()
@@ -140,7 +140,7 @@ class OrderRecovery(ExternalTest):
         self.assertNotEqual(self.fill()["tag"], lost["tag"])
         self.assertEqual(self.broker.stocks["SPY"], 0)
 
-    def test_with_unique_ids_it_is_sent_again_under_its_id_and_a_refusal_does_not_end_it(self):
+    def test_with_unique_ids_an_absent_order_is_sent_again_under_its_id_and_a_refusal_does_not_end_it(self):
         def refuse_the_first_repetition(path, query):
             return path == "/order" and len(self.placements()) == 2 and (400, {"error": "no"})
         lost = self.lose_an_exit_and_move("unique_id", refuse_the_first_repetition)
@@ -149,7 +149,7 @@ class OrderRecovery(ExternalTest):
         self.assertEqual({placement["tag"] for placement in self.placements()}, {lost["tag"]})
         self.assertEqual((self.broker.stocks["SPY"], self.status()["stuck"]), (0, []))
 
-    def test_with_neither_it_waits_for_an_operator(self):
+    def test_without_deadlines_or_unique_ids_an_absent_order_waits_for_an_operator(self):
         lost = self.lose_an_exit_and_move(None)
         self.assertEqual(self.eventually(lambda: self.status().get("stuck"))[0]["product"], "SPY")
         self.await_clean_books()

@@ -1,4 +1,4 @@
-"""The Python package: its window, its installation, the notebook and the API client."""
+"""The Python package: the window of bars that a strategy sees, the installation, the notebook and the API client."""
 
 import importlib.util
 import json

@@ -22,9 +22,9 @@ def bar(first, last=None, volume=1000000):
 
 class PaperParityTest(ProgramTest):
     def prepare(self, rules, prices, columns=OHLC, settings=(), investors=("ann",), group=None, facts="", anchor="1d", limit=0):
-        """`group` is none for a subscription to A, and otherwise its same-open option. A bar that is none is missing."""
+        """`group` is None for a subscription to A, and otherwise the group's same-open option. A bar of None is missing."""
         self.products, self.investors, self.group, self.facts = list(prices), investors, group, facts
-        self.limit = limit  # of the entry orders, in ticks
+        self.limit = limit  # the limit offset of entry orders, in ticks
         for name, rows in prices.items():
             self.write(f"{name}.csv", f"date,{columns}\n" + "".join(f"{day},{row}\n" for day, row in zip(DAYS, rows) if row))
         self.write("facts.csv", "date,product,kind,to,new,old\n" + facts)

@@ -1,4 +1,4 @@
-"""A plain CMake build needs only g++. The preset `release` gives the cold units to clang, so g++ checks them here."""
+"""A plain CMake build must need only g++. The preset `release` compiles rarely run (cold) units with clang instead."""
 
 import json
 import shlex

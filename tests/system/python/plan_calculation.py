@@ -120,7 +120,7 @@ class Books:
             self._allot(product, -cents(max(self.pockets[product].equity(price=ZERO), ZERO)))
 
     def _spread(self, fee: str, total: Decimal, prices: Prices) -> None:
-        """An accrued fee grows in proportion to equity, and shrinks where it is."""
+        """Allocates an accrued fee to the pockets: an increase by their equity, and a decrease by the amounts that they owe."""
         change = total - self.accrued(fee)
         priced = [(self.free, ZERO), *((pocket, prices[product]) for product, pocket in self.pockets.items())]
         weights = [max(pocket.equity(price), ZERO) if change > 0 else pocket.owed[fee] for pocket, price in priced]

@@ -16,7 +16,7 @@ def prices(days, padding=0):
 
 
 def bytes_read():
-    """By this process and by its children that have ended."""
+    """The bytes read by this process and by its finished children."""
     return int(Path("/proc/self/io").read_text().split()[1])
 
 

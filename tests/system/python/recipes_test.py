@@ -15,7 +15,7 @@ RISE_AND_FALL = [*range(100, 161), *range(159, 129, -1)]
 
 
 def documented_recipes():
-    """The settings in backticks, by goal."""
+    """The settings of each recipe in the strategy reference, by the recipe's goal."""
     section = (ROOT / "docs/reference/strategy-language.md").read_text().split("\n## Recipes\n")[1].split("\n## ")[0]
     rows = [line.split("|") for line in section.splitlines() if line.startswith("|")][2:]
     return {row[1].strip(): re.findall("`(.*?)`", row[2]) for row in rows}

@@ -23,7 +23,7 @@ def tally(directory, *arguments):
 
 
 def init_account(directory, plan, adapter, *options):
-    """Creates `directory`/data at a mock broker that lists the plan's products, and is gone afterwards."""
+    """Creates an account in `directory`/data, using a temporary mock broker that lists the plan's products."""
     broker = MockBroker(plan, RealClock(), adapter.rules)
     broker.cash += DEPOSIT
     with adapter.serve(broker, directory) as external:

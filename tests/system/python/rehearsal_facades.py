@@ -189,7 +189,7 @@ class AlpacaFacade(Facade):
                 yield row("DIVNRA", posting.id, paid, fact["product"], -posting.tax)
 
     def corporate_actions(self, params):
-        """These are announced in advance, also to an account without a position."""
+        """Corporate actions are announced in advance, even to an account without a position."""
         actions = {"cash_dividends": [], "forward_splits": []}
         for number, fact in enumerate(self.broker.plan.facts):
             processed = date_of(fact.get("pay_at", fact["effective_at"]))

@@ -67,7 +67,7 @@ class PlanRun:
         self.stack, self.broker, self.span, self.random, self.has_crashes = stack, stack.broker, span, random, has_crashes
         self.books: dict[str, Books] = {}
         self.arrivals: dict[str, int] = {}
-        self.directions: dict[str, int] = {}  # of the positions that no stop has closed
+        self.directions: dict[str, int] = {}  # only for positions that no stop has closed
         self.levels: Prices = {}
         self.chosen: list[str] = []
         self.opens: Prices = {}
@@ -235,7 +235,7 @@ class PlanRun:
         self.stack.start()
 
     def await_rest(self) -> None:
-        """Lets time pass until the broker holds the calculated positions and stops, and the status needs nobody."""
+        """Lets time pass until the broker holds the calculated positions and stops, and the status needs no operator action."""
         wanted = {product: sum(books.pockets[product].position for books in self.books.values()) for product in SOURCES}
         stops = {product: (-position, self.levels[product]) for product, position in wanted.items() if position}
         self.stack.settle()

@@ -29,7 +29,7 @@ from tallystick.rehearsal.run import REACTION_TIME, TICKS
 from tallystick.rehearsal.stack import Stack
 
 PRODUCT = "AAA"
-OWNERS = ["ann", "bob", "cy"]  # of the source `desk`. Dee follows `contra`, and Eve follows `holder`, which has no stop
+OWNERS = ["ann", "bob", "cy"]  # these follow the source `desk`. Dee follows `contra`, and Eve follows `holder`, which has no stop
 EPISODES = ["all_off", "trigger_during_cancel", "partial_fill", "opposite_sources", "withdrawal", "split", "dividend_after_fill",
             "expiry", "failover", "restored_backup", "restored_after_partial_fill", "slow_cancel", "lost_cancel", "rate_limit",
             "day_only", "gap_through_converted_stop", "queued_exit", "many_stops"]
@@ -62,7 +62,7 @@ class EpisodeBroker(MockBroker):
         return fact["effective_at"]
 
     def close_market(self, closes):
-        """Returns the next open."""
+        """Closes the market for a while, and returns the time at which it reopens."""
         opens = closes + SHORTEST_CLOSURE
         with self.lock:
             bars = [bar for bar in self.markets[PRODUCT].bars if not closes <= bar.time < opens]
@@ -145,7 +145,7 @@ class Episodes:
         return {name: self.seen.positions[name] for name in OWNERS}
 
     def await_stop(self, condition=lambda: True):
-        """One order rests at the level, for the owners' whole position or else the account's."""
+        """Waits for one resting stop at the level, sized to the smaller of the owners' position and the account's."""
         def rests():
             size = min(sum(self.held().values()), self.broker.positions[PRODUCT], key=abs)
             level = self.price * (1 - self.side * Decimal("0.05"))
@@ -159,12 +159,12 @@ class Episodes:
         self.await_stop()
 
     def move_beyond_level(self):
-        """A converted stop is not passed by more than its limit allows."""
+        """Moves the price through the stop. If the broker made it a stop-limit order, the price stays within the limit."""
         percent = self.random.randint(6, 7 if self.side < 0 and self.broker.rules.converts_buy_stops else 15)
         self.broker.move(round(self.price * (1 - self.side * Decimal(percent) / 100), 2), PRODUCT)
 
     def crash(self, off=None, meanwhile=lambda: None):
-        """Usually every process is off."""
+        """Crashes the price through the stop, usually while every process is down."""
         before, fills = self.held(), len(self.broker.fills)
         if off or (off is None and self.random.random() < 0.6):
             self.stack.kill()
@@ -291,7 +291,7 @@ class Episodes:
         moment = self.random.choice(["resting", "filled", "request", "response"])
         if moment == "filled":
             return self.crash(off=True, meanwhile=self.move_to_another_machine)
-        if moment != "resting":  # of the stop's renewal
+        if moment != "resting":  # fail over while the stop is being renewed
             self.broker.hold_next_order = moment
             self.broker.end(self.broker.resting_stops()[0], "expired")
             for tick in itertools.takewhile(lambda _: not self.broker.holds_order, TICKS):
@@ -374,7 +374,7 @@ class Episodes:
                 if row["severity"] == "critical"]
 
     def slow_cancel(self):
-        """The final checks find a repeated cancel."""
+        """The broker cancels slowly. The final checks fail if the cancel is repeated meanwhile."""
         self.enter()
         alerts = self.critical_alerts()
         with self.broker.ruled(cancel_time=SLOW_CANCEL):

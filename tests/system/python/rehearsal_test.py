@@ -24,7 +24,7 @@ from tallystick.rehearsal.run import rehearse
 from tallystick.rehearsal.stack import Stack
 
 TURN = int(os.environ.get("TALLY_TURN", 0))
-SEEDS = [seed for seed in range(1, 26) if seed != 12]  # that one takes five times as long
+SEEDS = [seed for seed in range(1, 26) if seed != 12]  # seed 12 takes five times as long
 SEEDS_PER_TURN, PART_SHARES = 4, 24
 
 

@@ -27,7 +27,7 @@ from tallystick.rehearsal.run import rehearse
 
 
 def backtest(config, out, options):
-    """Returns its round trips."""
+    """Runs the backtest of a rehearsal, and returns its round trips."""
     shutil.rmtree(out, ignore_errors=True)
     prepared = subprocess.run([TALLY, "drill", "rehearse", "--config", config, "--prepare-only", "--out", out, *options],
                               capture_output=True, text=True)

@@ -1,4 +1,4 @@
-"""The status finds the positions that differ from the wanted ones, and its printed remedies end the problems."""
+"""The status reports positions that differ from their targets, and its printed remedies resolve the problems."""
 
 import json
 import shlex

@@ -1,4 +1,4 @@
-"""The shifted clock of a rehearsal: timers follow it, and nothing real accepts it."""
+"""The shifted clock of a rehearsal. Timers follow it, and real accounts and brokers refuse it."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""A signal's exit arrives on every way in: despite a bad stop ratio, and whatever the order of a chart's alerts."""
+"""Every signal interface delivers an exit, despite a bad stop ratio and in any order of a charting service's alerts."""
 
 import json
 import urllib.error

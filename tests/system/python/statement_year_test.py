@@ -23,7 +23,7 @@ def flex(rows, first="20260301", last="20260331", cash=None):
 
 
 def year_of_rows():
-    """Each with its owners' weights. Ann is long A, Bob is short B, and Cy holds the bond C."""
+    """The statement's cash rows, each with its owners' weights. Ann is long A, Bob is short B, and Cy holds the bond C."""
     ann, bob, cy, equal = (1, 0, 0), (0, 1, 0), (0, 0, 1), (1, 1, 1)
     rows = [("20220402", "Other Fees", "SNAPSHOT FEE", "-9", equal)] * 2 + [
         ("20220404", "Other Fees", "SNAPSHOT FEE", "-9", equal),

@@ -62,7 +62,7 @@ class StopTest(AccountTest):
         return self.tally(*command.split(), "--data", "data")
 
     def wait(self, condition):
-        """For a condition that starts a process."""
+        """Polls slowly, for a condition that starts a process."""
         return self.eventually(lambda: condition() or time.sleep(0.4))
 
     def await_clean_books(self):
@@ -105,7 +105,7 @@ class StopTest(AccountTest):
         self.node.wait()
 
     def boot(self, new_record=False):
-        """A new record is what the broker process has after a failover."""
+        """With `new_record`, the broker process starts with an empty data directory, as it does after a failover."""
         if new_record:
             shutil.rmtree(self.folder / "data/service/demo/broker")
         self.node = self.start_node("data")

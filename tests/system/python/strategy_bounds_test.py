@@ -22,7 +22,7 @@ class StrategyBoundsTest(ProgramTest):
         for term in ("close+", "1-", "1*", "1/", "1>0 and ", "1>0 or "):
             self.refused("more than 10000 operators", term * 30000 + "1 > 0")
 
-    def test_the_longest_chains_compile_wherever_they_stand(self):
+    def test_the_longest_chains_compile_in_every_position(self):
         chain = "+0" * 9990
         for rule in (f"close{chain} > 0", f"sma(5{chain}) > 0", f"sma(close{chain}, 5) > 0", f"close[1{chain}] > 0"):
             self.assertEqual(self.check(rule).returncode, 0)

@@ -10,7 +10,7 @@ from support import ProgramTest, contents, main
 
 HEAD = "strategy: s\nuniverse: [main]\ntimeframes: {anchor: %s}\n"
 
-# It counts its steps. A request that includes the eighth among others never ends, as if each took ten seconds.
+# This program counts its steps. It hangs on a batch of several steps that includes the eighth, as if each took ten seconds.
 SLOW_PROGRAM = """
 import json, sys, time
 count = int(json.loads(input())["state"] or 0)

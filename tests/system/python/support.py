@@ -1,4 +1,4 @@
-"""What the tests in Python share: the programs, a folder for each test, and background processes that end with it."""
+"""Shared support for the Python tests: the programs, a folder for each test, and background processes that end with it."""
 
 import json
 import os

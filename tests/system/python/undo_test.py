@@ -19,7 +19,7 @@ class Undo(Account):
         self.open()
         self.bar("2026-03-27", SPY=100)
 
-    def say(self, command):
+    def cli(self, command):
         return self.do(*shlex.split(command))
 
     def in_terminal(self, command, answer):
@@ -36,67 +36,67 @@ class Undo(Account):
         return finished.returncode, printed.decode()
 
     def test_a_deposit_to_the_wrong_investor_leaves_no_fee_and_no_return(self):
-        self.say("fee set --performance 0.2 --to manager --period year")
+        self.cli("fee set --performance 0.2 --to manager --period year")
         self.invest("ann", 10000)
         self.bar("2026-03-28", SPY=80)
-        self.say("investor deposit ann 9000")
+        self.cli("investor deposit ann 9000")
         self.bar("2026-03-29", SPY=90)
-        self.assertRegex(self.say("undo --investor ann"), r"deposit +2 .* booked +9,000.00 by ann")
+        self.assertRegex(self.cli("undo --investor ann"), r"deposit +2 .* booked +9,000.00 by ann")
         self.assertIn("--reason is required", self.refused("undo", "deposit", "2"))
-        self.assertIn("Reversed deposit 2", self.say("undo deposit 2 --dry-run"))
-        self.say("undo deposit 2 --reason 'from Bob' --key once")
-        self.assertIn("already processed", self.say("undo deposit 2 --reason 'from Bob' --key once"))
+        self.assertIn("Reversed deposit 2", self.cli("undo deposit 2 --dry-run"))
+        self.cli("undo deposit 2 --reason 'from Bob' --key once")
+        self.assertIn("already processed", self.cli("undo deposit 2 --reason 'from Bob' --key once"))
         self.bar("2026-03-30", SPY=100)
-        self.say("fee charge")
+        self.cli("fee charge")
         self.assertEqual(self.summary("ann", "2026-03"), {"deposits": 10000, "closing_equity": 10000})
         self.assertAlmostEqual(float(self.returns("2026-03")["ann"]["time_weighted"]), 0)
 
     def equity(self):
         return {row["investor"]: round(float(row["virtual_capital"]), 2)
-                for row in json.loads(self.say("statement --json"))["investors"]}
+                for row in json.loads(self.cli("statement --json"))["investors"]}
 
     def test_value_dates_move_interest_and_fees_and_a_sent_withdrawal_is_not_paid_twice(self):
         self.invest("ann", 10000)
-        self.say("investor deposit cy 10000")
+        self.cli("investor deposit cy 10000")
         self.bar("2026-03-31", SPY=120)
         self.bar("2026-04-02", SPY=100)
-        self.say("fact interest 30 --from 2026-03-28 --date 2026-04-01")
+        self.cli("fact interest 30 --from 2026-03-28 --date 2026-04-01")
         for expected in ("value date 2026-03-27", "already processed"):
-            self.assertIn(expected, self.say("investor deposit bob 30000 --date 2026-03-27 --key once"))
-        self.say("investor withdraw bob 10000 --date 2026-03-27")
-        self.say("fee set --performance 0.2 --investor ann --to manager --date 2026-03-28")
+            self.assertIn(expected, self.cli("investor deposit bob 30000 --date 2026-03-27 --key once"))
+        self.cli("investor withdraw bob 10000 --date 2026-03-27")
+        self.cli("fee set --performance 0.2 --investor ann --to manager --date 2026-03-28")
         self.assertIn("not a valid date", self.refused("investor", "deposit", "bob", "5", "--date", "March"))
-        self.say("transfer policy --approval-above 1000")
-        self.say("investor withdraw cy 500")
-        self.say("transfer sent 2")
+        self.cli("transfer policy --approval-above 1000")
+        self.cli("investor withdraw cy 500")
+        self.cli("transfer sent 2")
         self.assertIn("--to", self.refused("undo", "withdrawal", "2", "--reason", "Bob's"))
         self.serve("ada")
         self.ok("ada", "reversals", {"kind": "withdrawal", "number": 2, "reason": "Bob's", "to": "bob"})
         self.assertEqual(self.equity(), {"ann": 9600, "bob": 20020, "cy": 9510, "manager": 400})
-        self.say("transfer approve 3 --by otto")
+        self.cli("transfer approve 3 --by otto")
         self.assertEqual(self.equity(), {"ann": 9600, "bob": 19520, "cy": 10010, "manager": 400})
-        self.assertRegex(self.say("transfer confirm 2"), "500.00 by bob")
+        self.assertRegex(self.cli("transfer confirm 2"), "500.00 by bob")
         self.assertIn("has been sent", self.refused("undo", "withdrawal", "3", "--reason", "again"))
         self.assertEqual(self.summary("bob", "2026")["closing_equity"], 19520)
-        self.say("replay --verify")
+        self.cli("replay --verify")
 
     def test_the_fees_since_a_new_investors_value_date_count_in_their_return(self):
-        self.say("fee set --management 0.0365 --to manager --period year")
+        self.cli("fee set --management 0.0365 --to manager --period year")
         self.bar("2026-03-31")
-        self.say("investor deposit bob 10000 --date 2026-03-28")
+        self.cli("investor deposit bob 10000 --date 2026-03-28")
         self.bar()
         self.assertAlmostEqual(float(self.returns("2026")["bob"]["time_weighted"]), -0.0003)
 
     def test_an_opening_cost_is_corrected_after_a_split_and_a_sale(self):
         self.write("opening.csv", "investor,product,quantity,cost,date\nann,SPY,100,30,2020-01-02\nann,SPY,50,60,2021-01-04\n")
-        self.say("investor import opening.csv --yes")
+        self.cli("investor import opening.csv --yes")
         self.bar("2026-03-28")
-        self.say("fact split SPY 2:1")
+        self.cli("fact split SPY 2:1")
         self.bar("2026-03-29", SPY=50)
-        self.say("fact cash-offer SPY 50 --quantity 80")
+        self.cli("fact cash-offer SPY 50 --quantity 80")
         correct = "investor correct ann --product SPY --cost 40 --reason mistyped"
         self.assertIn("1 is 100 SPY of 2020-01-02", self.refused(*correct.split()))
-        self.say(correct + " --lot 1")
+        self.cli(correct + " --lot 1")
         self.assertEqual([row["gain"] for row in self.rows("gains", "--year", 2026)], ["2400"])
         self.assertEqual(self.summary("ann", "2026")["unrealized_pnl"], 120 * 30 + 100 * 20)
         self.assertEqual(self.equity(), {"ann": 15000})
@@ -105,45 +105,45 @@ class Undo(Account):
         self.invest("ann", 10000)
         self.bar("2026-03-28", SPY=50)
         self.bar("2026-03-30")
-        self.say("fact split SPY 2:1 --date 2026-03-28")
-        self.say("fact dividend SPY 9 --date 2026-03-30")
+        self.cli("fact split SPY 2:1 --date 2026-03-28")
+        self.cli("fact dividend SPY 9 --date 2026-03-30")
         self.bar("2026-03-31")
-        self.say("undo fact 2 --reason mistaken")
+        self.cli("undo fact 2 --reason mistaken")
         self.bar("2026-04-02")
-        score, = json.loads(self.say("scoreboard --json"))
+        score, = json.loads(self.cli("scoreboard --json"))
         self.assertEqual((int(score["fills"]), float(score["totalReturn"]), float(score["maxDrawdown"])), (1, 0, 0))
 
     def test_a_closed_statement_stays_and_the_next_shows_the_correction(self):
         self.invest("ann", 10000)
-        self.say("investor deposit ann 500")
-        self.say("investor withdraw ann 200")
-        self.say("fact cash-offer SPY 54")
+        self.cli("investor deposit ann 500")
+        self.cli("investor withdraw ann 200")
+        self.cli("fact cash-offer SPY 54")
         self.bar("2026-04-02")
-        self.say("period close 2026-03")
-        sealed = self.say("statement ann --period 2026-03 --format csv")
-        self.say("undo fact 1 --reason 'wrong product'")
-        self.say("undo withdrawal 1 --reason 'not wanted'")
+        self.cli("period close 2026-03")
+        sealed = self.cli("statement ann --period 2026-03 --format csv")
+        self.cli("undo fact 1 --reason 'wrong product'")
+        self.cli("undo withdrawal 1 --reason 'not wanted'")
         self.bar("2026-04-03")
-        self.assertEqual(self.say("statement ann --period 2026-03 --format csv"), sealed)
+        self.assertEqual(self.cli("statement ann --period 2026-03 --format csv"), sealed)
         self.assertEqual(self.summary("ann", "2026-04"),
                          {"opening_equity": 5700, "withdrawals": 200, "realized_pnl": 4600, "closing_equity": 10500})
         self.assertAlmostEqual(float(self.returns("2026")["ann"]["time_weighted"]), 0)
         self.assertEqual(self.rows("gains", "ann", "--year", 2026), [])
-        self.say("reconcile")
+        self.cli("reconcile")
 
     def test_mistakes_that_outlast_a_fee_period_leave_the_same_figures_as_none(self):
-        self.say("fee set --management 0.0365 --performance 0.2 --to manager")
+        self.cli("fee set --management 0.0365 --performance 0.2 --to manager")
         for investor in ("ann", "bob", "cy"):
             self.invest(investor, 10005)
-            self.say(f"investor deposit {investor} 95")
+            self.cli(f"investor deposit {investor} 95")
         self.bar("2026-03-28", SPY=120)
-        self.say("investor deposit ann 90000")
-        self.say("investor withdraw bob 90")
-        self.say("fact dividend SPY 20 --pay-date 2026-04-30")
+        self.cli("investor deposit ann 90000")
+        self.cli("investor withdraw bob 90")
+        self.cli("fact dividend SPY 20 --pay-date 2026-04-30")
         self.bar("2026-03-30")
         self.bar("2026-04-03", SPY=105)
         for booking in ("fact 1", "deposit 7", "withdrawal 1"):
-            self.say(f"undo {booking} --reason mistyped")
+            self.cli(f"undo {booking} --reason mistyped")
         march = 1.01 + 4 * 1.21
         march += 0.2 * (2000 - march)
         april = 2 * (12100 - march) / 10000
@@ -151,7 +151,7 @@ class Undo(Account):
             self.assertAlmostEqual(float(self.returns(month)["cy"]["time_weighted"]), growth - 1, delta=0.0002)
         for investor in ("ann", "bob", "cy"):
             self.assertAlmostEqual(float(self.summary(investor, "2026")["closing_equity"]), 10600 - march - april, delta=0.03)
-            self.assertNotRegex(self.say(f"statement {investor}"), r"free cash +-")
+            self.assertNotRegex(self.cli(f"statement {investor}"), r"free cash +-")
 
     def test_a_mistyped_split_is_questioned_in_a_terminal_a_script_and_the_api(self):
         self.invest("ann", 5700)
@@ -163,10 +163,10 @@ class Undo(Account):
         self.serve("ada", "aud")
         body = {"fact": {"kind": "split", "product": "SPY", "new_shares": 1, "old_shares": 10}, "date": "2026-03-30"}
         self.assertIn("went from 100 to 10", self.ok("ada", "facts/preview", body))
-        self.assertIn("went from 100 to 10", self.say(wrong))
+        self.assertIn("went from 100 to 10", self.cli(wrong))
         self.bar("2026-04-01")
-        self.say("period close 2026-03 --allow-stale")
-        sealed = self.say("statement ann --period 2026-03 --format csv")
+        self.cli("period close 2026-03 --allow-stale")
+        sealed = self.cli("statement ann --period 2026-03 --format csv")
         self.assertEqual(self.read("aud", "reversible")[0]["title"], "split of SPY")
         reversal = {"kind": "fact", "number": 1, "reason": "mistyped"}
         self.assertIn("position 5 -> 57", self.ok("ada", "reversals/preview", reversal))
@@ -175,40 +175,40 @@ class Undo(Account):
         code, printed = self.in_terminal("fact split SPY 10:1 --date 2026-03-30", "yes")
         self.assertEqual((code, "Warning" in printed), (0, False), printed)
         self.bar("2026-04-02")
-        self.assertEqual(self.say("statement ann --period 2026-03 --format csv"), sealed)
+        self.assertEqual(self.cli("statement ann --period 2026-03 --format csv"), sealed)
         self.assertEqual(self.summary("ann", "2026"), {"deposits": 5700, "closing_equity": 5700})
         self.assertAlmostEqual(float(self.returns("2026-04")["ann"]["time_weighted"]), 0)
 
     def test_the_preview_of_a_reversal_that_needs_approval_shows_its_result(self):
         self.invest("ann", 1000)
-        self.say("fact delisting SPY")
-        self.say("transfer policy --approval-above 100")
-        self.assertRegex(self.say("undo fact 1 --dry-run"), "(?s)needs a second operator.*position 0 -> 10")
-        self.assertRegex(self.say("undo"), r"fact +1 .* booked")
+        self.cli("fact delisting SPY")
+        self.cli("transfer policy --approval-above 100")
+        self.assertRegex(self.cli("undo fact 1 --dry-run"), "(?s)needs a second operator.*position 0 -> 10")
+        self.assertRegex(self.cli("undo"), r"fact +1 .* booked")
 
     def test_an_import_is_undone_and_repeated(self):
         def import_shares(quantity):
             self.write("opening.csv", f"investor,cash,product,quantity,cost,date\nann,1000,SPY,{quantity},40,2021-02-01\n")
-            self.say("investor import opening.csv --yes --allow-difference")
+            self.cli("investor import opening.csv --yes --allow-difference")
 
         import_shares(300)
         self.bar("2026-03-28", SPY=110)
-        self.assertIn("Reversed opening 1: 31,000.00 by ann", self.say("undo opening 1 --reason 'one zero too many'"))
+        self.assertIn("Reversed opening 1: 31,000.00 by ann", self.cli("undo opening 1 --reason 'one zero too many'"))
         import_shares(30)
         self.bar("2026-03-29")
-        self.assertEqual([(row["subscription"], row["position"]) for row in json.loads(self.say("subscription list --json"))],
+        self.assertEqual([(row["subscription"], row["position"]) for row in json.loads(self.cli("subscription list --json"))],
                          [("ann.SPY", "30")])
         self.assertEqual(self.summary("ann", "2026-03")["closing_equity"], 4300)
         self.assertAlmostEqual(float(self.returns("2026-03")["ann"]["time_weighted"]), 0)
-        self.say("statement")
+        self.cli("statement")
 
     def test_fee_set_keeps_the_terms_that_it_does_not_name(self):
-        self.say("investor deposit ann 100")
+        self.cli("investor deposit ann 100")
         self.assertIn("--to is required", self.refused("fee", "set", "--performance", "0.2"))
-        self.say("fee set --performance 0.2 --to manager --period year")
-        self.say("fee set --performance 0.15")
-        self.say("fee set --period quarter --investor ann")
-        terms = json.loads(self.say("fee list --json"))["terms"]
+        self.cli("fee set --performance 0.2 --to manager --period year")
+        self.cli("fee set --performance 0.15")
+        self.cli("fee set --period quarter --investor ann")
+        terms = json.loads(self.cli("fee list --json"))["terms"]
         self.assertEqual([(one["rate"], one["recipient"], one["period_months"]) for one in terms],
                          [("0.15", "manager", 12), ("0.15", "manager", 3)])
 

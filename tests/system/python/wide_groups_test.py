@@ -132,7 +132,7 @@ class WideGroupsTest(ProgramTest):
         self.assertEqual(many - few, 3 * 30)  # for the account, the venue and its member of the group
 
     def rotate(self, products, *options):
-        """Holds the dearest of three products, which is another one each day."""
+        """Holds the most expensive of three products, which changes every day."""
         self.write("best.yaml", 'strategy: best\nuniverse: [a, b, c]\ntimeframes: {anchor: 1d}\n'
                                 'rules: {"*": {long: rank(close) <= 1, exit: rank(close) > 1}}\n')
         for shift, name in enumerate(products):

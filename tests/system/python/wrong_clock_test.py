@@ -78,7 +78,7 @@ class WrongClockTest(ServiceTest):
         mute.unlink()
         self.assertEqual(self.fill()["side"], "buy")
 
-    def test_an_adapter_that_judges_deadlines_by_the_fast_clock_still_exits(self):
+    def test_an_adapter_that_checks_deadlines_by_the_fast_clock_still_exits(self):
         self.edit("adapter.py", ', "adopts_clock": True', "")
         self.edit("adapter.py", '        order = self.request("POST", "/order"',
                   '        if time.time() > datetime.fromisoformat(params["deadline"]).timestamp():\n'
