@@ -1,5 +1,5 @@
-// Every drill has a counterpart in which what it guards is broken, and must say so. What is broken is a stand-in for a program: a
-// script that starts the real one and then does what no node and no venue may do.
+// Negative tests of the failure drills. Each drill has a counterpart: a run that violates the drill's invariant, which the drill
+// must report. A wrapper script causes the violation. It starts the real node or venue, and then misbehaves.
 #include <cstdlib>
 #include <fstream>
 #include <mutex>
@@ -18,18 +18,19 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t at_once = 3;  // they wait most of the time
-constexpr int tries = 3;            // on a machine that does much else nodes may not even come up
+constexpr std::size_t at_once = 3;  // drills run in parallel, because they mostly wait
+constexpr int tries = 3;            // on a busy machine, nodes may fail to start
 
-// `$2` is the node's directory, `$real` the program, `$struck` a file that is there once the fault is being injected.
-const std::string forgets = R"sh([ -e "$2.begun" ] && rm -rf "$2/journal"; touch "$2.begun"; exec "$real" "$@")sh";
-const std::string stays_away = R"sh([ -e "$2.begun" ] && exec sleep 600; touch "$2.begun"; exec "$real" "$@")sh";
+// In these scripts, `$2` is the node's directory and `$real` is the real program. The file `$struck` exists once fault injection
+// has begun.
+const std::string loses_journal = R"sh([ -e "$2.begun" ] && rm -rf "$2/journal"; touch "$2.begun"; exec "$real" "$@")sh";
+const std::string never_restarts = R"sh([ -e "$2.begun" ] && exec sleep 600; touch "$2.begun"; exec "$real" "$@")sh";
 const std::string is_mute = R"sh(exec "$real" "$@" > /dev/null 2>&1)sh";
 const std::string commits_alone = R"sh(exec "${real}_commits_alone" "$@")sh";
 const std::string believes_anybody =
     R"sh([ -d "$2/certificates.kept" ] && rm -rf "$2/certificates" && cp -r "$2/certificates.kept" "$2/certificates"
 exec "$real" "$@")sh";
-// The last node, or the only one, ends a second after the fault began.
+// Kills the last (or only) node one second after the fault begins.
 const std::string gives_up = R"sh([ "${2%node-$nodes}" != "$2" ] && (
   while [ ! -e "$struck" ]; do sleep 0.1; [ -e "/proc/$$" ] || exit; done
   sleep 1; [ "$(readlink "/proc/$$/exe")" = "$real" ] && kill -9 $$ ) &
@@ -40,19 +41,19 @@ exec "$real" "$@")sh";
 struct Counterpart {
   const char* drill;
   std::size_t nodes;
-  const std::string& node;  // what stands in for tallyd
+  const std::string& node;  // the script that replaces tallyd
   const char* invariant;
-  const char* why;  // a part of what the drill says
+  const char* why;  // expected text in the drill's report
   const std::string* venue = nullptr;
 };
 
 constexpr const char* not_back = "not all nodes recovered";
 
 const std::vector<Counterpart> counterparts = {
-    {"leader-killed", 1, forgets, "I1", "is missing from the journal"},
-    {"all-killed", 1, forgets, "I1", "is missing from the journal"},
-    {"follower-killed", 3, stays_away, "I12", not_back},
-    {"successor-killed", 3, stays_away, "I10", "nothing was acknowledged"},
+    {"leader-killed", 1, loses_journal, "I1", "is missing from the journal"},
+    {"all-killed", 1, loses_journal, "I1", "is missing from the journal"},
+    {"follower-killed", 3, never_restarts, "I12", not_back},
+    {"successor-killed", 3, never_restarts, "I10", "nothing was acknowledged"},
     {"leader-stopped", 1, gives_up, "I10", "nothing was acknowledged"},
     {"hand-over", 3, gives_up, "I12", not_back},
     {"venue-killed", 1, is_mute, "I6", "in the journal", &forgetful_venue},
@@ -67,23 +68,23 @@ const std::vector<Counterpart> counterparts = {
     {"jittery-network", 3, gives_up, "I12", not_back},
     {"half-open", 3, gives_up, "I12", not_back},
     {"flaky-network", 3, gives_up, "I12", not_back},
-    {"disk-wiped", 3, stays_away, "I12", not_back},
-    {"disk-rolled-back", 3, stays_away, "I12", not_back},
-    {"bit-flipped", 3, stays_away, "I12", "neither rejoined nor reported"},
+    {"disk-wiped", 3, never_restarts, "I12", not_back},
+    {"disk-rolled-back", 3, never_restarts, "I12", not_back},
+    {"bit-flipped", 3, never_restarts, "I12", "neither rejoined nor reported"},
     {"disk-hangs", 3, gives_up, "I12", not_back},
     {"poison", 1, gives_up, "I10", "nothing was acknowledged"},
     {"slow-readers", 1, gives_up, "I12", not_back},
-    {"unhostable", 3, stays_away, "I12", ""},
+    {"unhostable", 3, never_restarts, "I12", ""},
     {"memory-limit", 1, is_mute, "I12", "without logging an out-of-memory error"},
     {"overload", 1, gives_up, "I12", ""},
-    {"history-install", 3, stays_away, "I12", "entries after 30 s"},
+    {"history-install", 3, never_restarts, "I12", "entries after 30 s"},
     {"certificate-of-strangers", 3, believes_anybody, "I12", "was accepted despite"},
     {"certificate-of-another", 3, believes_anybody, "I12", "was accepted despite"},
     {"certificate-expired", 3, believes_anybody, "I12", "was accepted despite"},
-    {"boot-clock-shifted", 1, stays_away, "I12", "did not become the leader"},
-    {"leader-killed-follower-frozen", 3, stays_away, "I12", not_back},
-    {"killed-during-hand-over", 3, stays_away, "I12", not_back},
-    {"successor-killed-behind-a-partition", 3, stays_away, "I12", not_back},
+    {"boot-clock-shifted", 1, never_restarts, "I12", "did not become the leader"},
+    {"leader-killed-follower-frozen", 3, never_restarts, "I12", not_back},
+    {"killed-during-hand-over", 3, never_restarts, "I12", not_back},
+    {"successor-killed-behind-a-partition", 3, never_restarts, "I12", not_back},
 };
 
 void write_program(const fs::path& file, const std::string& real, const std::string& text, const fs::path& struck,
@@ -93,11 +94,11 @@ void write_program(const fs::path& file, const std::string& real, const std::str
   fs::permissions(file, fs::perms::owner_all);
 }
 
-// What is wrong with what the drill said; empty where it said what it must.
+// Runs the drill. Returns an empty string if it reports the expected violation, and a description of the mismatch otherwise.
 std::string fault_of(const Counterpart& one) {
   const auto fault = std::ranges::find(faults(), one.drill, &Fault::name);
   if (fault == faults().end()) return "there is no such drill";
-  if (!fault->missing({}).empty()) return "";  // it cannot be held here
+  if (!fault->missing({}).empty()) return "";  // this machine cannot run the drill
   const TemporaryDirectory directory;
   const fs::path struck = directory.path() / "struck";
   write_program(directory.path() / "tallyd", TALLY_BINARY_DIR "/tallyd", one.node, struck, one.nodes);
@@ -116,18 +117,19 @@ std::string fault_of(const Counterpart& one) {
     if (what.find("acknowledged so far") != std::string::npos) std::ofstream(struck) << what;
   };
   const DrillReport report = run_drill(*fault, settings);
-  std::string said;
+  std::string drill_output;
   for (const Verdict& verdict : report.verdicts) {
     if (verdict.finding != Finding::broken) continue;
     if (verdict.invariant == one.invariant && verdict.why.find(one.why) != std::string::npos) return "";
-    said += verdict.invariant + ": " + verdict.why + "; ";
+    drill_output += verdict.invariant + ": " + verdict.why + "; ";
   }
-  return said.empty() ? "it held" + (report.skipped.empty() ? "" : ", skipped: " + report.skipped) : "it says " + said;
+  return drill_output.empty() ? "it held" + (report.skipped.empty() ? "" : ", skipped: " + report.skipped)
+                              : "it says " + drill_output;
 }
 
-// Of each way to break something the first drill: all of them take minutes. TALLY_DRILL names others by a part of their name, ""
-// all.
-std::vector<Counterpart> wanted() {
+// Selects only the first drill for each script, because running all takes minutes. TALLY_DRILL selects drills by a part of their
+// name instead, and an empty value selects all.
+std::vector<Counterpart> selected_counterparts() {
   std::vector<Counterpart> found;
   std::set<const std::string*> ways;
   const char* named = std::getenv("TALLY_DRILL");
@@ -139,8 +141,8 @@ std::vector<Counterpart> wanted() {
 
 }  // namespace
 
-TEST_CASE("Where what it guards is broken a drill says so") {
-  const std::vector<Counterpart> all = wanted();
+TEST_CASE("A drill reports a violation of its invariant") {
+  const std::vector<Counterpart> all = selected_counterparts();
   std::mutex mutex;
   std::size_t next = 0;
   std::map<std::string, std::string> wrong;
@@ -174,7 +176,7 @@ TEST_CASE("Where what it guards is broken a drill says so") {
   }
 }
 
-TEST_CASE("No drill is without a counterpart") {
+TEST_CASE("Every drill has a negative test") {
   std::set<std::string> known{"sync-fails", "disk-full", "mixed-versions"};  // in drill_test.cpp
   for (const Counterpart& one : counterparts) known.insert(one.drill);
   for (const Fault& fault : faults()) {

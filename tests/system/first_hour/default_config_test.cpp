@@ -1,4 +1,4 @@
-// A backtest of which only the strategy and the bars were said.
+// The default configuration of a backtest that specifies only a strategy and bars.
 #include <cmath>
 #include <fstream>
 
@@ -25,7 +25,7 @@ rules:
     short: crosses_below(fast, slow)
 )";
 
-// Working days of four months, up and down; `decimals` as a program writes them.
+// Four months of weekday bars with oscillating prices, printed with `decimals` decimal places.
 std::string daily_bars(double scale, int decimals) {
   std::string text = "date,open,high,low,close,volume\n";
   char line[160];
@@ -47,7 +47,7 @@ std::string saved_config(const Shell& shell) {
 
 }  // namespace
 
-TEST_CASE("A file of bars and a strategy are enough, and what was made up can be kept and run again with the same result") {
+TEST_CASE("A backtest needs only bars and a strategy, and its saved default configuration reproduces the result") {
   const Shell shell;
   shell.file("cross.yaml", strategy);
   shell.file("prices.csv", daily_bars(1.9, 2));
@@ -55,7 +55,8 @@ TEST_CASE("A file of bars and a strategy are enough, and what was made up can be
   CAPTURE(shown.out, shown.err);
   REQUIRE(shown.code == exit_done);
   CHECK(shown.out.find("Assumed: capital 100,000.00 USD") != std::string::npos);
-  CHECK(shell.tally("backtest --bars AAPL=prices.csv --strategy cross.yaml").code == exit_done);  // again, into the same place
+  // A second run reuses the output folder.
+  CHECK(shell.tally("backtest --bars AAPL=prices.csv --strategy cross.yaml").code == exit_done);
 
   const boost::json::value first =
       shell.tally("backtest --bars AAPL=prices.csv --strategy cross.yaml --write-config my.yaml --out a --json").parsed();
@@ -66,11 +67,11 @@ TEST_CASE("A file of bars and a strategy are enough, and what was made up can be
   CHECK(shell.tally("backtest --bars AAPL=prices.csv --strategy cross.yaml --write-config my.yaml").code == exit_refused);
 }
 
-TEST_CASE("What is said of how to read a file holds for making up its configuration, and stands in it") {
+TEST_CASE("Options for reading a file apply to the default configuration, and are saved in it") {
   const Shell shell;
   shell.file("cross.yaml", strategy);
   std::string text = "Date,Symbol,Open,High,Low,Close,Volume\n";
-  for (const char* day : {"02", "03", "04", "05", "08", "09", "10", "11", "12"})  // of January; no month gives itself away
+  for (const char* day : {"02", "03", "04", "05", "08", "09", "10", "11", "12"})  // days of January that could also be months
     for (const char* rest : {"/01/2024,AAA,10,12,9,11,5\n", "/01/2024,BBB,20,22,19,21,5\n"}) text += std::string(day) + rest;
   shell.file("prices.csv", text);
   const std::string command = "backtest --bars AAA=prices.csv --strategy cross.yaml --json --write-config my.yaml --out ";
@@ -104,7 +105,7 @@ TEST_CASE("The default tick fits every price in the file, and the default lot is
   CHECK(product(430, 2) == "tick: 0.01, lot: 0.01");  // a lot costs no more than a hundredth of the deposit
 }
 
-TEST_CASE("Several products are traded each by itself, and a strategy for finer bars reads the file's") {
+TEST_CASE("Several products are traded independently, and a strategy with a shorter timeframe uses that of the file") {
   const Shell shell;
   shell.file("a.csv", daily_bars(1, 2));
   shell.file("b.csv", daily_bars(2, 2));

@@ -1,11 +1,11 @@
-// What the command line says to somebody who does not know it yet.
+// The command line's hints and help for new users.
 #include "app/exit_code.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/system/first_hour/shell.hpp"
 
 using namespace tally;
 
-TEST_CASE("A word that is not known is answered with what to type instead, in one line") {
+TEST_CASE("An unknown word gets a one-line suggestion") {
   const Shell shell;
   const std::pair<const char*, const char*> rows[] = {
       {"statment", "Did you mean 'tally statement'?"},
@@ -24,16 +24,16 @@ TEST_CASE("A word that is not known is answered with what to type instead, in on
       {"backtest --bars BTC-USD=generate", "--strategy is missing"},
       {"backtest --bars BTC-USD=generate --strategy nosuch", "Bundled examples:"},
   };
-  for (const auto& [arguments, says] : rows) {
+  for (const auto& [arguments, prints] : rows) {
     const Ended ended = shell.tally(arguments);
     CAPTURE(arguments, ended.err);
     CHECK(ended.code == exit_usage);
-    CHECK(ended.err.find(says) != std::string::npos);
+    CHECK(ended.err.find(prints) != std::string::npos);
     CHECK(std::count(ended.err.begin(), ended.err.end(), '\n') == 1);
   }
 }
 
-TEST_CASE("Every command is listed under a heading of its own kind") {
+TEST_CASE("Every command is listed under the heading of its category") {
   const Shell shell;
   const std::string help = shell.tally("--help-all").out;
   CHECK(help.find("Everyday commands:") != std::string::npos);
@@ -52,26 +52,26 @@ TEST_CASE("The help describes the everyday commands in one line each, and only n
   CHECK(shell.tally("--help-all").out.find("Exit status:") != std::string::npos);
 }
 
-TEST_CASE("A command that changes something says what is so afterwards, and programs get every entry as before") {
+TEST_CASE("A command prints the state after its change, and its JSON output still has every entry") {
   const Shell shell;
-  const auto says = [&](const std::string& arguments, const std::string& text) {
+  const auto prints = [&](const std::string& arguments, const std::string& text) {
     const Ended ended = shell.tally(arguments + " --data d");
     CAPTURE(arguments, ended.out, ended.err);
     CHECK(ended.code == exit_done);
     CHECK(ended.out.find(text) != std::string::npos);
     CHECK(ended.out.find("OFFSET") == std::string::npos);
   };
-  says("investor deposit bea 20000", "bea has 20,000.00 USD\n");
-  says("investor deposit bea 0.5", "bea has 20,000.50 USD\n");
-  says("subscription add bea-btc --investor bea --source trend --product BTC-USD --capital 5000 --risk 0.01 --leverage 1",
-       "bea has 20,000.50 USD: 5,000.00 in bea-btc, 15,000.50 in free cash\n");
-  says("subscription change bea-btc --loss-max 900", "risk amount for sizing capped at 900.00");
-  says("investor withdraw bea 0.5 --key out", "bea has 20,000.00 USD");
-  says("investor withdraw bea 0.5 --key out", "already processed. Nothing was changed");
-  says("signal send --source trend --product BTC-USD --direction flat",
-       "trend signals flat on BTC-USD: 1 subscription follows it");
-  says("risk set positionMax=7", "positionMax 7");
-  says("risk halt --reason drill", "Entry orders are halted for the account: drill");
+  prints("investor deposit bea 20000", "bea has 20,000.00 USD\n");
+  prints("investor deposit bea 0.5", "bea has 20,000.50 USD\n");
+  prints("subscription add bea-btc --investor bea --source trend --product BTC-USD --capital 5000 --risk 0.01 --leverage 1",
+         "bea has 20,000.50 USD: 5,000.00 in bea-btc, 15,000.50 in free cash\n");
+  prints("subscription change bea-btc --loss-max 900", "risk amount for sizing capped at 900.00");
+  prints("investor withdraw bea 0.5 --key out", "bea has 20,000.00 USD");
+  prints("investor withdraw bea 0.5 --key out", "already processed. Nothing was changed");
+  prints("signal send --source trend --product BTC-USD --direction flat",
+         "trend signals flat on BTC-USD: 1 subscription follows it");
+  prints("risk set positionMax=7", "positionMax 7");
+  prints("risk halt --reason drill", "Entry orders are halted for the account: drill");
 
   const Ended denied = shell.tally("investor withdraw bea 50000 --data d");
   CHECK(denied.code == exit_denied);

@@ -1,4 +1,4 @@
-// What cmake --install leaves, without the checkout.
+// The files that `cmake --install` installs must work without the source tree.
 #include <unistd.h>
 
 #include "tests/support/catch.hpp"
@@ -34,7 +34,7 @@ TEST_CASE("The installed program works from a current directory that it may not 
   const std::string root = shell.path().string();
   REQUIRE(run_command("cmake --install " TALLY_BINARY_DIR " --component programs --prefix " + root + "/usr", root).code == 0);
   REQUIRE(run_command("cd " + root + " && mkdir home work && chmod -R a+rX . && chmod a+w work", root).code == 0);
-  // Permissions do not bind root, so root runs the program as nobody.
+  // Root ignores permissions, so it runs the program as the user `nobody`.
   const std::string as_user = ::geteuid() == 0 ? "setpriv --reuid=65534 --regid=65534 --clear-groups " : "";
   if (run_command(as_user + "test -w " + root + "/work", root).code != 0) {
     skip_test("needs an unprivileged user who can reach the temporary directory");
@@ -66,5 +66,5 @@ TEST_CASE("The Tab key completes commands, options and the words that an option 
   CHECK(completed("tally signal s") == "send\n");
   CHECK(completed("tally signal send --dir") == "--direction\n");
   CHECK(completed("tally signal send --direction l") == "long\n");
-  CHECK(completed("tally backtest --config c") == "\n");  // a file: the shell's own business
+  CHECK(completed("tally backtest --config c") == "\n");  // the shell completes file names itself
 }

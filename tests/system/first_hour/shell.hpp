@@ -1,4 +1,4 @@
-// tally as a new user runs it: in a folder of their own, without a profile named.
+// A fixture that runs tally as a new user does: in an empty folder, and without specifying a profile.
 #pragma once
 
 #include "tests/support/ended.hpp"

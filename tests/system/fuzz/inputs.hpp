@@ -21,7 +21,7 @@ class InMemory {
   int file_;
 };
 
-// For parsers that need named files. It is in memory if possible, and is removed when the process exits.
+// A directory for parsers that need named files. It is in memory if possible, and is removed when the process exits.
 const std::filesystem::path& scratch_directory();
 
 // False if `read` throws a `Refusal`. Any other exception is a finding.

@@ -58,7 +58,7 @@ std::vector<std::string> stored_entries() {
 
 // ---- lines between processes ----
 
-// As ControlServer and the operations behind it take a line apart.
+// Parses a line as ControlServer and its operations do.
 bool control_line(std::string_view input) {
   return accepts<std::exception>([&] {
     const auto request = parse_json_text(input);
@@ -102,7 +102,7 @@ std::vector<std::string> lines_from_venues() {
   return samples;
 }
 
-// Frames and packets of other nodes: what cannot be read is none.
+// Frames and packets from other nodes. The parsers return no value for invalid input.
 bool cluster_packet(std::string_view input) {
   std::uint16_t generation = 0;
   wire::Reader head(input);
@@ -115,7 +115,7 @@ bool cluster_packet(std::string_view input) {
 }
 std::vector<std::string> cluster_packets() { return {std::string(64, '\0'), std::string(200, '\1')}; }
 
-// ---- what people write ----
+// ---- text that users write ----
 
 bool profile(std::string_view input) {
   return accepts<ProfileError>([&] { read_profile_text(std::string(input), "profile.yaml"); });

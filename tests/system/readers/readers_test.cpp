@@ -16,7 +16,7 @@ using namespace tally;
 
 namespace {
 
-// One to four small damages: a bit, a byte, a cut, a piece that is gone or there twice.
+// Applies one to four small mutations: a flipped bit, a changed byte, a truncation, or a removed or duplicated range.
 std::string damaged(std::string sample, test::RandomValues& random) {
   for (auto damages = 1 + random.below(4); damages > 0 && !sample.empty(); --damages) {
     const auto at = random.below(sample.size());

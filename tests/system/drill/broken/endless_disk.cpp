@@ -1,4 +1,4 @@
-// A disk that always says that there is room.
+// A preloaded library that makes the disk always report free space.
 #include <dlfcn.h>
 #include <sys/statvfs.h>
 

@@ -1,4 +1,4 @@
-// A disk whose failures nobody hears of: every failed sync is taken for a good one.
+// A preloaded library that hides disk failures by reporting every failed sync as successful.
 #include <dlfcn.h>
 
 namespace {

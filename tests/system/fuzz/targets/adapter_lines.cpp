@@ -1,4 +1,5 @@
-// The input is an adapter's standard output. There are no pending requests, so the id of a response is the name of its method.
+// Fuzz target for a broker adapter's standard output. There are no pending requests, so the id of a response is the name of its
+// method.
 #include <boost/json/parse.hpp>
 
 #include "node/broker/external/report_translation.hpp"

@@ -1,5 +1,5 @@
-// The first two parts of the input are damage, which is XORed into the index and the bars of the newest segment and may extend
-// them. Each further part is a stored entry, and is archived with a valid checksum.
+// Fuzz target for the bar archive. The first two parts of the input are damage, which is XORed into the index and the bars of the
+// newest segment and may extend them. Each further part is a stored entry, and is archived with a valid checksum.
 #include "node/venue/bar_archive.hpp"
 
 #include <fstream>

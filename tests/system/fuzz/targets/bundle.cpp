@@ -1,5 +1,5 @@
-// The input is either the JSON array of a request, or a profile followed by its files. Each file is a part that has its name on
-// the first line. The input is treated as a change to the first sample.
+// Fuzz target for configuration bundles. The input is either the JSON array of a request, or a profile followed by its files.
+// Each file is a part that has its name on the first line. The input is treated as a change to the first sample.
 #include "node/account/bundle/bundle.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// The input is a packed checkpoint of strategies, or its JSON. Two more parts may follow. They replace the binary state of each
-// strategy and of its unfinished bars, which the JSON has in hexadecimal.
+// Fuzz target for strategy checkpoints. The input is a packed checkpoint, or its JSON. Two more parts may follow. They replace
+// the binary state of each strategy and of its unfinished bars, which the JSON has in hexadecimal.
 #include <zstd.h>
 
 #include "node/account/bundle/bundle.hpp"

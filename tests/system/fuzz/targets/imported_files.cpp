@@ -1,4 +1,4 @@
-// The input is a file that a user imports.
+// Fuzz targets for the files that a user imports.
 #include <algorithm>
 
 #include "files/facts/fact_file.hpp"

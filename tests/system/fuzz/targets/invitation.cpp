@@ -1,4 +1,4 @@
-// The input is tried as the text of a token, and as the fields that its checksum covers.
+// Fuzz target for invitation tokens. The input is tried as the text of a token, and as the fields that its checksum covers.
 #include <algorithm>
 
 #include "node/account/bundle/bundle.hpp"
