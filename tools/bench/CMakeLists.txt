@@ -1,4 +1,4 @@
-# One program per file. The target `bench` builds them all. An unoptimized build has none.
+# The benchmarks, one program per source file. The target `bench` builds them all. An unoptimized build has none.
 find_package(benchmark QUIET)
 if(NOT benchmark_FOUND OR NOT CMAKE_BUILD_TYPE MATCHES "^Rel" OR TALLY_SANITIZE)
   return()

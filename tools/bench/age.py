@@ -70,7 +70,7 @@ class Machine:
         wait_for(self.is_trading)
 
     def cpu_seconds(self) -> float:
-        """Of the node's processes, and of all commands so far."""
+        """The CPU time of the node's processes and of all commands so far."""
         ticks = sum(int(field) for pid in self.node.pids()
                     for field in Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].split()[11:15])
         commands = resource.getrusage(resource.RUSAGE_CHILDREN)

@@ -1,4 +1,4 @@
-// Where a benchmark keeps what it encodes: bytes one behind the other, in memory that stays from one round to the next.
+// An append-only buffer for a benchmark's encoded output. Its memory is reused across rounds.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@ class Arena {
  public:
   std::vector<std::byte>& bytes() { return bytes_; }
 
-  // As much memory as it takes is asked for ahead: else whatever is stored next waits until these bytes have their place.
+  // Prefetches as many bytes as it appends, 4 KiB ahead. Otherwise cache misses in this copy would stall later stores.
   void append(std::span<const std::byte> more) {
     constexpr std::size_t ahead = 4'096, line = 64;
     if (bytes_.size() + ahead + more.size() <= bytes_.capacity())

@@ -1,7 +1,7 @@
-// What two hundred people who watch an account cost it: the time from a signal to its order, with and without them, in turns of
-// one run. The node is this process, the console and the viewers are others on the same machine.
+// Benchmark of the signal-to-order latency with and without 200 console viewers, measured alternately in one run. The node runs
+// in this process. The console and the viewers are separate processes on the same machine.
 //
-// Goal: at most 1.05 times as long.
+// Goal: at most 1.05 times the latency without viewers.
 //
 // usage: bench_console_viewers [viewers turns]; build tally first
 #include <poll.h>
@@ -29,7 +29,7 @@ namespace {
 
 constexpr int signals_a_turn = 200;
 
-// A frame of a WebSocket from a client, whose mask is zero.
+// A client's WebSocket text frame, with a mask of zero.
 std::string frame(const std::string& text) {
   std::string out{'\x81'};
   out += static_cast<char>(0x80 | 126);
@@ -51,7 +51,7 @@ LineSocket viewer(const std::string& address, const std::string& token) {
   return std::move(*socket);
 }
 
-// Reads whatever comes, until it is ended; says how much it was once a second.
+// Connects `count` viewers, prints "ready", and then discards their input until the process is terminated.
 int watch(const std::string& address, const std::string& token, int count) {
   std::vector<LineSocket> sockets;
   std::vector<pollfd> ready;
@@ -69,7 +69,7 @@ int watch(const std::string& address, const std::string& token, int count) {
   }
 }
 
-// A program of this build, and the first line that it prints which holds `word`.
+// A child process. The constructor waits for the first output line that contains `word`, and stores it in `line`.
 class Child {
  public:
   Child(std::vector<std::string> arguments, const std::string& word) {
@@ -85,10 +85,10 @@ class Child {
     if (::posix_spawn(&pid_, words[0], &actions, nullptr, words.data(), environ) != 0) std::abort();
     posix_spawn_file_actions_destroy(&actions);
     ::close(pipe[1]);
-    said_ = ::fdopen(pipe[0], "r");
+    output_ = ::fdopen(pipe[0], "r");
     std::array<char, 4'096> read{};
     while (line.find(word) == std::string::npos) {
-      if (!std::fgets(read.data(), read.size(), said_)) {
+      if (!std::fgets(read.data(), read.size(), output_)) {
         std::fprintf(stderr, "%s said nothing of '%s'\n", words[0], word.c_str());
         std::exit(1);
       }
@@ -98,7 +98,7 @@ class Child {
   ~Child() {
     ::kill(pid_, SIGTERM);
     ::waitpid(pid_, nullptr, 0);
-    ::fclose(said_);
+    ::fclose(output_);
   }
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
@@ -107,7 +107,7 @@ class Child {
 
  private:
   pid_t pid_ = 0;
-  FILE* said_ = nullptr;
+  FILE* output_ = nullptr;
 };
 
 std::vector<double> turn(bench::Account& account, int& round) {
@@ -131,9 +131,9 @@ int main(int argc, char** argv) {
   const DataDirectory data{directory.path()};
   std::string token;
   {
-    Users people(data);
-    people.add("bench", Role::operator_, "", "for this run alone", "bench");
-    token = people.make_token("bench", {.what = "bench"}, "bench").secret;
+    Users users(data);
+    users.add("bench", Role::operator_, "", "for this run alone", "bench");
+    token = users.make_token("bench", {.what = "bench"}, "bench").secret;
   }
   auto journal = std::make_shared<RocksDbJournal>(directory.path() / "journal");
   bench::Account account(journal);
@@ -151,7 +151,7 @@ int main(int argc, char** argv) {
   const std::string address = console.line.substr(at, console.line.find('/', at) - at);
   std::vector<double> alone, watched;
   int round = 0;
-  turn(account, round);  // warm
+  turn(account, round);  // warm-up
   for (int i = 0; i < turns; ++i) {
     for (const double time : turn(account, round)) alone.push_back(time);
     const Child crowd({self.string(), "watch", address, token, std::to_string(viewers)}, "ready");

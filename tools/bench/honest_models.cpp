@@ -1,7 +1,8 @@
-// How often training finds an edge where there is none, and where there is one (docs/reference/models.md): series of noise, and
-// series with a rule in them that is weak, clear or strong.
+// Measures how often model training reports an edge (docs/reference/models.md). Series of pure noise give the false positive
+// rate. Series with a weak, clear or strong planted rule give the detection rate.
 //
-//   bench_honest_models [LABEL [NOISE [EACH]]]       barrier(60m,1.25) 120 20
+// usage: bench_honest_models [LABEL [NOISE_SERIES [SERIES_PER_RULE]]]
+// The defaults are barrier(60m,1.25), 120 and 20.
 #include <cstdio>
 #include <cstdlib>
 
@@ -12,9 +13,9 @@ using namespace tally;
 
 namespace {
 
-struct Found {
-  int series = 0, edges = 0, few = 0, strong = 0;  // strong: with a score of at least 0.6
-  double score = 0, shuffled = 0;                  // sums
+struct DetectionCounts {
+  int series = 0, edges = 0, few = 0, strong = 0;  // `strong` counts the series with an AUC of at least 0.6
+  double score = 0, shuffled = 0;                  // sums of the AUCs
 
   void add(const advice::ModelFacts& facts) {
     const double auc = static_cast<double>(facts.auc.units()) / 1e9;
@@ -32,13 +33,13 @@ struct Found {
   }
 };
 
-// A line after every twenty, for it takes long.
-void judge(const char* what, const training::XgBoost& xgboost, const advice::FeatureSetPtr& features, const advice::Label& label,
-           int series, std::size_t bars, double strength) {
+// Trains a model on each series. That is slow, so it prints the totals after every 20 series.
+void measure_detection(const char* what, const training::XgBoost& xgboost, const advice::FeatureSetPtr& features,
+                       const advice::Label& label, int series, std::size_t bars, double strength) {
   training::Terms terms;
   terms.label = label;
   terms.embargo_ns = label.horizon_ns;
-  Found found;
+  DetectionCounts found;
   while (found.series < series) {
     const auto tape = test::planted_bars(static_cast<std::uint64_t>(found.series) + 1, bars, strength);
     found.add(training::train(xgboost, features, training::barrier_samples(features, label, tape, {}, 5), "", terms).facts);
@@ -53,10 +54,10 @@ int main(int argc, char** argv) {
   const int noise = argc > 2 ? std::atoi(argv[2]) : 120, each = argc > 3 ? std::atoi(argv[3]) : 20;
   const training::XgBoost xgboost;
   const advice::FeatureSetPtr features = test::usual_features();
-  judge("strong rule", xgboost, features, label, each, 50'000, 0.3);
-  judge("clear rule", xgboost, features, label, each, 50'000, 0.2);
-  judge("weak rule", xgboost, features, label, each * 3 / 5, 50'000, 0.1);
-  judge("weak rule", xgboost, features, label, each * 3 / 5, 200'000, 0.1);
-  judge("noise", xgboost, features, label, noise, 50'000, 0);
+  measure_detection("strong rule", xgboost, features, label, each, 50'000, 0.3);
+  measure_detection("clear rule", xgboost, features, label, each, 50'000, 0.2);
+  measure_detection("weak rule", xgboost, features, label, each * 3 / 5, 50'000, 0.1);
+  measure_detection("weak rule", xgboost, features, label, each * 3 / 5, 200'000, 0.1);
+  measure_detection("noise", xgboost, features, label, noise, 50'000, 0);
   return 0;
 }

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# How long a start and the commands that only read take, on an account of a hundred thousand entries and on one ten times as large:
-# the ratio of the two says whether they read their past. Beside them, as the floor, the same on an account of a few hundred entries.
+# Benchmark of node startup and of read-only commands, on accounts with 100,000 and 1,000,000 journal entries. The ratio of the two
+# shows whether an operation reads the whole journal. An account with a few hundred entries is the baseline.
 #
-#   tools/bench/starts.sh [DIRECTORY OF tally AND tallyd] [WHERE TO WORK]
+#   tools/bench/starts.sh [DIRECTORY OF tally AND tallyd] [WORKING DIRECTORY]
 #
-# The accounts are imported backtests, and are kept for the next run. Each figure is the median of five, by the clock and in
-# processor time; `first` is the one reading after the import, which checks and folds all there is and leaves it for the others.
+# The accounts are imported backtests, and are kept for the next run. Each cell shows elapsed time and CPU time. A `first` row is a
+# single run after the import, which verifies and replays the whole journal and fills the cache. A `later` row is the median of five.
 set -euo pipefail
 
 source=$(cd "$(dirname "$0")/../.." && pwd)
@@ -37,14 +37,14 @@ EOF
   rm -rf "run-$1"
 }
 
-# Seconds by the clock and of processor time of a command; its output is of no interest.
+# Prints the elapsed seconds and the CPU seconds of a command, and discards its output.
 timed() {
   local TIMEFORMAT='%R %U %S'
   { time "$@" > /dev/null 2> said; } 2>&1 | awk '{printf "%.3f %.3f\n", $1, $2 + $3}'
 }
 median() { sort -n | awk '{all[NR] = $0} END {print all[int((NR + 1) / 2)]}'; }
 
-# From the start of tallyd until it says that the account runs; then it is stopped cleanly.
+# Times tallyd from its start until it logs that the account is running. Then stops it cleanly.
 start() {
   "$programs/tallyd" --data "$1" --profile "$source/cfg/backtests/account.yaml" > /dev/null 2> said &
   local node=$! began=${EPOCHREALTIME/./} used
@@ -63,7 +63,7 @@ account few 1000
 account some 150000
 account many 1500000
 printf '%-28s %9s %12s %12s %12s\n' 'seconds (processor)' '' few "100,000" "1,000,000"
-row() {   # WHAT WHICH COMMAND...
+row() {  # LABEL first|later COMMAND...
   local what=$1 which=$2 cells=()
   shift 2
   for size in few some many; do
@@ -80,23 +80,23 @@ row() {   # WHAT WHICH COMMAND...
   done
   printf '%-28s %9s %12s %12s %12s\n' "$what" "$which" "${cells[@]}"
 }
-asked() { timed "$programs/tally" "${@:1:$#-1}" --data "${!#}"; }
+time_tally() { timed "$programs/tally" "${@:1:$#-1}" --data "${!#}"; }
 rm -rf kept-*
-row 'tally statement' first asked statement
-row 'tally statement' later asked statement
-row 'tally tree' later asked tree
-row 'tally order list --open' later asked order list --open
-row 'tally order list' first asked order list
-row 'tally order list' later asked order list
-row 'trade_match_history' first asked table trade_match_history
-row 'trade_match_history' later asked table trade_match_history
-row 'open_positions_rollup' later asked table open_positions_rollup
-with_profile() { asked "${@:1:$#-1}" --profile "$source/cfg/backtests/account.yaml" "${!#}"; }
+row 'tally statement' first time_tally statement
+row 'tally statement' later time_tally statement
+row 'tally tree' later time_tally tree
+row 'tally order list --open' later time_tally order list --open
+row 'tally order list' first time_tally order list
+row 'tally order list' later time_tally order list
+row 'trade_match_history' first time_tally table trade_match_history
+row 'trade_match_history' later time_tally table trade_match_history
+row 'open_positions_rollup' later time_tally table open_positions_rollup
+with_profile() { time_tally "${@:1:$#-1}" --profile "$source/cfg/backtests/account.yaml" "${!#}"; }
 for which in first later; do
-  row 'tally trace' $which asked trace 'ann-btc#3'
-  row 'tally signal list --last 20' $which asked signal list --last 20
-  row 'tally journal stat' $which asked journal stat
-  row 'price_1m_history --last 60' $which asked table price_1m_history --last 60
+  row 'tally trace' $which time_tally trace 'ann-btc#3'
+  row 'tally signal list --last 20' $which time_tally signal list --last 20
+  row 'tally journal stat' $which time_tally journal stat
+  row 'price_1m_history --last 60' $which time_tally table price_1m_history --last 60
   row 'tally scoreboard' $which with_profile scoreboard
 done
 row 'start of tallyd' first start

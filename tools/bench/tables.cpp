@@ -1,6 +1,6 @@
-// What reading a table costs, beside a bare loop over the same bytes that does nothing but find lines, commas and digits.
+// Benchmark of reading a table of bars. The baseline is a bare loop over the same bytes that only finds lines, commas and digits.
 //
-//   bench_tables --benchmark_counters_tabular=true
+// usage: bench_tables --benchmark_counters_tabular=true
 #include <benchmark/benchmark.h>
 
 #include <cstdio>
@@ -19,7 +19,7 @@ constexpr int rows = 400'000;
 
 enum class Form { documented, epoch, semicolons };
 
-// Minute bars, some 25 MB, gone when the program ends.
+// A temporary file with about 25 MB of minute bars.
 class BarsOnDisk {
  public:
   explicit BarsOnDisk(Form form)

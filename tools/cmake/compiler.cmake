@@ -36,8 +36,8 @@ endif()
 if(TALLY_SANITIZE STREQUAL "address")
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=address,undefined)
-  add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)  # else each start moves ten million addresses
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # as two shared libraries, one of them writes to no file what it found
+  add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)  # avoids ten million relocations at each start
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # if both runtimes are shared libraries, one of them writes no report file
     add_link_options(-static-libasan -static-libubsan)
   endif()
 elseif(TALLY_SANITIZE STREQUAL "thread")
@@ -50,7 +50,7 @@ if(TALLY_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_definitions(__SANITIZE_$<UPPER_CASE:${TALLY_SANITIZE}>__)  # tests check this macro, which g++ defines itself
   add_compile_options(${clang_warning_options})
 endif()
-# For tools/fuzz: everything as its fuzzer wants it. With clang only.
+# The instrumentation that tools/fuzz needs for libFuzzer. It requires clang.
 if(TALLY_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
   add_link_options(-fsanitize=address,undefined)

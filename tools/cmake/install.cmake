@@ -1,5 +1,5 @@
-# Where the programs and what they need go: cmake --install build/release --component programs, or as a package for Debian: cpack.
-# docs/install.md says the same for people.
+# Installation rules for the programs and their data. Install with `cmake --install build/release --component programs`, or build
+# a Debian package with `cpack`. docs/install.md has the instructions for users.
 set(shared ${CMAKE_INSTALL_DATADIR}/tallystick)
 install(TARGETS tally tallyd RUNTIME COMPONENT programs)
 install(DIRECTORY cfg DESTINATION ${shared} COMPONENT programs PATTERN tallyd.service EXCLUDE PATTERN tallystick_test.yml EXCLUDE
@@ -14,13 +14,13 @@ file(CREATE_LINK ${PROJECT_SOURCE_DIR}/adapters ${CMAKE_BINARY_DIR}/adapter-sour
 install(FILES README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 
-# The licence is the owner's to choose. As soon as a file LICENSE lies beside the README, it is installed as Debian wants it.
+# The owner has not chosen a licence yet. If a LICENSE file is added, it is installed under Debian's name for it.
 if(EXISTS ${PROJECT_SOURCE_DIR}/LICENSE)
   install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs RENAME copyright)
   set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 endif()
 
-# A node as a service, with a user and a directory of its own.
+# The systemd service, with its own user and data directory.
 install(FILES cfg/tallyd.service DESTINATION lib/systemd/system COMPONENT programs)
 install(FILES tools/cmake/service/sysusers.conf DESTINATION lib/sysusers.d COMPONENT programs RENAME tallystick.conf)
 install(FILES tools/cmake/service/tmpfiles.conf DESTINATION lib/tmpfiles.d COMPONENT programs RENAME tallystick.conf)

@@ -1,5 +1,5 @@
-# What this machine has. The programs need all of it. A project that takes only the libraries needs what the parts it uses need: a
-# part whose packages are not there is left out, and the configuration says so.
+# Finds the dependencies. The programs require all of them. In a build of only the libraries, a library whose dependencies are
+# missing is skipped with a message.
 if(TALLY_PROGRAMS)
   set(wanted REQUIRED)
   set(wanted_library REQUIRED)
@@ -30,7 +30,7 @@ if(RocksDB_VERSION AND (RocksDB_VERSION VERSION_LESS 7.8 OR RocksDB_VERSION VERS
   message(WARNING "RocksDB ${RocksDB_VERSION} is here; Tallystick is written for 7.8 to 9")
 endif()
 
-# CAF changed its interface with 0.18, and the first sign of it would be a thousand errors of the compiler.
+# CAF changed its API in 0.18. Check the version here, because a mismatch would otherwise show as a flood of compiler errors.
 find_path(CAF_INCLUDE_DIR caf/config.hpp)
 if(CAF_INCLUDE_DIR)
   file(STRINGS ${CAF_INCLUDE_DIR}/caf/config.hpp caf_version REGEX "define +CAF_VERSION +[0-9]+")
@@ -50,7 +50,7 @@ endif()
 find_library(CAF_CORE_LIBRARY caf_core ${wanted_library})
 find_library(CAF_IO_LIBRARY caf_io ${wanted_library})
 
-# can_build(PART VARIABLE...): BUILDS_PART is whether all of these were found.
+# can_build(PART VARIABLE...): sets BUILDS_PART to whether all of these dependencies were found.
 function(can_build part)
   set(missing "")
   foreach(variable ${ARGN})

@@ -51,15 +51,15 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as place:
         write_inputs(Path(place), count)
 
-        def work() -> workload.Answer:
+        def work() -> workload.Totals:
             subprocess.run([tally, "backtest", "--config", "backtest.yaml", "--out", "out"], cwd=place, check=True,
                            stdout=subprocess.DEVNULL)
             with open(os.path.join(place, "out", "trades.csv")) as file:
                 trades = list(csv.DictReader(file))
             gross = sum(float(row["price"]) * float(row["qty"]) * (-1 if row["side"].lower() == "buy" else 1) for row in trades)
-            return workload.Answer(len(trades), gross, sum(float(row["fee"]) for row in trades))
+            return workload.Totals(len(trades), gross, sum(float(row["fee"]) for row in trades))
 
-        workload.tell("tally:", "Python strategy, whole command", count, work, 1, "trades and lots, as files")
+        workload.measure("tally:", "Python strategy, whole command", count, work, 1, "trades and lots, as files")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The workload by vectorbt: whole columns at a time, compiled by numba.
+"""The benchmark of workload.py in vectorbt, which processes whole columns with code compiled by numba.
 
 with_vectorbt.py [sma | mix20] [ROUNDS]
 """
@@ -14,8 +14,8 @@ import workload
 
 @njit  # type: ignore[misc]
 def wilder(close: Any, length: int, low: float, high: float) -> Any:
-    """-1, 0 or 1 a close: the relative strength is above `high`, between, or below `low`."""
-    told = np.zeros(close.shape, np.int8)
+    """An RSI signal for each close: -1 if the RSI is above `high`, 1 if it is below `low`, and otherwise 0."""
+    signals = np.zeros(close.shape, np.int8)
     for column in range(close.shape[1]):
         gain, loss = 0.0, 0.0
         for i in range(1, close.shape[0]):
@@ -30,31 +30,31 @@ def wilder(close: Any, length: int, low: float, high: float) -> Any:
                 rest, one = (length - 1.0) / length, 1.0 / length
                 gain, loss = gain * rest + up * one, loss * rest + down * one
             if 100.0 * gain < low * (gain + loss):
-                told[i, column] = 1
+                signals[i, column] = 1
             elif 100.0 * gain > high * (gain + loss):
-                told[i, column] = -1
-    return told
+                signals[i, column] = -1
+    return signals
 
 
 def crossing(close: Any, fast_length: int, slow_length: int) -> Any:
-    """1 where the fast average comes above the slow one, -1 where it comes below."""
+    """A signal for each close: 1 if the fast average crosses above the slow one, and -1 if it crosses below."""
     fast, slow = (vbt.MA.run(close, length).ma.to_numpy().reshape(close.shape) for length in (fast_length, slow_length))
-    told = np.zeros(close.shape, np.int8)
-    told[1:][(fast[:-1] <= slow[:-1]) & (fast[1:] > slow[1:])] = 1
-    told[1:][(fast[:-1] >= slow[:-1]) & (fast[1:] < slow[1:])] = -1
-    return told
+    signals = np.zeros(close.shape, np.int8)
+    signals[1:][(fast[:-1] <= slow[:-1]) & (fast[1:] > slow[1:])] = 1
+    signals[1:][(fast[:-1] >= slow[:-1]) & (fast[1:] < slow[1:])] = -1
+    return signals
 
 
-def traded(opened: Any, close: Any, told: Any) -> workload.Answer:
-    """What was told at a close is done at the next open."""
+def traded(opened: Any, close: Any, signals: Any) -> workload.Totals:
+    """Executes the signal of each close at the next open, and returns the totals."""
     wanted = np.zeros(close.shape, np.int8)
-    wanted[1:] = told[:-1]
+    wanted[1:] = signals[:-1]
     portfolio: Any = vbt.Portfolio.from_signals(
         close, wanted == 1, wanted == -1, price=opened, size=1, fees=workload.FEE, init_cash=1e10, freq="1min")
     orders, trades = portfolio.orders.values, portfolio.trades.values
     closed = trades[trades["status"] == 1]
     gross = ((closed["exit_price"] - closed["entry_price"]) * closed["size"]).sum()
-    return workload.Answer(len(orders), gross * workload.TICK, orders["fees"].sum() * workload.TICK)
+    return workload.Totals(len(orders), gross * workload.TICK, orders["fees"].sum() * workload.TICK)
 
 
 def main() -> None:
@@ -63,18 +63,18 @@ def main() -> None:
     series = [workload.bars(symbol, count) for symbol in range(symbols)]
     opened, close = (np.column_stack([getattr(bars, name) for bars in series]).astype(float) for name in ("open", "close"))
 
-    def one() -> workload.Answer:
+    def one() -> workload.Totals:
         return traded(opened, close, crossing(close, workload.FAST, workload.SLOW))
 
-    def twenty() -> workload.Answer:
-        answers = []
+    def twenty() -> workload.Totals:
+        results = []
         for k in range(10):
-            answers.append(traded(opened, close, crossing(close, 5 + k, 20 + 3 * k)))
-            answers.append(traded(opened, close, wilder(close, 7 + 2 * k, 25.0 + k, 75.0 - k)))
-        return workload.Answer(*(sum(column) for column in zip(*answers)))
+            results.append(traded(opened, close, crossing(close, 5 + k, 20 + 3 * k)))
+            results.append(traded(opened, close, wilder(close, 7 + 2 * k, 25.0 + k, 75.0 - k)))
+        return workload.Totals(*(sum(column) for column in zip(*results)))
 
-    workload.tell("vectorbt", vbt.__version__, close.size * (20 if mix else 1), twenty if mix else one,
-                  int(sys.argv[2]) if len(sys.argv) > 2 else 5, "orders and trades, as columns in memory")
+    workload.measure("vectorbt", vbt.__version__, close.size * (20 if mix else 1), twenty if mix else one,
+                     int(sys.argv[2]) if len(sys.argv) > 2 else 5, "orders and trades, as columns in memory")
 
 
 if __name__ == "__main__":

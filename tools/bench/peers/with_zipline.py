@@ -1,6 +1,6 @@
-"""The workload by zipline: one event after the other, as its users write a strategy of minutes.
+"""The benchmark of workload.py in zipline, as an ordinary event-driven strategy on minute bars.
 
-The averages are kept as two sums instead of asking for thirty closes each minute: the quickest way there is for it.
+It keeps the averages as two running sums instead of requesting 30 closes each minute, which is the fastest way in zipline.
 """
 import sys
 import tempfile
@@ -23,7 +23,7 @@ MINUTES_A_DAY = 1440
 
 
 class NextOpen(SlippageModel):  # type: ignore[misc]
-    """All of an order at the open of the minute after it."""
+    """Fills an order completely at the next minute's open."""
     def process_order(self, data: Any, order: Any) -> Tuple[float, int]:
         return data.current(order.asset, "open"), order.amount
 
@@ -55,7 +55,7 @@ class Crossing:
 
 
 def market(place: str, count: int) -> Tuple[Any, Any, Any]:
-    """The bars in zipline's own files, and the assets that they are of."""
+    """Writes the bars and their asset in zipline's formats. Returns the data portal, the calendar and the sessions."""
     bars = workload.bars(0, count)
     calendar = get_calendar("24/7")
     sessions = calendar.sessions_in_range(pd.Timestamp("2024-01-01", tz="UTC"), pd.Timestamp("2024-12-30", tz="UTC"))
@@ -78,7 +78,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as place:
         portal, calendar, sessions = market(place, count)
 
-        def work() -> workload.Answer:
+        def work() -> workload.Totals:
             strategy = Crossing()
             algorithm = TradingAlgorithm(
                 SimulationParameters(sessions[0], sessions[-1], calendar, capital_base=1e10, data_frequency="minute"), portal,
@@ -88,10 +88,10 @@ def main() -> None:
             trades = [trade for day in days.transactions for trade in day]
             fee = sum(order["commission"] for day in days.orders for order in day if order["filled"])
             gross = -sum(trade["price"] * trade["amount"] for trade in trades)   # flat at the end
-            return workload.Answer(len(trades), gross * workload.TICK, fee * workload.TICK)
+            return workload.Totals(len(trades), gross * workload.TICK, fee * workload.TICK)
 
         rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 1
-        workload.tell("zipline", zipline.__version__, count, work, rounds, "orders, fills and figures of each day in memory")
+        workload.measure("zipline", zipline.__version__, count, work, rounds, "orders, fills and figures of each day in memory")
 
 
 if __name__ == "__main__":

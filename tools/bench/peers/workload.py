@@ -1,6 +1,6 @@
-"""The workload that every peer does: generated bars (those of tools/bench/bars.hpp), the rules, and how a result is told.
+"""The workload for comparisons with other backtesters (peers): synthetic bars, strategy parameters and the result format.
 
-Runs on Python 3.6, too: one of the peers needs it.
+It must run on Python 3.6, which one of the peers needs.
 """
 import json
 import os
@@ -12,8 +12,8 @@ import numpy as np  # type: ignore[import]
 
 YEAR_OF_MINUTES = 525600
 FAST, SLOW = 10, 30
-FEE = 0.0002           # of each fill's notional
-TICK = 0.0001          # peers compute in ticks: whole numbers, so that averages of equal sums are equal
+FEE = 0.0002  # as a fraction of each fill's notional
+TICK = 0.0001  # peers compute in whole ticks, so that equal sums give equal averages
 
 
 class Bars(NamedTuple):
@@ -26,8 +26,8 @@ class Bars(NamedTuple):
     volume: Any
 
 
-class Answer(NamedTuple):
-    """What the fills came to; money in the account's currency."""
+class Totals(NamedTuple):
+    """The totals of all fills. Amounts are in the account's currency."""
     fills: int
     gross: float
     fee: float
@@ -43,7 +43,7 @@ def random_numbers(seed: int, count: int) -> Any:
 
 
 def bars(symbol: int, count: int) -> Bars:
-    """Four steps of the price a bar; tools/bench/bars.hpp says how."""
+    """A random walk with four price steps per bar. It gives the same bars as tools/bench/bars.hpp."""
     numbers = random_numbers(20260801 + symbol * 1000003, 5 * count).reshape(count, 5)
     low16 = np.uint64(0xFFFF)
     shocks = sum((numbers[:, :4] >> np.uint64(shift)) & low16 for shift in (0, 16, 32, 48)).astype(np.int64) - 131070
@@ -64,15 +64,15 @@ def processor_time() -> float:
     return time.process_time() + os.times().children_user + os.times().children_system
 
 
-def tell(peer: str, version: str, evaluations: int, work: Callable[[], Answer], rounds: int, keeps: str) -> None:
-    """Does the work some times, and prints a line of JSON: the answer, the median processor time, and what went before."""
+def measure(peer: str, version: str, evaluations: int, work: Callable[[], Totals], rounds: int, keeps: str) -> None:
+    """Runs `work` for `rounds` rounds. Prints one JSON line with its totals, the median CPU time and the CPU time of startup."""
     took: List[float] = []
-    answer = work() if rounds > 1 else Answer(0, 0.0, 0.0)   # compiles what is compiled when it is first used
+    totals = work() if rounds > 1 else Totals(0, 0.0, 0.0)  # a warm-up run triggers JIT compilation
     before = processor_time()
     for _ in range(rounds):
         began = processor_time()
-        answer = work()
+        totals = work()
         took.append(processor_time() - began)
     print(json.dumps({
         "peer": peer, "version": version, "evaluations": evaluations, "seconds": statistics.median(took), "before": before,
-        "keeps": keeps, "fills": answer.fills, "gross": round(answer.gross, 4), "fee": round(answer.fee, 8)}))
+        "keeps": keeps, "fills": totals.fills, "gross": round(totals.gross, 4), "fee": round(totals.fee, 8)}))
