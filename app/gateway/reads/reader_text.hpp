@@ -1,4 +1,4 @@
-// Free text as one user may read it.
+// Filters for the entities, events and free text that each user may see.
 //
 // A recorded reason is written for operators, and may contain other investors' names and the account's totals. Investors and
 // signal providers receive it only if its rule is known to describe nothing but their own command or position. For every other
@@ -17,9 +17,10 @@ namespace tally {
 // Whether `who` may see an entity. An investor sees their own investor entity and subscriptions, and a provider sees none.
 bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef& entity);
 
-// The same for an event, which belongs to the entity that emitted it. The verdict on a payout belongs to its investor.
+// Whether `who` may see an event. An event belongs to the entity that emitted it, except that the decision on a payout belongs to
+// the payout's investor.
 bool may_see_event(const Principal& who, ShardReading& states, const Event& event);
-// The same for an event of an entity that `who` may see.
+// Like may_see_event, if `who` is already known to see the entity that emitted the event.
 bool may_see_own_event(const Principal& who, const Event& event);
 
 // The actor with a name such as "subscription/ann-btc". Throws NotFound if it does not exist or `who` may not see it.
@@ -31,10 +32,10 @@ bool may_see_transfer(const Principal& who, const Transfer& transfer);
 // Drops each sentence or parenthesis that names a command or a flag, for users who have no command line.
 std::string without_command_advice(std::string text);
 
-// `recorded` is the reason that was recorded under `rule`.
+// The reason to show to `who`: either `recorded`, which the journal holds for `rule`, or the rule's fixed explanation.
 std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded);
 
-// Copies in which every free text is replaced as above. Nobody receives the secret of a ClosePeriod.
+// These return a copy whose free text is filtered like reason_for_reader. The secret of a ClosePeriod is removed for every user.
 Message for_reader(const Principal& who, Message message);
 Transfer for_reader(const Principal& who, Transfer transfer);
 IntentRow for_reader(const Principal& who, IntentRow intent);

@@ -1,4 +1,5 @@
-// Open positions, closed trades and their statistics. A source's rows have no amounts unless the reader sees everything.
+// API reads of open positions, closed trades and their statistics. A signal source's rows include amounts only if the user's role
+// may see the whole account.
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
@@ -19,7 +20,7 @@ struct TradeHead {
   Direction direction{};
   Time opened_at{};
   Price entry_price{};                  // average
-  std::optional<Ratio> profit_ratio{};  // of the entry's value
+  std::optional<Ratio> profit_ratio{};  // profit as a fraction of the entry value
   std::optional<Money> profit{};        // in the account's currency
   std::optional<Quantity> quantity{};   // unsigned
   std::optional<SubscriptionId> subscription{};
@@ -38,18 +39,18 @@ struct TradeStop {
 };
 BOOST_DESCRIBE_STRUCT(TradeStop, (), (level, distance, loss, resting, watched, note))
 
-// Its profit is the unrealized P&L.
+// An open position. `profit` is its unrealized P&L.
 struct OpenTradeRow : TradeHead {
   std::optional<InvestorId> investor{};
   std::optional<Price> price{};
-  std::string currency{};              // of the prices; empty: the account's
-  std::optional<Price> sizing_stop{};  // the level that the size assumes. No order enforces it
+  std::string currency{};              // currency of the prices; empty for the account's currency
+  std::optional<Price> sizing_stop{};  // the stop level assumed by position sizing; no order enforces it
   std::optional<TradeStop> stop{};
 };
 BOOST_DESCRIBE_STRUCT(OpenTradeRow, (TradeHead), (investor, price, currency, sizing_stop, stop))
 
 struct ClosedTradeRow : TradeHead {
-  std::uint64_t number = 0;  // of its investor or source, from 1
+  std::uint64_t number = 0;  // sequence number per investor or source, starting at 1
   Time closed_at{};
   std::int64_t duration_s = 0;
   std::optional<Price> exit_price{};
@@ -61,7 +62,7 @@ struct SourceStatistics {
   std::optional<std::uint64_t> trades{};
   std::optional<Ratio> win_rate{};
   std::optional<Ratio> profit_factor{};  // none without a losing trade
-  std::optional<Ratio> max_drawdown{};   // of the time-weighted return; <= 0
+  std::optional<Ratio> max_drawdown{};   // measured on the time-weighted return; <= 0
 };
 BOOST_DESCRIBE_STRUCT(SourceStatistics, (), (trades, win_rate, profit_factor, max_drawdown))
 

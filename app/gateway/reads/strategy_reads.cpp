@@ -1,4 +1,4 @@
-// The strategies of an account: how they are, what they say, and which line of it decided last.
+// API reads of an account's strategies and models: their status, source text, and the rules that fired last.
 #include <boost/json.hpp>
 
 #include "app/gateway/reads/read.hpp"
@@ -8,47 +8,47 @@ namespace {
 
 struct FiredRow {
   DecisionRow decision;
-  std::optional<std::uint32_t> line;  // none: the file says something else by now
+  std::optional<std::uint32_t> line;  // the rule's line; unset if the file has changed since the decision
 };
 BOOST_DESCRIBE_STRUCT(FiredRow, (), (decision, line))
 
 struct StrategySource {
   std::string file;
   std::string text;
-  std::uint64_t version = 0;    // that runs
-  bool taken = true;            // the text is what runs; else it has mistakes
+  std::uint64_t version = 0;    // the running version
+  bool taken = true;            // false if the text has errors and was not loaded
   std::vector<FiredRow> fired;  // the last decision of each role
 };
 BOOST_DESCRIBE_STRUCT(StrategySource, (), (file, text, version, taken, fired))
 
-// As the node tells it: the same rows as `tally strategy list --json`.
+// Queries the node for the same rows as `tally strategy list --json`.
 Rows strategies(QueryContext& query) {
   Rows rows;
-  const boost::json::object told = query.node.ask({{"op", "strategies"}}, std::string(query.account.account().text()));
-  for (const boost::json::value& row : told.at("strategies").as_array())
+  const boost::json::object response = query.node.ask({{"op", "strategies"}}, std::string(query.account.account().text()));
+  for (const boost::json::value& row : response.at("strategies").as_array())
     rows.push_back({std::string(row.at("strategy").as_string()), row});
   return rows;
 }
 
-// As the node tells them: the same rows as `tally model list --json`.
+// Queries the node for the same rows as `tally model list --json`.
 Rows models(QueryContext& query) {
   Rows rows;
-  const boost::json::object told = query.node.ask({{"op", "models"}}, std::string(query.account.account().text()));
-  for (const boost::json::value& row : told.at("models").as_array())
+  const boost::json::object response = query.node.ask({{"op", "models"}}, std::string(query.account.account().text()));
+  for (const boost::json::value& row : response.at("models").as_array())
     rows.push_back({std::string(row.at("model").as_string()), row});
   return rows;
 }
 
 Keyed<StrategySource> source(QueryContext& query) {
   const std::string name = query.named.text("strategy");
-  const boost::json::object told =
+  const boost::json::object response =
       query.node.ask({{"op", "strategy_source"}, {"strategy", name}}, std::string(query.account.account().text()));
-  StrategySource row{std::string(told.at("file").as_string()),
-                     std::string(told.at("text").as_string()),
-                     told.at("version").to_number<std::uint64_t>(),
-                     told.at("taken").as_bool(),
+  StrategySource row{std::string(response.at("file").as_string()),
+                     std::string(response.at("text").as_string()),
+                     response.at("version").to_number<std::uint64_t>(),
+                     response.at("taken").as_bool(),
                      {}};
-  const boost::json::object& lines = told.at("lines").as_object();
+  const boost::json::object& lines = response.at("lines").as_object();
   for (const auto& [key, decision] : query.account.happenings().decisions()) {
     if (key.first.text() != name) continue;
     FiredRow fired{decision, {}};

@@ -9,7 +9,7 @@
 namespace tally {
 namespace {
 
-constexpr std::string_view below = "/v1/accounts/";
+constexpr std::string_view target_path_prefix = "/v1/accounts/";
 constexpr std::size_t parameters_max = 16;
 
 int hex_digit(char c) {
@@ -29,7 +29,7 @@ std::vector<std::string_view> parts_of(std::string_view path) {
   return parts;
 }
 
-// Names that hold a slash come escaped, as %2F.
+// Matches path segments against the read's pattern and stores the {placeholders} in `named`. A slash in a name arrives as %2F.
 bool matches(const Read& read, const std::vector<std::string_view>& given, Named& named) {
   const std::vector<std::string_view> wanted = parts_of(read.path);
   if (wanted.size() != given.size()) return false;
@@ -107,8 +107,8 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
     return NotFound("no such endpoint for your role: " + std::string(path.substr(0, 120)) +
                     ". See /v1/openapi.json for the endpoints");
   };
-  if (!path.starts_with(below)) throw missing();
-  std::vector<std::string_view> parts = parts_of(path.substr(below.size()));
+  if (!path.starts_with(target_path_prefix)) throw missing();
+  std::vector<std::string_view> parts = parts_of(path.substr(target_path_prefix.size()));
   if (parts.empty()) throw missing();
   Target target;
   target.who = who;

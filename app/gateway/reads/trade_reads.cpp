@@ -1,4 +1,4 @@
-// The histories of signals, intents, orders and fills.
+// API reads of the history of signals, intents, orders and fills.
 #include <algorithm>
 #include <ranges>
 
@@ -11,7 +11,7 @@
 namespace tally {
 namespace {
 
-constexpr Offset traced_min = 64, traced_max = 100'000;  // entries after the intent
+constexpr Offset traced_min = 64, traced_max = 100'000;  // journal entries that a trace reads after the intent
 
 struct OrderRow {
   ClientOrderId order;
@@ -42,7 +42,7 @@ std::pair<std::string, OrderRow> keyed_order(const OrderView& one, std::string c
        one.fees, one.status, one.reason, one.venue_order, one.commanded_at, one.offset, std::move(cursor)}};
 }
 
-// The mirror has every open order, so they never wait for the index.
+// Open orders come from the account mirror, which holds all of them, so this read never waits for the history index.
 Keyed<OrderRow> open_venue_orders(QueryContext& query) {
   const std::vector<OrderFold::Known> known = query.account.orders().known();
   const HistoryQuery filter = HistoryRequest(query).filter;
@@ -166,7 +166,8 @@ bool is_settled(const IntentTrace& trace) {
          count["DriftResolved"] >= count["DriftDetected"];
 }
 
-// Reads the journal at least up to the subscription's next intent and this one's last fill, and further until it is settled.
+// Builds the trace from the journal. Reads at least up to the subscription's next intent and the last fill of `intent`, then
+// continues until the trace is settled.
 std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentRow& intent, Offset last_fill,
                                     const TracedDeposits& deposits) {
   HistoryQuery successor = request.filter;
@@ -180,7 +181,7 @@ std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentR
     auto found = traces(request.context.node, request.account, intent.intent, intent.offset, to, deposits);
     if (to == last || found.empty()) return found;
     if (!is_settled(found.front())) continue;
-    TraceRecord& summary = found.front().stages.back().records.back();  // it still holds at the last entry
+    TraceRecord& summary = found.front().stages.back().records.back();  // the summary is still valid at the last entry
     summary.offset = last;
     summary.at = request.context.node.read(request.account, last, 1).at(0)->at;
     return found;

@@ -13,7 +13,7 @@ Keyed<SupervisionRow> supervision_rows(QueryContext& query) {
   if (!query.health) throw Unreachable("the node is unreachable, so its actors are unknown. Check that tallyd is running");
   const std::string account(query.account.account().text());
   const Principal viewer = tree_viewer(query);
-  std::map<std::string, std::uint64_t> restarts;  // of the visible actors; the journal's count survives a failover
+  std::map<std::string, std::uint64_t> restarts;  // per visible actor; taken from the journal, so it survives a failover
   for (const auto& [entity, life] : query.account.happenings().lives())
     if (may_see_entity(viewer, query.account.states(), entity)) restarts[text_of(entity)] = life.restarts;
   if (query.release) query.release();
@@ -22,7 +22,7 @@ Keyed<SupervisionRow> supervision_rows(QueryContext& query) {
     std::erase_if(actors, [&](const TreeRow& row) { return !restarts.contains(entity_name_of(row, account)); });
   for (TreeRow& row : actors) row.restarts = std::max(row.restarts, restarts[entity_name_of(row, account)]);
   NodeHealth health = *query.health;
-  if (!sees_everything(viewer)) health.workers.clear();  // they name the strategies
+  if (!sees_everything(viewer)) health.workers.clear();  // the workers would reveal strategy names
   Keyed<SupervisionRow> rows;
   for (const SupervisionRow& row : supervision_tree(health, account, actors)) rows.emplace_back(row.id, row);
   return rows;

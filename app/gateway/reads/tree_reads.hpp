@@ -1,4 +1,4 @@
-// The parts that the reads of the supervision tree and of the actor list share.
+// Functions shared by two API reads: the supervision tree and the actor list.
 #pragma once
 
 #include "app/gateway/reads/read.hpp"

@@ -16,7 +16,7 @@ namespace tally {
 namespace {
 
 constexpr int export_node_timeout_seconds = 20;
-constexpr std::size_t exported_bars_max = 2'000'000;  // of all products
+constexpr std::size_t exported_bars_max = 2'000'000;  // total over all products
 
 class LeaderHistoryTape final : public BarTape {
  public:
@@ -99,7 +99,7 @@ class BarExporter {
       if (!cancelled_()) write(one);
   }
 
-  // Without `from`, a recording is tested from its first bar, if there is history before it.
+  // If the plan has no `from`, the backtest starts at the first recorded bar, provided that earlier history covers the warm-up.
   std::optional<Time> warm_up_end(const WarmUpNeeds& needs) {
     const auto earliest = [&](const WarmUpNeeds& after) {
       std::optional<Time> first;

@@ -1,4 +1,5 @@
-// Price files for a backtest in its timeframe, from the bars that an account has recorded or from files of shorter bars.
+// Export of price files for a backtest, resampled to its timeframe. The input is an account's recorded bars or files of shorter
+// bars.
 #pragma once
 
 #include <filesystem>
@@ -15,9 +16,9 @@ class BarTape;
 
 struct ExportedSeries {
   ProductId product{};
-  std::string file{};     // to be written
-  std::string history{};  // the strategy's file for the warm-up; empty: none
-  std::string source{};   // a price file; empty, for all series alike: the recording
+  std::string file{};     // the output file
+  std::string history{};  // the strategy's warm-up file; empty if it has none
+  std::string source{};   // the input price file; leave it empty in every series to use the recorded bars
   std::int64_t source_bar_ns = 0;
 };
 BOOST_DESCRIBE_STRUCT(ExportedSeries, (), (product, file, history, source, source_bar_ns))
@@ -42,17 +43,19 @@ struct BarExport {
 };
 BOOST_DESCRIBE_STRUCT(BarExport, (), (account, timeframe, zone, from, until, warm_up_ns, series, splits))
 
-// File names start at `folder`. It reads the whole recording, and returns early if cancelled. Throws with a reason for the user.
+// Writes the plan's price files. File names are relative to `folder`. Reads all recorded bars, and returns early if cancelled.
+// Throws with a reason for the user.
 void export_bars(const BarExport& plan, const std::filesystem::path& data, const std::filesystem::path& folder,
                  const std::function<bool()>& cancelled);
 
 // The number of bars that a strategy needs, by timeframe.
 using WarmUpNeeds = std::map<std::string, std::uint64_t>;
-// The first time at which a product of the plan has had those bars; none if none ever has. It writes no file.
+// The earliest time at which any product of the plan has enough bars for `needs`, or nullopt if no product does. Writes no file.
 std::optional<Time> warm_up_end(const BarExport& plan, const WarmUpNeeds& needs, const std::filesystem::path& data,
                                 const std::function<bool()>& cancelled);
 
-// A tape without bars, whose history is the broker's. `live_interval` is the length of the venue's bars, if it is known.
+// A BarTape that has no recorded bars and forwards history queries to the broker. `live_interval` is the length of the venue's
+// bars, if it is known.
 std::shared_ptr<BarTape> broker_history_tape(const std::filesystem::path& data, std::string account, std::string live_interval);
 
 // One page of the broker's history, through the account's leader. Throws Failure.

@@ -1,4 +1,5 @@
-// What the console runs aside: this same program once more, as a process of its own in a folder of its own.
+// Types that describe a run: a background job, such as a backtest, that the console starts. Each run is a separate `tally`
+// process with its own folder.
 #pragma once
 
 #include <boost/describe.hpp>
@@ -15,9 +16,9 @@ namespace tally {
 enum class RunKind : std::uint8_t {
   backtest,
   drill,
-  replay,   // every recorded input decided again
-  journal,  // every entry and link of the log checked
-  play      // price files sent to an account on a clock of bars
+  replay,   // replays every recorded input and verifies the decisions
+  journal,  // verifies every journal entry and the hash chain
+  play      // sends price files to an account whose clock is driven by bars
 };
 BOOST_DESCRIBE_ENUM(RunKind, backtest, drill, replay, journal, play)
 
@@ -25,21 +26,21 @@ enum class RunState : std::uint8_t {
   waiting,
   running,
   done,
-  found,    // it ended, and found something: a broken promise, a difference
-  failed,   // it could not be done
-  stopped,  // by a request
-  lost      // the console ended before it did
+  found,    // completed, but found a violated invariant or a mismatch
+  failed,   // could not be completed
+  stopped,  // stopped on request
+  lost      // the console exited before the run finished
 };
 BOOST_DESCRIBE_ENUM(RunState, waiting, running, done, found, failed, stopped, lost)
 
-// What can be asked for. All of it is checked before anything starts (run_command.hpp).
+// A request to start a run. It is fully validated before anything starts (run_command.hpp).
 struct RunAsked {
   std::string kind;                    // a RunKind
-  std::optional<std::string> config;   // of a backtest: its configuration, as YAML
-  std::optional<std::string> drill;    // of a drill: its name,
-  std::optional<std::int32_t> nodes;   // how many nodes,
-  std::optional<std::int32_t> seed;    // and of what is left to chance
-  std::optional<std::string> account;  // of a replay: this one alone
+  std::optional<std::string> config;   // backtest only: the configuration, as YAML
+  std::optional<std::string> drill;    // drill only: the drill's name
+  std::optional<std::int32_t> nodes;   // drill only: the number of nodes
+  std::optional<std::int32_t> seed;    // drill only: the random seed
+  std::optional<std::string> account;  // replay only: limits the replay to this account
 
   bool operator==(const RunAsked&) const = default;
 };
@@ -58,10 +59,10 @@ struct Run {
   std::string by;
   RunState state = RunState::waiting;
   std::string outcome;             // how it ended, in a sentence
-  std::vector<RunFigure> figures;  // of a backtest: the few that a list shows
+  std::vector<RunFigure> figures;  // backtest only: the key statistics shown in the list of runs
   Time asked_at;
   std::optional<Time> began_at, ended_at;
-  std::optional<std::int32_t> percent;  // while it runs, where it can tell
+  std::optional<std::int32_t> percent;  // progress, if the running process reports it
 };
 BOOST_DESCRIBE_STRUCT(Run, (), (id, kind, title, by, state, outcome, figures, asked_at, began_at, ended_at, percent))
 
@@ -83,7 +84,7 @@ BOOST_DESCRIBE_STRUCT(TestedStrategy, (), (account, strategy, text, notes))
 struct RunDetail {
   Run run;
   RunAsked asked;
-  std::vector<std::string> said;  // the newest lines that it printed for people
+  std::vector<std::string> said;  // the last lines of its human-readable output
   std::vector<RunFile> files;
   std::optional<boost::json::value> result;  // as `--json` prints it
   std::optional<TestedStrategy> tested{};

@@ -21,7 +21,7 @@ void replace(std::string& text, std::string_view what, std::string_view with) {
     text.replace(at, what.size(), with);
 }
 
-// The comment above a configuration says what it is, and then how to run it from a terminal.
+// An example's leading comment has a description, followed by command-line instructions. Only its first sentence is kept.
 ConfigOffered offered(const fs::path& file, std::string text) {
   std::string what;
   while (text.starts_with('#')) {
@@ -31,7 +31,7 @@ ConfigOffered offered(const fs::path& file, std::string text) {
   }
   what = what.substr(std::min(what.find_first_not_of(' '), what.size()));
   text.erase(0, text.find_first_not_of('\n'));
-  // There its files lie beside it, here below the folder of examples.
+  // The example's paths are relative to its own file, but the console resolves them against the examples folder.
   replace(text, "../strategies/", "strategies/");
   replace(text, "profile: account.yaml", "profile: backtests/account.yaml");
   return {file.stem().string(), what.substr(0, what.find(". ")), std::move(text)};
@@ -41,11 +41,12 @@ ConfigOffered offered(const fs::path& file, std::string text) {
 
 std::vector<ConfigOffered> configs_in(const fs::path& examples) {
   std::vector<ConfigOffered> configs;
-  std::error_code none;
-  for (const auto& entry : fs::directory_iterator(examples / "backtests", none))
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(examples / "backtests", ignored))
     if (auto text = read_if_there(entry.path()); text && text->find("\nbacktest:") != std::string::npos)
       configs.push_back(offered(entry.path(), std::move(*text)));
-  std::ranges::sort(configs, std::greater(), &ConfigOffered::name);  // the simplest is `crossing`
+  // Descending, so the simplest example, `crossing`, comes first.
+  std::ranges::sort(configs, std::greater(), &ConfigOffered::name);
   return configs;
 }
 
@@ -53,16 +54,16 @@ std::vector<RunFile> files_below(const std::vector<fs::path>& folders) {
   std::vector<RunFile> files;
   std::size_t looked_at = 0;
   for (const fs::path& folder : folders) {
-    std::error_code trouble;
+    std::error_code walk_error;
     constexpr auto options = fs::directory_options::skip_permission_denied;
-    for (fs::recursive_directory_iterator entry(folder, options, trouble), end; !trouble && entry != end;
-         entry.increment(trouble)) {
+    for (fs::recursive_directory_iterator entry(folder, options, walk_error), end; !walk_error && entry != end;
+         entry.increment(walk_error)) {
       if (files.size() == files_max || ++looked_at > looked_at_max) return files;
       const std::string name = entry->path().lexically_relative(folder).generic_string();
-      std::error_code gone;
-      if (entry->symlink_status(gone).type() == fs::file_type::regular && !entry->path().filename().string().starts_with('.') &&
-          is_offered_file(folder, entry->path()))
-        files.push_back({as_utf8(name), static_cast<std::int64_t>(entry->file_size(gone))});
+      std::error_code stat_error;
+      if (entry->symlink_status(stat_error).type() == fs::file_type::regular &&
+          !entry->path().filename().string().starts_with('.') && is_offered_file(folder, entry->path()))
+        files.push_back({as_utf8(name), static_cast<std::int64_t>(entry->file_size(stat_error))});
     }
   }
   std::ranges::sort(files, {}, &RunFile::name);

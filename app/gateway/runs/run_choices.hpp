@@ -1,4 +1,4 @@
-// What there is to begin with: example configurations, files that a backtest may name, drills.
+// The choices that the console offers for a new run: example configurations, data files for backtests, and drills.
 #pragma once
 
 #include "app/gateway/runs/run_command.hpp"
@@ -14,15 +14,15 @@ BOOST_DESCRIBE_STRUCT(ConfigOffered, (), (name, what, text))
 
 struct RunChoices {
   std::vector<ConfigOffered> configs;
-  std::vector<RunFile> data_files;  // as a configuration names them; the first thousand
-  bool data_folder = false;         // whether the operator allowed any
+  std::vector<RunFile> data_files;  // at most 1,000, with the relative paths that a configuration uses
+  bool data_folder = false;         // whether the operator has configured a folder of data files
   std::vector<DrillOffered> drills;
 };
 BOOST_DESCRIBE_STRUCT(RunChoices, (), (configs, data_files, data_folder, drills))
 
 std::vector<ConfigOffered> configs_in(const std::filesystem::path& examples);
 std::vector<RunFile> files_below(const std::vector<std::filesystem::path>& folders);
-// Of what `tally drill list --json` prints.
+// Parses the output of `tally drill list --json`.
 std::vector<DrillOffered> drills_in(const std::string& text);
 
 }  // namespace tally

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int32_t nodes_max = 9;
 
-// The program says what is wrong with the rest, with line and column, as soon as it starts.
+// Validates only the title. The backtest process reports any other error, with line and column, as soon as it starts.
 std::string title_of_config(const std::string& text) {
   if (text.size() > config_bytes_max) throw BadRequest("$.config: must not exceed 256 KiB");
   try {
@@ -22,12 +22,12 @@ std::string title_of_config(const std::string& text) {
   }
 }
 
-std::string title_of_drill(const RunAsked& asked, const std::vector<DrillOffered>& drills) {
-  const auto named = std::ranges::find(drills, *asked.drill, &DrillOffered::name);
+std::string title_of_drill(const RunAsked& request, const std::vector<DrillOffered>& drills) {
+  const auto named = std::ranges::find(drills, *request.drill, &DrillOffered::name);
   if (named == drills.end())
-    throw NotFound("drill '" + asked.drill->substr(0, 64) + "' not found. Run tally drill list to see the drills");
+    throw NotFound("drill '" + request.drill->substr(0, 64) + "' not found. Run tally drill list to see the drills");
   if (!named->missing.empty()) throw BadRequest("drill " + named->name + " cannot run on this machine: " + named->missing);
-  const std::int32_t nodes = asked.nodes.value_or(named->nodes);
+  const std::int32_t nodes = request.nodes.value_or(named->nodes);
   if (nodes < named->nodes || nodes > nodes_max)
     throw BadRequest("$.nodes: " + named->name + " needs " + std::to_string(named->nodes) + " to " + std::to_string(nodes_max) +
                      " nodes");
@@ -36,31 +36,31 @@ std::string title_of_drill(const RunAsked& asked, const std::vector<DrillOffered
 
 }  // namespace
 
-RunKind kind_of(const RunAsked& asked) {
+RunKind kind_of(const RunAsked& request) {
   RunKind kind{};
-  if (boost::describe::enum_from_string(asked.kind.c_str(), kind)) return kind;
+  if (boost::describe::enum_from_string(request.kind.c_str(), kind)) return kind;
   throw BadRequest("$.kind: must be backtest, drill, replay or journal");
 }
 
-std::string checked_title(const RunAsked& asked, const std::vector<DrillOffered>& drills) {
-  const RunKind kind = kind_of(asked);
-  const auto belongs = [&](const char* field, bool said, RunKind to) {
-    if (said && kind != to) throw BadRequest("$." + std::string(field) + ": does not apply to a run of kind " + asked.kind);
+std::string checked_title(const RunAsked& request, const std::vector<DrillOffered>& drills) {
+  const RunKind kind = kind_of(request);
+  const auto only_for_kind = [&](const char* field, bool is_set, RunKind to) {
+    if (is_set && kind != to) throw BadRequest("$." + std::string(field) + ": does not apply to a run of kind " + request.kind);
   };
-  belongs("config", asked.config.has_value(), RunKind::backtest);
-  belongs("drill", asked.drill.has_value(), RunKind::drill);
-  belongs("nodes", asked.nodes.has_value(), RunKind::drill);
-  belongs("seed", asked.seed.has_value(), RunKind::drill);
-  belongs("account", asked.account.has_value(), RunKind::replay);
+  only_for_kind("config", request.config.has_value(), RunKind::backtest);
+  only_for_kind("drill", request.drill.has_value(), RunKind::drill);
+  only_for_kind("nodes", request.nodes.has_value(), RunKind::drill);
+  only_for_kind("seed", request.seed.has_value(), RunKind::drill);
+  only_for_kind("account", request.account.has_value(), RunKind::replay);
   switch (kind) {
     case RunKind::backtest:
-      if (!asked.config) throw BadRequest("$.config: a backtest requires its configuration as YAML");
-      return title_of_config(*asked.config);
+      if (!request.config) throw BadRequest("$.config: a backtest requires its configuration as YAML");
+      return title_of_config(*request.config);
     case RunKind::drill:
-      if (!asked.drill) throw BadRequest("$.drill: the name of a drill is required");
-      return title_of_drill(asked, drills);
+      if (!request.drill) throw BadRequest("$.drill: the name of a drill is required");
+      return title_of_drill(request, drills);
     case RunKind::replay:
-      return asked.account.value_or("all accounts");
+      return request.account.value_or("all accounts");
     case RunKind::play:
       throw BadRequest("$.kind: to play prices, use POST /v1/accounts/{account}/playback");
     case RunKind::journal:
@@ -69,32 +69,36 @@ std::string checked_title(const RunAsked& asked, const std::vector<DrillOffered>
   return "the log";
 }
 
-std::vector<std::string> command_of(const RunAsked& asked, const RunPlaces& places, const RunFolder& folder) {
+std::vector<std::string> command_of(const RunAsked& request, const RunPlaces& places, const RunFolder& folder) {
   const std::string program = places.program.string(), data = places.data.string();
-  switch (kind_of(asked)) {
+  switch (kind_of(request)) {
     case RunKind::backtest: {
-      std::vector<std::string> words{
+      std::vector<std::string> arguments{
           program, "backtest", "--json", "--progress", "--config", folder.config().string(), "--out", folder.files().string()};
-      if (std::filesystem::exists(folder.inputs())) words.insert(words.end(), {"--files-below", folder.inputs().string()});
-      for (const auto& below : places.data_files) words.insert(words.end(), {"--files-below", below.string()});
-      // A folder without anything in it, where nothing else is allowed: none would allow all.
-      words.insert(words.end(), {"--files-below", (places.examples.empty() ? folder.path / "none" : places.examples).string()});
-      return words;
+      if (std::filesystem::exists(folder.inputs()))
+        arguments.insert(arguments.end(), {"--files-below", folder.inputs().string()});
+      for (const auto& below : places.data_files) arguments.insert(arguments.end(), {"--files-below", below.string()});
+      // Without any --files-below, every file would be allowed. So if there is no examples folder, pass a folder that has no
+      // files.
+      arguments.insert(arguments.end(),
+                       {"--files-below", (places.examples.empty() ? folder.path / "none" : places.examples).string()});
+      return arguments;
     }
     case RunKind::drill: {
-      std::vector<std::string> words{program, "drill", "run", *asked.drill, "--data", folder.files().string(), "--tree"};
-      if (asked.nodes) words.insert(words.end(), {"--nodes", std::to_string(*asked.nodes)});
-      if (asked.seed) words.insert(words.end(), {"--seed", std::to_string(*asked.seed)});
-      if (!places.examples.empty()) words.insert(words.end(), {"--profile", (places.examples / "default.yaml").string()});
-      return words;
+      std::vector<std::string> arguments{program, "drill", "run", *request.drill, "--data", folder.files().string(), "--tree"};
+      if (request.nodes) arguments.insert(arguments.end(), {"--nodes", std::to_string(*request.nodes)});
+      if (request.seed) arguments.insert(arguments.end(), {"--seed", std::to_string(*request.seed)});
+      if (!places.examples.empty()) arguments.insert(arguments.end(), {"--profile", (places.examples / "default.yaml").string()});
+      return arguments;
     }
     case RunKind::replay: {
-      std::vector<std::string> words{program, "replay", "--verify", "--json", "--data", data};
-      if (asked.account) words.push_back("--account=" + *asked.account);  // whatever it is, it is no option
-      return words;
+      std::vector<std::string> arguments{program, "replay", "--verify", "--json", "--data", data};
+      if (request.account)
+        arguments.push_back("--account=" + *request.account);  // with "=", the name cannot be parsed as an option
+      return arguments;
     }
     case RunKind::play:
-      return {program, "play", "--json", "--data", data, "--account=" + asked.account.value_or("")};
+      return {program, "play", "--json", "--data", data, "--account=" + request.account.value_or("")};
     case RunKind::journal:
       break;
   }

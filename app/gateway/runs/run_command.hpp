@@ -1,4 +1,5 @@
-// What was asked for as a command line: from a closed list, each word checked, and never through a shell.
+// Validation of a run request, and its translation into a command line. The commands are a fixed set, every argument is
+// validated, and no shell is involved.
 #pragma once
 
 #include <filesystem>
@@ -11,27 +12,28 @@ namespace tally {
 
 struct DrillOffered {
   std::string name;
-  std::int32_t nodes = 1;  // at least
-  std::string missing;     // why it cannot be held here; empty: it can
+  std::int32_t nodes = 1;  // the minimum number of nodes
+  std::string missing;     // why the drill cannot run on this machine; empty if it can
   std::string what;
 };
 BOOST_DESCRIBE_STRUCT(DrillOffered, (), (name, nodes, missing, what))
 
-// What this machine has for them.
+// The paths on this machine that runs need.
 struct RunPlaces {
-  std::filesystem::path program;                  // tally
-  std::filesystem::path data;                     // of the node
+  std::filesystem::path program;                  // the tally executable
+  std::filesystem::path data;                     // the node's data directory
   std::vector<std::filesystem::path> data_files;  // folders whose files a backtest may name
-  std::filesystem::path examples;                 // the project's cfg/; empty: it is not here
+  std::filesystem::path examples;                 // the project's cfg/ folder; empty if it is not installed
 };
 
 inline constexpr std::size_t config_bytes_max = std::size_t{256} << 10;
 
-// Its title. Throws BadRequest, which says what is wrong, and NotFound for a drill that is not among `drills`.
-std::string checked_title(const RunAsked& asked, const std::vector<DrillOffered>& drills);
-RunKind kind_of(const RunAsked& asked);  // throws BadRequest
+// Validates the request and returns the run's title. Throws BadRequest with the reason, or NotFound for a drill that is not among
+// `drills`.
+std::string checked_title(const RunAsked& request, const std::vector<DrillOffered>& drills);
+RunKind kind_of(const RunAsked& request);  // throws BadRequest
 
-// The first word is the program. Of what was checked.
-std::vector<std::string> command_of(const RunAsked& asked, const RunPlaces& places, const RunFolder& folder);
+// The run's command line, starting with the program. `request` must already be validated.
+std::vector<std::string> command_of(const RunAsked& request, const RunPlaces& places, const RunFolder& folder);
 
 }  // namespace tally

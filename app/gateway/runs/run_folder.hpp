@@ -1,4 +1,4 @@
-// Where everything of one run lies.
+// The layout of the folder that holds all files of one run (a backtest or another background job of the console).
 #pragma once
 
 #include <filesystem>
@@ -10,13 +10,13 @@ namespace tally {
 struct RunFolder {
   std::filesystem::path path;
 
-  std::filesystem::path record() const { return path / "run.json"; }       // what the console knows of it
-  std::filesystem::path config() const { return path / "backtest.yaml"; }  // as it was typed
-  std::filesystem::path answer() const { return path / "answer.json"; }    // standard output, where that is JSON
-  std::filesystem::path said() const { return path / "said.txt"; }         // what is printed for people
-  std::filesystem::path files() const { return path / "files"; }           // what it writes
-  std::filesystem::path inputs() const { return path / "inputs"; }         // of a PreparedRun
-  std::filesystem::path result(RunKind kind) const { return kind == RunKind::drill ? files() / "report.json" : answer(); }
+  std::filesystem::path record() const { return path / "run.json"; }          // the request and the run's state
+  std::filesystem::path config() const { return path / "backtest.yaml"; }     // the configuration as submitted
+  std::filesystem::path json_output() const { return path / "answer.json"; }  // standard output, if it is JSON
+  std::filesystem::path output() const { return path / "said.txt"; }          // human-readable output
+  std::filesystem::path files() const { return path / "files"; }              // the files that the run writes
+  std::filesystem::path inputs() const { return path / "inputs"; }            // the input files of a PreparedRun
+  std::filesystem::path result(RunKind kind) const { return kind == RunKind::drill ? files() / "report.json" : json_output(); }
 };
 
 }  // namespace tally

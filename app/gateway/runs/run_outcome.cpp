@@ -13,8 +13,8 @@ namespace {
 
 namespace json = boost::json;
 
-// How the program says that it ended well, found a difference, or was stopped and kept what it had.
-constexpr int well = 0, difference = 6, interrupted = 8, no_program = 127;
+// Exit codes of a run: success, a mismatch was found, stopped with partial results, and the program could not be executed.
+constexpr int run_succeeded = 0, difference = 6, interrupted = 8, no_program = 127;
 
 constexpr const char* figures_of_list[] = {"total_return", "sharpe", "max_drawdown_daily_close", "trades"};
 
@@ -36,18 +36,19 @@ void each_line(std::string_view text, Take take) {
   }
 }
 
-std::string why(const RunEnd& end) {
+std::string run_failure_reason(const RunEnd& end) {
   if (end.code == no_program)
     return "The tally executable was not found in the console's program directory. Reinstall Tallystick";
   if (end.code < 0)
     return "The run was killed by signal " + std::to_string(-end.code) + ", possibly because memory ran out. Try a smaller run";
-  const auto lines = lines_in(end.said, 1);
+  const auto lines = lines_in(end.output, 1);
   if (lines.empty()) return "The run exited with code " + std::to_string(end.code) + " and printed no error. Start the run again";
-  constexpr std::string_view speaker = "tally: ";
-  return lines.front().starts_with(speaker) ? lines.front().substr(speaker.size()) : lines.front();
+  constexpr std::string_view prefix = "tally: ";
+  return lines.front().starts_with(prefix) ? lines.front().substr(prefix.size()) : lines.front();
 }
 
-// Nothing where it is not there, or of another type: what another version writes is shown as far as it is understood.
+// The member `name`, or null if it is missing or `value` is not an object. These accessors never throw, so that results written
+// by another version are shown as far as possible.
 const json::value& in(const json::value& value, const char* name) {
   static const json::value nothing;
   const json::value* found = value.is_object() ? value.get_object().if_contains(name) : nullptr;
@@ -84,9 +85,9 @@ std::string rounded_amount_in(const json::value& result, const char* name) {
   }
 }
 
-void tell_backtest(const json::value& result, RunOutcome& outcome) {
+void summarize_backtest_run(const json::value& result, RunOutcome& outcome) {
   const std::string currency = text_in(result, "currency");
-  outcome.sentence = text_in(result, "note");  // of a sweep
+  outcome.sentence = text_in(result, "note");  // only a parameter sweep has a note
   if (!currency.empty())
     outcome.sentence = "Equity went from " + rounded_amount_in(result, "initial_equity") + " to " +
                        rounded_amount_in(result, "final_equity") + ' ' + currency;
@@ -95,7 +96,7 @@ void tell_backtest(const json::value& result, RunOutcome& outcome) {
       outcome.figures.push_back({name, text});
 }
 
-void tell_drill(const json::value& result, RunOutcome& outcome) {
+void summarize_drill_run(const json::value& result, RunOutcome& outcome) {
   if (const std::string skipped = text_in(result, "skipped"); !skipped.empty()) {
     outcome = {RunState::failed, "The drill was skipped: " + skipped, {}};
     return;
@@ -111,14 +112,14 @@ void tell_drill(const json::value& result, RunOutcome& outcome) {
       broken.empty() ? std::to_string(held) + (held == 1 ? " safety check passed" : " safety checks passed") : broken;
 }
 
-void tell_replay(const json::value& result, RunOutcome& outcome) {
+void summarize_replay_run(const json::value& result, RunOutcome& outcome) {
   std::int64_t decisions = 0;
   for (const json::value& shard : rows_in(result)) decisions += count_in(shard, "decisions");
   outcome.sentence = std::to_string(decisions) +
                      (decisions == 1 ? " replayed decision matches the journal" : " replayed decisions match the journal");
 }
 
-void tell_journal(const json::value& result, RunOutcome& outcome) {
+void summarize_journal_run(const json::value& result, RunOutcome& outcome) {
   std::int64_t entries = 0;
   for (const json::value& shard : rows_in(in(result, "shards"))) entries += count_in(shard, "end");
   outcome.sentence = std::to_string(entries) + (entries == 1 ? " journal entry is intact" : " journal entries are intact");
@@ -126,17 +127,17 @@ void tell_journal(const json::value& result, RunOutcome& outcome) {
 
 }  // namespace
 
-std::optional<std::int32_t> percent_in(std::string_view said) {
+std::optional<std::int32_t> percent_in(std::string_view output) {
   std::optional<std::int32_t> percent;
-  each_line(said, [&](std::string_view line) {
-    if (const auto told = percent_of(line)) percent = told;
+  each_line(output, [&](std::string_view line) {
+    if (const auto parsed = percent_of(line)) percent = parsed;
   });
   return percent;
 }
 
-std::vector<std::string> lines_in(std::string_view said, std::size_t max) {
+std::vector<std::string> lines_in(std::string_view output, std::size_t max) {
   std::vector<std::string> lines;
-  each_line(said, [&](std::string_view line) {
+  each_line(output, [&](std::string_view line) {
     if (!percent_of(line)) lines.push_back(as_utf8(line));
   });
   if (lines.size() > max) lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(max));
@@ -145,33 +146,33 @@ std::vector<std::string> lines_in(std::string_view said, std::size_t max) {
 
 RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
   boost::system::error_code unreadable;
-  const json::value result = json::parse(end.answer, unreadable);
+  const json::value result = json::parse(end.result_json, unreadable);
   RunOutcome outcome;
-  if (end.code != well && end.code != difference && end.code != interrupted) {
-    if (end.wished) return {RunState::stopped, "The run was stopped", {}};
-    return {RunState::failed, why(end), {}};
+  if (end.code != run_succeeded && end.code != difference && end.code != interrupted) {
+    if (end.was_stopped) return {RunState::stopped, "The run was stopped", {}};
+    return {RunState::failed, run_failure_reason(end), {}};
   }
   if (end.code == difference) outcome.state = RunState::found;
-  if (unreadable) return {end.wished ? RunState::stopped : RunState::failed, why(end), {}};
+  if (unreadable) return {end.was_stopped ? RunState::stopped : RunState::failed, run_failure_reason(end), {}};
   switch (kind) {
     case RunKind::backtest:
-      tell_backtest(result, outcome);
+      summarize_backtest_run(result, outcome);
       break;
     case RunKind::drill:
-      tell_drill(result, outcome);
+      summarize_drill_run(result, outcome);
       break;
     case RunKind::replay:
-      tell_replay(result, outcome);
+      summarize_replay_run(result, outcome);
       break;
     case RunKind::play:
       outcome.sentence = "Bars played: " + std::to_string(count_in(result, "bars"));
       if (const std::string reason = text_in(result, "reason"); !reason.empty()) outcome.sentence += ". " + reason;
       break;
     case RunKind::journal:
-      tell_journal(result, outcome);
+      summarize_journal_run(result, outcome);
       break;
   }
-  if (end.code == difference && kind != RunKind::drill) outcome.sentence = why(end);
+  if (end.code == difference && kind != RunKind::drill) outcome.sentence = run_failure_reason(end);
   if (end.code == interrupted) {
     outcome.state = RunState::stopped;
     outcome.sentence = "The run was stopped early, so these results are partial";

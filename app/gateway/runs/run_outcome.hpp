@@ -1,4 +1,4 @@
-// How a run stands, and how it ended, from what it printed and its exit code. docs/reference/command-line.md has the codes.
+// The progress and outcome of a run, derived from its output and exit code. docs/reference/command-line.md lists the codes.
 #pragma once
 
 #include <string_view>
@@ -8,10 +8,10 @@
 namespace tally {
 
 struct RunEnd {
-  int code = 0;         // below zero: the signal that ended it
-  bool wished = false;  // somebody asked for it
-  std::string answer;   // its result as JSON; empty: there is none
-  std::string said;
+  int code = 0;              // the exit code, or the negated number of the signal that killed it
+  bool was_stopped = false;  // a user stopped the run
+  std::string result_json;   // the result as JSON; empty if there is none
+  std::string output;
 };
 
 struct RunOutcome {
@@ -22,9 +22,9 @@ struct RunOutcome {
 
 RunOutcome outcome_of(RunKind kind, const RunEnd& end);
 
-// " 40 %  400 of 1000 bars": 40, of the last such line.
-std::optional<std::int32_t> percent_in(std::string_view said);
-// The newest lines without these, at most `max`.
-std::vector<std::string> lines_in(std::string_view said, std::size_t max);
+// The percentage in the last progress line. For example, " 40 %  400 of 1000 bars" gives 40.
+std::optional<std::int32_t> percent_in(std::string_view output);
+// The last `max` lines of output, excluding progress lines.
+std::vector<std::string> lines_in(std::string_view output, std::size_t max);
 
 }  // namespace tally

@@ -61,37 +61,37 @@ class Runs {
   const RunPlaces& places() const { return places_; }
 
  private:
-  struct Held {
-    StoredRun kept;
-    std::atomic<bool> stops{false};
-    bool goes = false;  // removed once it has ended
+  struct QueuedRun {
+    StoredRun stored;
+    std::atomic<bool> stop_requested{false};
+    bool remove_when_finished = false;
   };
   using Lock = std::unique_lock<std::mutex>;
 
   Lock locked();  // throws Refused if another console owns the folder
-  void read_kept();
-  const Held* with_key(const std::string& by, const std::string& key) const;
+  void load_saved_runs();
+  const QueuedRun* with_key(const std::string& by, const std::string& key) const;
   Run enqueue(const PreparedRun& prepared, const std::string& by, const std::string& key);
   void work();
-  void hold(int number, Held& held, Lock& lock);
-  RunOutcome play(int number, const RunAsked& asked, const std::atomic<bool>& stops);
-  void keep(const Held& held) const;
-  void drop(std::map<int, Held>::iterator run);
+  void execute(int number, QueuedRun& queued, Lock& lock);
+  RunOutcome run_process(int number, const RunAsked& asked, const std::atomic<bool>& stop_requested);
+  void save(const QueuedRun& queued) const;
+  void drop(std::map<int, QueuedRun>::iterator run);
   void drop_oldest();
-  std::map<int, Held>::iterator named(const std::string& id);
+  std::map<int, QueuedRun>::iterator named(const std::string& id);
   const std::vector<DrillOffered>& drills();
   RunFolder folder(int number) const { return {directory_ / std::to_string(number)}; }
-  Run shown(const Held& held) const;
+  Run with_progress(const QueuedRun& queued) const;
 
   const std::filesystem::path directory_;
   const std::filesystem::path data_;
   RunPlaces places_;
   const std::function<void(const Run&)> on_failure_;
   OpenFile lock_file_;
-  bool ours_ = false;
+  bool owns_directory_ = false;
   std::mutex mutex_, drills_mutex_;
   std::condition_variable changed_;
-  std::map<int, Held> runs_;  // by number, which is their id and order
+  std::map<int, QueuedRun> runs_;  // by number, which is their id and order
   int last_ = 0;
   std::vector<DrillOffered> drills_;
   std::atomic<bool> closing_{false};
