@@ -17,7 +17,7 @@ std::int64_t milliseconds_since(std::chrono::steady_clock::time_point then) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - then).count();
 }
 
-// The older of the mirror's and the node's own copy.
+// The age of the console's mirror or of the node's replica, whichever is older.
 std::optional<std::uint32_t> data_age_ms(const NodeStatus& node, const AccountHealth* health, const MirrorStatus& mirror) {
   if (!mirror.complete_at || !health || health->age_ms < 0) return std::nullopt;
   std::int64_t age = milliseconds_since(*mirror.complete_at);
@@ -45,7 +45,7 @@ StatusProblem console_problem(ProblemCode code, std::string text, std::optional<
   return {std::string(text_of(code.code)), row_of_code(code.code).problem.severity, std::move(text), since};
 }
 
-// The leader's remedy names the halt's scope or the stopped actor.
+// Prefers the remedy reported by the leader, which names the halt's scope or the stopped actor.
 std::string hosted_remedy(const AccountHealth* health, const std::string& code) {
   if (health)
     for (const HealthProblem& problem : health->hosted.problems)

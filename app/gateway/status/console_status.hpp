@@ -36,7 +36,7 @@ BOOST_DESCRIBE_STRUCT(StrategyCondition, (), (strategy, state, detail, warmup_ba
 
 struct AccountStatus {
   AccountId account;
-  std::string leader{};  // empty: there is none, or it is unknown
+  std::string leader{};  // empty if there is no leader or it is unknown
   bool current = false;
   std::optional<std::uint32_t> age_ms{};  // since the console last knew that it had every committed entry
   std::string broker = "unknown";         // connected, disconnected or unknown
@@ -67,7 +67,7 @@ BOOST_DESCRIBE_STRUCT(ConsoleStatus, (), (node, clustered, nodes, accounts))
 
 ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who);
 
-// As why_not_ready, but the console's own data must be current too.
+// Like why_not_ready, but also requires the console's own data to be current.
 std::string console_not_ready(const Mirrors& mirrors, std::string_view account);
 
 }  // namespace tally

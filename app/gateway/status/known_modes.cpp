@@ -34,7 +34,7 @@ void KnownModes::complete(NodeHealth& health) {
   } catch (const std::system_error& error) {
     spdlog::warn("console: cannot store the trading modes in {}: {}", file_.string(), error.what());
     std::error_code ignored;
-    std::filesystem::remove(file_, ignored);  // no mode is better than an outdated one
+    std::filesystem::remove(file_, ignored);  // a missing mode is safer than an outdated one
   }
 }
 

@@ -8,7 +8,7 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds node_poll_interval{250}, resting_node_poll_interval{10'000};
-constexpr int node_health_timeout_seconds = 3;  // then a frozen node counts as unreachable
+constexpr int node_health_timeout_seconds = 3;  // after this, a hung node counts as unreachable
 
 }  // namespace
 
@@ -53,7 +53,7 @@ void NodeMonitor::poll() {
   const std::lock_guard lock(mutex_);
   if (health) status_ = {true, std::move(health), std::chrono::steady_clock::now()};
   if (!client_) status_.reachable = false;
-  // A cluster's report may take too long to fetch on demand.
+  // A cluster is polled frequently even while the console is idle, because its report may take too long to fetch on demand.
   if (!rests_ || !status_.reachable || !status_.health->cluster.empty()) worker_.wake_after(node_poll_interval);
 }
 

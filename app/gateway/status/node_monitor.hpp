@@ -25,13 +25,13 @@ class NodeMonitor {
  public:
   explicit NodeMonitor(std::filesystem::path control_socket);
 
-  // Thread-safe, and they never wait for the node.
+  // These methods are thread-safe and never wait for the node.
   NodeStatus latest() const;
   void announce_console(std::string url);  // the node passes it on to the other nodes
   std::string console() const;
   std::filesystem::path data_directory() const { return std::filesystem::absolute(socket_).parent_path(); }
 
-  // While nobody uses the console, a single node is polled rarely. resume() waits for a current report.
+  // rest() slows the polling of a standalone node while the console is idle. resume() restores it and waits for a fresh report.
   void rest() { rests_ = true; }
   void resume(std::chrono::milliseconds timeout);
 

@@ -13,7 +13,7 @@ class Mirrors;
 
 struct StatusFrame {
   std::string text;
-  std::string condition;  // the same without the ages, which change all the time
+  std::string condition;  // the status without its ever-changing ages and price times; used to detect changes
 };
 
 StatusFrame status_frame(const Mirrors& mirrors, const Principal& who);

@@ -1,4 +1,5 @@
-// The few facts of an account's mirror that the status needs. They are copied, so that the status never waits for a mirror.
+// A snapshot of an account's halts, stopped actors and reconciliation state for the console's status. It is copied from the
+// account's mirror, so that building the status never waits for the mirror.
 #pragma once
 
 #include <optional>
@@ -15,9 +16,9 @@ class AccountMirror;
 
 struct ActiveHalt {
   TradingScope scope;
-  std::string by;  // empty: a risk limit
+  std::string by;  // the user who halted trading; empty if a risk limit did
   std::string reason;
-  std::set<std::string> investors{};  // whose subscriptions a halt of less than the account covers
+  std::set<std::string> investors{};  // the investors affected, if the halt covers only part of the account
 
   bool concerns(const Principal& who) const;
 };
@@ -26,9 +27,9 @@ struct TradingState {
   bool reconciled = false;
   std::vector<ActiveHalt> halts{};
   std::size_t stopped_actors = 0;
-  bool shared_actor_stopped = false;          // one that belongs to no single investor
-  std::set<std::string> stopped_investors{};  // the owners of the others
-  std::optional<Time> prices_at{};            // of the newest price
+  bool shared_actor_stopped = false;          // a stopped actor belongs to no single investor
+  std::set<std::string> stopped_investors{};  // investors who own a stopped actor
+  std::optional<Time> prices_at{};            // the time of the newest price
 };
 
 TradingState trading_state_of(AccountMirror& mirror);

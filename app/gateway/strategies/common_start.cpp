@@ -31,7 +31,7 @@ BarExport bars_of_version(const ConfigSnapshot& config, const CompiledDraft& ver
   for (const StrategyBinding& bound : version.setting.bind) {
     ExportedSeries series{bound.product};
     if (!scope.recorded) {
-      if (!files.contains(bound.product)) continue;  // its backtest is refused
+      if (!files.contains(bound.product)) continue;  // the backtest reports the missing file later
       series.source = config.path_of(files.at(bound.product)).string();
       series.source_bar_ns = bars::bar_length_of(price_file_summary(config, bound.product).timeframe);
     } else if (version.setting.history.contains(bound.product)) {
@@ -46,7 +46,7 @@ BarExport bars_of_version(const ConfigSnapshot& config, const CompiledDraft& ver
 
 std::optional<Time> common_start(const ConfigSnapshot& config, const DataDirectory& data, const BacktestScope& scope,
                                  std::initializer_list<const CompiledDraft*> versions) {
-  static std::mutex running;  // so that signals always find a free worker
+  static std::mutex running;  // one request at a time, so that signals always find a free worker
   const std::unique_lock turn(running, std::try_to_lock);
   if (!turn) throw TryAgain("another comparison is being prepared. Try again in a moment");
   const auto deadline = std::chrono::steady_clock::now() + common_start_timeout;

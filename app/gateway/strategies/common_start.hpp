@@ -1,4 +1,5 @@
-// The start of a fair comparison. A version with a shorter warm-up would otherwise trade for longer than the other.
+// The common start time for backtests that compare versions of a strategy. Without it, the version with the shorter warm-up would
+// trade for longer.
 #pragma once
 
 #include "app/gateway/strategies/strategy_backtest.hpp"

@@ -12,7 +12,7 @@
 namespace tally {
 namespace {
 
-// A request to the node has at most 1 MiB, so the files of an edit wait in its data directory.
+// A temporary file in the node's data directory that carries an edit's files, because a request to the node is limited to 1 MiB.
 class StagedEdit {
  public:
   StagedEdit(const DataDirectory& data, const ConfigEdit& edit) {

@@ -40,7 +40,8 @@ class ConfigSnapshot {
   // A name such as strategies/trend.yaml that no file has yet.
   std::string unused_file_name(const std::string& folder, std::string stem, const std::string& extension) const;
 
-  // The same request gives the same edit of the same version, so its idempotency key makes a retry safe.
+  // Submits the edit to the node. A retried request produces the same edit of the same version, so its idempotency key makes the
+  // retry safe.
   ConfigResult apply(const ConfigEdit& edit) const;
 
  private:

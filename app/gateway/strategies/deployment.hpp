@@ -5,7 +5,7 @@
 
 namespace tally {
 
-// `warm_up` says whether the products' price files are the strategy's `history`; none: as before.
+// `warm_up` specifies whether the strategy uses the products' price files as its `history`. If unset, that setting is kept.
 ConfigEdit deployment_edit(const ConfigSnapshot& config, const CompiledDraft& draft, std::optional<bool> warm_up);
 ConfigEdit strategy_rollback_edit(const ConfigSnapshot& config, const ConfigSnapshot& earlier, const std::string& name);
 ConfigEdit strategy_removal_edit(const ConfigSnapshot& config, const std::string& name);

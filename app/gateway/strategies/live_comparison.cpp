@@ -15,19 +15,19 @@ namespace tally {
 namespace {
 
 constexpr const char* live_period_file = "live.json";
-constexpr std::size_t compared_signals_max = 20'000;  // the newest
+constexpr std::size_t compared_signals_max = 20'000;  // only the newest signals are compared
 constexpr std::size_t compared_subscriptions_max = 500;
-constexpr std::size_t revalued_products_max = 16;  // each takes a place in the cache of price charts
+constexpr std::size_t revalued_products_max = 16;  // each uses an entry in the price chart cache
 constexpr std::int64_t comparison_lifetime_ns = 300 * ns_per_s;
 
 struct SignalledBar {
-  Offset offset = 0;  // of its first signal
+  Offset offset = 0;  // journal offset of the bar's first signal
   Time closed_at{};
 };
 
 struct ComparedSignals {
   SignalledBar first{}, last{};
-  std::uint32_t count = 0;  // 0: no subscription has acted on any
+  std::uint32_t count = 0;  // 0 if no subscription has acted on a signal
 };
 
 // The key of a strategy's signal begins with its version and ends with the close of its bar: see signal_key_of().
@@ -123,11 +123,12 @@ class ComparisonRuns {
     const auto source =
         context.mirrors.journal().ask({{"op", "strategy_source"}, {"strategy", name_}}, std::string(account_.text()));
     version_ = source.at("version").to_number<std::uint64_t>();
-    strategy_key_ = fmt::format("live\n{}\n{}\n", account_.text(), name_);  // no request's key has a line end
+    strategy_key_ = fmt::format("live\n{}\n{}\n", account_.text(), name_);  // client keys never contain a newline
     version_key_ = fmt::format("{}{}\n", strategy_key_, version_);
   }
 
-  // A fill outdates a comparison at once, and other changes do after its lifetime. Throws BadRequest if none is possible.
+  // Queues a new backtest if the comparison is stale: after a new fill, or after comparison_lifetime_ns. Throws BadRequest if no
+  // comparison is possible.
   void update() const {
     if (std::ranges::any_of(context_.runs.all(version_key_),
                             [](const Run& run) { return !run.ended_at && run.state != RunState::lost; }))

@@ -1,7 +1,8 @@
-// A strategy's live result beside a backtest of the same period.
+// The comparison of a strategy's live P&L with a backtest of the same period.
 //
-// The period begins with the first signal of the running version on which a subscription acted. The backtest gets the bars that
-// the account recorded, and the capital and terms that the subscriptions had then. Both sides end with the last finished bar.
+// The period begins with the first signal of the running version on which a subscription acted. The backtest uses the bars that
+// the account recorded, and the capital and terms that the subscriptions had at the start. Both sides end with the last complete
+// bar.
 #pragma once
 
 #include "app/gateway/api/action.hpp"
@@ -30,7 +31,7 @@ struct LiveComparison {
   std::optional<LivePeriod> period{};
   std::optional<std::string> run{};
   std::optional<ComparedResult> backtest{};
-  std::optional<Money> difference{};  // live P&L less that of the backtest
+  std::optional<Money> difference{};  // live P&L minus backtest P&L
 };
 BOOST_DESCRIBE_STRUCT(LiveComparison, (), (updating, problem, period, run, backtest, difference))
 

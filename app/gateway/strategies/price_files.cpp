@@ -33,7 +33,7 @@ std::string timeframe_of_rows(const BarRows& rows) {
   throw BadRequest("the length of the bars cannot be inferred. Use a file with more rows at regular times");
 }
 
-// The plain form of a file. It keeps the columns from which a backtest takes dividends and splits.
+// Rewrites a price file as standard CSV that needs no import options. It keeps the dividend and split columns for backtests.
 class PlainPriceFile {
  public:
   explicit PlainPriceFile(const TableFile& table) : table_(table) {

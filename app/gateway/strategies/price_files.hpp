@@ -17,7 +17,7 @@ BOOST_DESCRIBE_STRUCT(PriceFileSummary, (), (bars, timeframe, first, last))
 struct ImportedPrices {
   PriceFileSummary summary{};
   std::string content{};
-  std::vector<std::string> notes{};  // the reader's assumptions
+  std::vector<std::string> notes{};  // assumptions that the parser made about the format
 };
 
 // Writes a piece at `position`, and drops whatever followed. Only the newest few uploads are kept. Returns the file.
@@ -28,7 +28,7 @@ std::filesystem::path store_upload_piece(const DataDirectory& data, const std::s
 // Reads every row. If the file needs `options`, its content is converted to a form that needs none.
 ImportedPrices import_prices(const std::filesystem::path& file, ProductId product, TableOptions options);
 
-// Of the product's file in the configuration. It is cached.
+// The summary of the product's configured price file. Results are cached.
 PriceFileSummary price_file_summary(const ConfigSnapshot& config, ProductId product);
 
 }  // namespace tally

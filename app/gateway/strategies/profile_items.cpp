@@ -25,7 +25,7 @@ struct ItemLines {
   std::size_t begin = 0, end = 0, indent = 0;
 };
 
-// From the line on which `node` starts to the last one that is indented further.
+// The text range of `node`: from its first line through the last following line that is indented further.
 ItemLines lines_of_item(const std::string& text, const YAML::Node& node) {
   ItemLines lines{text.rfind('\n', static_cast<std::size_t>(node.Mark().pos)) + 1};
   lines.indent = text.find_first_not_of(' ', lines.begin) - lines.begin;
@@ -38,7 +38,7 @@ ItemLines lines_of_item(const std::string& text, const YAML::Node& node) {
   return lines;
 }
 
-// The caller verifies the result, because this does not cover all of YAML.
+// Edits the item in the raw text, to keep comments. The caller verifies the result, because this handles only a subset of YAML.
 std::string with_item_line(std::string text, const std::string& list, const std::string& name, const ProfileItem& item) {
   if (!text.ends_with('\n')) text += '\n';
   const auto line = [&](std::size_t indent) {

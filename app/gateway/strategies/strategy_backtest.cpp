@@ -155,7 +155,7 @@ class BacktestWriter {
     text_ += "facts: facts.csv\n";
   }
 
-  // A backtest lists the file once for each copy of a role.
+  // If a role is bound to several products, the backtest configuration lists the strategy file once per product.
   void write_strategy() {
     std::string& file = run_.files["strategy.yaml"] = draft_.text;
     for (const auto& [path, value] : yaml_values(draft_.text)) {

@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// A subscription, or a group if it has slots.
+// Capital allocated to the strategy: one subscription, or a subscription group if `slots` is above 0.
 struct BacktestStake {
   std::vector<ProductId> products{};
   Money capital{};
@@ -19,14 +19,14 @@ struct BacktestStake {
   bool auto_convert = false;
 };
 
-// The account's own market, as of one moment.
+// The market data that the account has recorded up to `until`.
 struct RecordedMarket {
   Time until{};
   std::vector<AccountFact> facts{};  // dividends, splits and funding
 };
 RecordedMarket recorded_market(const AccountBooks& books);
 
-// By its limits and by its venue.
+// True if both the account's risk limits and its venue allow short positions.
 bool account_allows_short(AccountMirror& mirror);
 std::vector<StopInstruction> account_stops(AccountMirror& mirror);
 
@@ -35,9 +35,9 @@ struct BacktestScope {
   std::vector<BacktestStake> stakes{};
   std::optional<Time> from{};
   std::optional<Time> until{};
-  std::optional<RecordedMarket> recorded{};  // none: the products' price files
+  std::optional<RecordedMarket> recorded{};  // if unset, the products' price files are used
   bool allows_short = true;
-  std::vector<StopInstruction> stops{};  // the account's
+  std::vector<StopInstruction> stops{};  // the account's protective stops
 };
 
 // A weekly or monthly strategy runs on daily bars, so that its orders fill on the next day.

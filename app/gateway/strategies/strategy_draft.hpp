@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(RoleProducts, (), (role, products))
 
 struct StrategyDraft {
   std::string text{};
-  std::optional<std::string> replaces{};            // the name of a running strategy; none: it is new
+  std::optional<std::string> replaces{};            // the running strategy to replace; unset for a new strategy
   std::optional<std::vector<RoleProducts>> bind{};  // an omitted role keeps its products
 };
 BOOST_DESCRIBE_STRUCT(StrategyDraft, (), (text, replaces, bind))
@@ -27,7 +27,7 @@ struct DraftError {
 BOOST_DESCRIBE_STRUCT(DraftError, (), (line, column, message))
 
 struct DraftCheck {
-  std::vector<DraftError> errors{};  // the other members are set if there are none
+  std::vector<DraftError> errors{};  // the other members are set only if this is empty
   std::string strategy{};
   std::vector<std::string> roles{};
   std::string timeframe{};
@@ -35,12 +35,12 @@ struct DraftCheck {
 BOOST_DESCRIBE_STRUCT(DraftCheck, (), (errors, strategy, roles, timeframe))
 
 struct CompiledDraft : ConfiguredStrategy {
-  strategy::ProgramPtr program{};  // without role copies
+  strategy::ProgramPtr program{};  // before roles are copied for multiple products
 };
 
-// Checks the text alone.
+// Validates the strategy text, without binding roles to products.
 DraftCheck check_draft(const ConfigSnapshot& config, const StrategyDraft& draft);
-// Also binds every role. Throws BadRequest with the first error.
+// Validates the text and binds every role to its products. Throws BadRequest with the first error.
 CompiledDraft compile_draft(const ConfigSnapshot& config, const StrategyDraft& draft);
 
 std::vector<RoleProducts> role_products(const StrategySetting& setting);

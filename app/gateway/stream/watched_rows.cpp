@@ -7,7 +7,7 @@ namespace tally {
 bool WatchedRows::take(const Rows& rows) {
   const std::uint64_t before = version_;
   for (auto& [key, known] : rows_) known.seen = false;
-  // Oldest first, as lists begin with the newest: who gets them one by one then sees them in the order in which they came.
+  // Lists are sorted newest first. Iterate in reverse, so that clients receive the changes in chronological order.
   for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
     std::string text = boost::json::serialize(row->row);
     const auto [known, is_new] = rows_.try_emplace(row->key);

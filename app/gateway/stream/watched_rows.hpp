@@ -1,5 +1,5 @@
-// The rows of one read as they were told last, for all who watch it: what changed since a place is known by each row's version,
-// so nobody needs a queue. Who is slow gets the latest values when he takes them.
+// The latest rows of one API read, shared by all WebSocket clients that watch it. Each row has a version, so the changes since a
+// client's position (Place) can be found without a per-client queue. A slow client skips to the latest values.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +14,9 @@ namespace tally {
 
 class WatchedRows {
  public:
-  static constexpr std::size_t gone_max = 5'000;  // keys of rows that are no more
+  static constexpr std::size_t gone_max = 5'000;  // the number of deleted keys remembered
 
-  // `epoch`: no other has the same; places of another one mean nothing here.
+  // `epoch` must be unique to this instance. Positions from another epoch are invalid here.
   explicit WatchedRows(std::uint64_t epoch) : epoch_(epoch) {}
 
   struct Place {
@@ -24,16 +24,16 @@ class WatchedRows {
     std::uint64_t version = 0;
   };
 
-  // Takes the rows as they are now; true where something changed.
+  // Replaces the stored rows with `rows`. Returns true if anything changed.
   bool take(const Rows& rows);
 
   Place place() const { return {epoch_, version_}; }
-  // Whether what changed since then is known; else one has to begin anew.
+  // Whether all changes since `place` are still available. If not, the client must reload all rows.
   bool knows(const Place& place) const {
     return place.epoch == epoch_ && place.version >= forgotten_ && place.version <= version_;
   }
 
-  // The next change after `version`, oldest first; a row without text is gone.
+  // The result of after(): the oldest change that is newer than a given version. `row` is null if the row was deleted.
   struct Change {
     std::uint64_t version = 0;
     const std::string* key = nullptr;
@@ -50,9 +50,9 @@ class WatchedRows {
 
   const std::uint64_t epoch_;
   std::uint64_t version_ = 0;
-  std::uint64_t forgotten_ = 0;  // of the newest key that went and is not remembered
+  std::uint64_t forgotten_ = 0;  // the version of the newest deletion that is no longer remembered
   std::map<std::string, Known> rows_;
-  std::map<std::uint64_t, std::string> changes_;  // newest of each key, by version; a key that is not in rows_ is gone
+  std::map<std::uint64_t, std::string> changes_;  // each key by its latest version; a key missing from rows_ was deleted
   std::map<std::string, std::uint64_t> gone_;
   std::map<std::uint64_t, std::string> gone_by_version_;
 };

@@ -16,13 +16,13 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::chrono::milliseconds between_looks{10};
-constexpr std::chrono::milliseconds between_tries{500};  // while no node answers
+constexpr std::chrono::milliseconds watch_follow_interval{10};
+constexpr std::chrono::milliseconds mirror_retry_interval{500};  // while the node is unreachable
 constexpr std::chrono::milliseconds between_statuses{100};
-constexpr std::chrono::milliseconds rest_after{1'000}, between_resting_looks{10'000}, waking_timeout{500};
-constexpr std::chrono::minutes console_read_limit{15};  // a read of the past may rebuild an index
+constexpr std::chrono::milliseconds rest_after{1'000}, idle_mirror_poll_interval{10'000}, waking_timeout{500};
+constexpr std::chrono::minutes console_read_limit{15};  // a historical read may rebuild an index
 constexpr std::chrono::seconds between_pings{5};
-constexpr std::chrono::seconds kept{60};  // a read that nobody watches: who was cut off comes back
+constexpr std::chrono::seconds unwatched_read_lifetime{60};  // lets a disconnected client resume
 
 std::string text_of(const WatchedRows::Place& place) { return std::to_string(place.epoch) + '.' + std::to_string(place.version); }
 
@@ -53,12 +53,12 @@ struct Watches::Watch {
   Offset offset = 0;
   Time at;
   std::string next;     // the cursor of the next page
-  bool read = false;    // once at least
-  std::string problem;  // why it cannot be, as JSON
+  bool read = false;    // the rows have been read at least once
+  std::string problem;  // the read's error, as JSON
   std::size_t viewers = 0;
-  Clock::time_point left{};  // by the last of them
-  Clock::time_point looked{};
-  bool moved = true;  // since it was read
+  Clock::time_point left{};  // when the last viewer left
+  Clock::time_point last_read_at{};
+  bool moved = true;  // the data may have changed since the last read
 };
 
 class Watches::Viewer final : public WebSocketHandler {
@@ -67,7 +67,7 @@ class Watches::Viewer final : public WebSocketHandler {
     std::lock_guard lock(all_.mutex_);
     all_.viewers_.insert(this);
     all_.status_reporter_.wake();
-    if (!all_.connected_) others_.push_back(all_.node_text());
+    if (!all_.connected_) control_frames_.push_back(all_.node_text());
     status_.offer(status_frame(all_.mirrors_, who_));
   }
   ~Viewer() override {
@@ -92,14 +92,14 @@ class Watches::Viewer final : public WebSocketHandler {
 
   std::optional<std::string> next() override {
     std::lock_guard lock(all_.mutex_);
-    if (!others_.empty()) {
-      std::string text = std::move(others_.front());
-      others_.pop_front();
+    if (!control_frames_.empty()) {
+      std::string text = std::move(control_frames_.front());
+      control_frames_.pop_front();
       return text;
     }
     if (over_) return std::nullopt;
     if (auto status = status_.take()) return status;
-    // One after the other, so that a large one keeps no other back.
+    // Serve the watches round-robin, so that a large one does not starve the others.
     for (std::size_t i = 0; i < seen_.size(); ++i) {
       auto one = seen_.upper_bound(served_);
       if (one == seen_.end()) one = seen_.begin();
@@ -113,28 +113,28 @@ class Watches::Viewer final : public WebSocketHandler {
 
   // The following are called with the lock held.
   const Principal& who() const { return who_; }
-  void say(std::string text) {
-    if (others_.size() < 16) others_.push_back(std::move(text));
+  void send(std::string text) {
+    if (control_frames_.size() < 16) control_frames_.push_back(std::move(text));
     wake_();
   }
-  void say_bye(const std::string& why) {
-    others_.push_back(json::serialize(json::object{{"bye", why}}));
+  void send_bye(const std::string& why) {
+    control_frames_.push_back(json::serialize(json::object{{"bye", why}}));
     over_ = true;
     wake_();
   }
   void offer_status(const StatusFrame& frame) {
     if (status_.offer(frame)) wake_();
   }
-  void look(const Watch& watch) {
+  void refresh(const Watch& watch) {
     if (std::ranges::any_of(seen_, [&](const auto& one) { return one.second.watch.get() == &watch; })) wake_();
   }
 
  private:
-  struct Seen {
+  struct ClientWatch {
     std::shared_ptr<Watch> watch;
     std::uint64_t version = 0;
-    bool begins = true;
-    bool told = false;  // reached the end once
+    bool needs_snapshot = true;
+    bool up_to_date = false;  // the client has received all changes
     std::string next{};
   };
 
@@ -144,7 +144,7 @@ class Watches::Viewer final : public WebSocketHandler {
 
   void end(const std::string& why) {
     std::lock_guard lock(all_.mutex_);
-    say_bye(why);
+    send_bye(why);
   }
 
   void unwatch(std::int64_t id) {
@@ -166,24 +166,24 @@ class Watches::Viewer final : public WebSocketHandler {
       if (seen_.size() >= watches_max)
         throw BadRequest("too many watches on this connection (the maximum is " + std::to_string(watches_max) +
                          "). Unwatch one, or open another connection");
-      Seen seen{all_.watch_of(std::move(target))};
+      ClientWatch seen{all_.watch_of(std::move(target))};
       if (const json::value* since = wanted.if_contains("since"); since && since->is_string())
         if (const auto place = place_of(std::string_view(since->get_string())); place && seen.watch->rows.knows(*place)) {
           seen.version = place->version;
-          seen.begins = false;
+          seen.needs_snapshot = false;
         }
       ++seen.watch->viewers;
       seen_[id] = std::move(seen);
       all_.present_reader_.wake();
     } catch (const Failure& failure) {
       std::lock_guard lock(all_.mutex_);
-      say(json::serialize(json::object{{"id", id}, {"problem", watch_problem(who_, failure)}}));
+      send(json::serialize(json::object{{"id", id}, {"problem", watch_problem(who_, failure)}}));
     }
   }
 
-  std::optional<std::string> frame_of(std::map<std::int64_t, Seen>::iterator one) {
+  std::optional<std::string> frame_of(std::map<std::int64_t, ClientWatch>::iterator one) {
     const std::int64_t id = one->first;
-    Seen& seen = one->second;
+    ClientWatch& seen = one->second;
     const Watch& watch = *seen.watch;
     if (!watch.problem.empty()) {
       std::string text = "{\"id\":" + std::to_string(id) + ",\"problem\":" + watch.problem + '}';
@@ -192,13 +192,13 @@ class Watches::Viewer final : public WebSocketHandler {
       return text;
     }
     if (!watch.read) return std::nullopt;
-    if (seen.begins) {
-      seen.begins = false;
+    if (seen.needs_snapshot) {
+      seen.needs_snapshot = false;
       seen.version = 0;
       return "{\"id\":" + std::to_string(id) + ",\"begin\":true}";
     }
     auto change = watch.rows.after(seen.version);
-    if (!change && seen.told && seen.next == watch.next) return std::nullopt;
+    if (!change && seen.up_to_date && seen.next == watch.next) return std::nullopt;
     seen.next = watch.next;
     std::string rows, gone;
     while (change && rows.size() + gone.size() < frame_bytes) {
@@ -209,7 +209,7 @@ class Watches::Viewer final : public WebSocketHandler {
       seen.version = change->version;
       change = watch.rows.after(seen.version);
     }
-    seen.told = !change;
+    seen.up_to_date = !change;
     return "{\"id\":" + std::to_string(id) + ",\"rows\":[" + rows + "],\"gone\":[" + gone + "],\"offset\":\"" +
            std::to_string(watch.offset) + "\",\"at\":\"" + exact_iso_time(watch.at) + "\",\"place\":\"" +
            text_of({watch.rows.place().epoch, change ? seen.version : watch.rows.place().version}) +
@@ -220,16 +220,16 @@ class Watches::Viewer final : public WebSocketHandler {
   const std::shared_ptr<void> in_use_ = all_.use();
   const Principal who_;
   const HttpServer::Wake wake_;
-  std::map<std::int64_t, Seen> seen_;
+  std::map<std::int64_t, ClientWatch> seen_;
   std::int64_t served_ = INT64_MIN;
-  std::deque<std::string> others_;
+  std::deque<std::string> control_frames_;
   StatusOutbox status_;
   bool over_ = false;
 };
 
-Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> still_in)
+Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> is_logged_in)
     : mirrors_(mirrors),
-      still_in_(std::move(still_in)),
+      is_logged_in_(std::move(is_logged_in)),
       epochs_(static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count()) >> 10) {
   const auto start = [](Worker& worker, const char* name, std::function<void()> step) {
     worker.start({.name = name,
@@ -256,7 +256,7 @@ std::shared_ptr<void> Watches::use() {
   const std::lock_guard waking(waking_);
   std::unique_lock lock(use_mutex_);
   ++users_;
-  if (std::exchange(rests_, false)) {
+  if (std::exchange(idle_, false)) {
     lock.unlock();
     mirrors_.node().resume(waking_timeout);
     follower_.flush(waking_timeout);
@@ -270,16 +270,16 @@ std::shared_ptr<void> Watches::use() {
 
 bool Watches::is_in_use() {
   const std::lock_guard lock(use_mutex_);
-  rests_ = users_ == 0 && Clock::now() - used_at_ > rest_after;
-  if (rests_) mirrors_.node().rest();
-  return !rests_;
+  idle_ = users_ == 0 && Clock::now() - used_at_ > rest_after;
+  if (idle_) mirrors_.node().rest();
+  return !idle_;
 }
 
 std::shared_ptr<WebSocketHandler> Watches::begin(const Principal& who, HttpServer::Wake wake) {
   return std::make_shared<Viewer>(*this, who, std::move(wake));
 }
 
-// With the lock held.
+// The caller holds mutex_.
 std::shared_ptr<Watches::Watch> Watches::watch_of(Target target) {
   std::shared_ptr<Watch>& watch = watches_[target.text()];
   if (watch) return watch;
@@ -294,15 +294,17 @@ void Watches::follow() {
   try {
     moved = mirrors_.follow();
   } catch (const std::exception& error) {
-    say_connected(false, error.what());
-    return follower_.wake_after(between_tries);
+    set_connected(false, error.what());
+    return follower_.wake_after(mirror_retry_interval);
   }
-  say_connected(true, "");
+  set_connected(true, "");
   const bool is_loading =
       !std::ranges::all_of(mirrors_.accounts(), [this](Symbol account) { return mirrors_.caught_up(account); });
-  // While the account is busy, no backlog may build up that a webhook would have to wait for.
-  const bool is_busy = mirrors_.had_entries() && Clock::now() - began > 5 * between_looks;
-  follower_.wake_after(is_in_use() || is_loading ? between_looks : is_busy ? between_tries : between_resting_looks);
+  // Keep polling a busy account even while idle. Otherwise a webhook would have to wait for the mirror's backlog.
+  const bool is_busy = mirrors_.had_entries() && Clock::now() - began > 5 * watch_follow_interval;
+  follower_.wake_after(is_in_use() || is_loading ? watch_follow_interval
+                       : is_busy                 ? mirror_retry_interval
+                                                 : idle_mirror_poll_interval);
   std::lock_guard lock(mutex_);
   moved_.insert(moved.begin(), moved.end());
   if (!moved.empty() && !watches_.empty()) present_reader_.wake();
@@ -311,9 +313,9 @@ void Watches::follow() {
 void Watches::read_present() {
   std::unique_lock lock(mutex_);
   const std::set<Symbol> moved = std::exchange(moved_, {});
-  if (!watches_.empty()) present_reader_.wake_after(viewers_.empty() ? kept : between_statuses / 2);
+  if (!watches_.empty()) present_reader_.wake_after(viewers_.empty() ? unwatched_read_lifetime : between_statuses / 2);
   lock.unlock();
-  look(moved);
+  refresh(moved);
 }
 
 void Watches::report_status() {
@@ -328,14 +330,14 @@ void Watches::report_status() {
   if (!viewers_.empty()) status_reporter_.wake_after(between_statuses);
 }
 
-void Watches::look(const std::set<Symbol>& moved) {
+void Watches::refresh(const std::set<Symbol>& moved) {
   const auto now = Clock::now();
   std::vector<std::shared_ptr<Watch>> due;
   {
     std::lock_guard lock(mutex_);
     for (auto watch = watches_.begin(); watch != watches_.end();) {
       Watch& one = *watch->second;
-      if (one.viewers == 0 && now - one.left > kept) {
+      if (one.viewers == 0 && now - one.left > unwatched_read_lifetime) {
         watch = watches_.erase(watch);
         continue;
       }
@@ -343,8 +345,8 @@ void Watches::look(const std::set<Symbol>& moved) {
         one.moved = one.moved || one.target.read->now_only || one.target.read->polled || moved.contains(one.target.account);
         // A mirror that is behind would present old figures as live.
         if (one.viewers > 0 && one.moved && mirrors_.caught_up(one.target.account) &&
-            now - one.looked >= std::chrono::milliseconds(one.target.read->pause_ms)) {
-          one.looked = now;
+            now - one.last_read_at >= std::chrono::milliseconds(one.target.read->pause_ms)) {
+          one.last_read_at = now;
           one.moved = false;
           due.push_back(watch->second);
         }
@@ -357,33 +359,33 @@ void Watches::look(const std::set<Symbol>& moved) {
 
 void Watches::read(Watch& watch) {
   try {
-    const QueryResult told = read_now(watch.target, mirrors_, !watch.target.moment.now());
+    const QueryResult result = read_now(watch.target, mirrors_, !watch.target.moment.now());
     std::lock_guard lock(mutex_);
-    const bool changed = watch.rows.take(told.rows) || !watch.read || watch.next != told.next;
-    watch.next = told.next;
-    watch.offset = told.offset;
-    watch.at = told.at;
+    const bool changed = watch.rows.take(result.rows) || !watch.read || watch.next != result.next;
+    watch.next = result.next;
+    watch.offset = result.offset;
+    watch.at = result.at;
     watch.read = true;
     if (changed)
-      for (Viewer* viewer : viewers_) viewer->look(watch);
-  } catch (const Unreachable& gone) {  // what was told stays what is known
+      for (Viewer* viewer : viewers_) viewer->refresh(watch);
+  } catch (const Unreachable& gone) {  // keep the last rows, and retry later
     std::lock_guard lock(mutex_);
     watch.moved = true;
   } catch (const std::exception& error) {
     std::lock_guard lock(mutex_);
     if (watch.target.moment.now() && (dynamic_cast<const TryAgain*>(&error) || dynamic_cast<const OutcomeUnknown*>(&error))) {
       watch.moved = true;
-      watch.looked = Clock::now() + between_tries;
+      watch.last_read_at = Clock::now() + mirror_retry_interval;
       return;
     }
     watch.problem = json::serialize(watch_problem(watch.target.who, error));
-    watches_.erase(watch.target.text());  // whoever asks again may be luckier
-    for (Viewer* viewer : viewers_) viewer->look(watch);
+    watches_.erase(watch.target.text());  // the next request for this target starts a fresh read
+    for (Viewer* viewer : viewers_) viewer->refresh(watch);
   }
 }
 
 void Watches::read_past(const std::shared_ptr<Watch>& watch) {
-  if (std::lock_guard lock(mutex_); watch->viewers == 0 && watch.use_count() < 3) {  // somebody moved on through time
+  if (std::lock_guard lock(mutex_); watch->viewers == 0 && watch.use_count() < 3) {  // the client no longer watches this time
     std::erase_if(watches_, [&](const auto& one) { return one.second == watch; });
     return;
   }
@@ -396,12 +398,12 @@ std::string Watches::node_text() const {
   return json::serialize(json::object{{"node", std::move(node)}});
 }
 
-void Watches::say_connected(bool connected, const std::string& why) {
+void Watches::set_connected(bool connected, const std::string& why) {
   std::lock_guard lock(mutex_);
   if (connected == connected_) return;
   connected_ = connected;
   why_not_ = why;
-  for (Viewer* viewer : viewers_) viewer->say(node_text());
+  for (Viewer* viewer : viewers_) viewer->send(node_text());
 }
 
 void Watches::tick() {
@@ -415,13 +417,13 @@ void Watches::tick() {
   }
   std::set<std::string> out;
   for (const auto& [name, who] : all)
-    if (!still_in_(who)) out.insert(name);
+    if (!is_logged_in_(who)) out.insert(name);
   std::lock_guard lock(mutex_);
   for (Viewer* viewer : viewers_) {
     if (out.contains(viewer->who().name + '\n' + viewer->who().session))
-      viewer->say_bye("your session has ended. Log in again");
+      viewer->send_bye("your session has ended. Log in again");
     else
-      viewer->say(
+      viewer->send(
           "{\"ping\":" + std::to_string(std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count()) + '}');
   }
 }

@@ -1,16 +1,17 @@
-// Everything that somebody watches over WebSockets. Rows are read once for all who see the same, and only while somebody does.
+// Live queries ("watches") over WebSocket. Clients that watch the same rows share one read, which runs only while it is watched.
 //
 //   -> {"watch": [{"id": 7, "path": "/v1/accounts/demo/orders?open=true", "since": "EPOCH.VERSION"}], "unwatch": [3]}
-//   <- {"id": 7, "begin": true}                                       forget what you had: all of it follows
+//   <- {"id": 7, "begin": true}                       discard cached rows; a full snapshot follows
 //   <- {"id": 7, "rows": [["KEY", {...}], ...], "gone": ["KEY"], "offset": "12", "at": "...", "place": "EPOCH.VERSION",
-//   "reached": true}
-//   <- {"id": 7, "problem": {...}}                                    and 7 is over
-//   <- {"node": {"connected": false, "why": "..."}}                   what was told is the last that is known
-//   <- {"status": {...}}                                              a ConsoleStatus: at first, on a change and every 2 s
-//   <- {"ping": 5}                                                    every few seconds: this side is there
-//   <- {"bye": "..."}                                                 and the connection ends
+//       "reached": true}                              changed and deleted rows; "reached" means that the client is up to date
+//   <- {"id": 7, "problem": {...}}                    watch 7 failed and has ended
+//   <- {"node": {"connected": false, "why": "..."}}   the node is unreachable, so the rows may be stale
+//   <- {"status": {...}}                              a ConsoleStatus, sent on connect, on a change and every 2 s
+//   <- {"ping": 5}                                    a heartbeat, every few seconds
+//   <- {"bye": "..."}                                 the server closes the connection
 //
-// Bounds: watches_max a connection, frames of frame_bytes and one row, reads of past moments one at a time.
+// A connection has at most watches_max watches. A frame holds at most frame_bytes plus one row. Historical reads run one at a
+// time.
 #pragma once
 
 #include <deque>
@@ -30,17 +31,19 @@ class Watches {
   static constexpr std::size_t watches_max = 64;
   static constexpr std::size_t frame_bytes = std::size_t{128} << 10;
 
-  // `still_in`: whether someone may go on. Follows the node in a worker that no read delays.
-  Watches(Mirrors& mirrors, std::function<bool(const Principal&)> still_in);
+  // `is_logged_in` checks that a user's session is still valid. A dedicated worker follows the node's journal, so reads never
+  // delay it.
+  Watches(Mirrors& mirrors, std::function<bool(const Principal&)> is_logged_in);
   ~Watches();
   Watches(const Watches&) = delete;
   Watches& operator=(const Watches&) = delete;
 
-  void stop();  // tells nobody anything more
+  void stop();  // no updates are produced after this
 
   std::shared_ptr<WebSocketHandler> begin(const Principal& who, HttpServer::Wake wake);
 
-  // The console rests while it has no request or viewer. This brings it up to date, and keeps it awake while the result exists.
+  // The console is idle while it has no request or viewer. This call brings it up to date, and keeps it active until the returned
+  // handle is destroyed.
   [[nodiscard]] std::shared_ptr<void> use();
 
  private:
@@ -50,24 +53,24 @@ class Watches {
 
   void follow();
   void read_present();
-  void look(const std::set<Symbol>& moved);
+  void refresh(const std::set<Symbol>& moved);
   void report_status();
   void read(Watch& watch);
-  void say_connected(bool connected, const std::string& why);
+  void set_connected(bool connected, const std::string& why);
   void read_past(const std::shared_ptr<Watch>& watch);
   bool is_in_use();
   std::shared_ptr<Watch> watch_of(Target target);
   void tick();
-  std::string node_text() const;  // with the lock held
+  std::string node_text() const;  // the caller holds mutex_
 
   Mirrors& mirrors_;
-  const std::function<bool(const Principal&)> still_in_;
-  std::mutex waking_;     // held while use() ends a rest
-  std::mutex use_mutex_;  // over the next three
+  const std::function<bool(const Principal&)> is_logged_in_;
+  std::mutex waking_;     // held while use() wakes an idle console
+  std::mutex use_mutex_;  // guards the next three members
   std::size_t users_ = 0;
   Clock::time_point used_at_ = Clock::now();
-  bool rests_ = false;
-  std::mutex mutex_;  // over what follows
+  bool idle_ = false;
+  std::mutex mutex_;  // guards the members below
   std::map<std::string, std::shared_ptr<Watch>> watches_;
   std::set<Viewer*> viewers_;
   std::set<Symbol> moved_;  // accounts that changed since their watches were last read
@@ -78,7 +81,7 @@ class Watches {
   Worker past_reader_;
   Worker present_reader_;
   Worker status_reporter_;
-  Worker follower_;  // last: everything else is there when it starts
+  Worker follower_;  // declared last, because it uses all other members
 };
 
 }  // namespace tally
