@@ -149,7 +149,7 @@ std::string draft_access_change(const AccessDraft& draft) {
   return draft_reset(draft, user);
 }
 
-// Another operator may have created the token, and may still have it.
+// API tokens do not count, because another operator may have created the token and may still have it.
 void refuse_unless_operator_session(const Requester& by) {
   if (!by.principal || by.principal->by_token || by.principal->role != Role::operator_)
     throw Denied("this change needs two operators, and an API token does not count as one. Log in with your password");
@@ -164,7 +164,7 @@ void refuse_unless_approvable(const UserDirectory& users, Time now) {
     throw Denied("100 changes to users are waiting for approval. Approve or reject some of them first");
 }
 
-// Makes `decision` refer to the pending request, and returns that.
+// Links `decision` to the pending request `id`, and returns that request.
 UserRecordPtr decide_access_request(const UserDirectory& users, const std::string& id, UserRecord& decision) {
   for (const UserRecordPtr& request : pending_user_changes(*users.log(), decision.at)) {
     if (request->id != id) continue;
@@ -211,7 +211,7 @@ Users::ChangeResult Users::submit(const AccessChange& change, const Requester& b
   // Taking access away needs no approval.
   if (!result.link.empty() && change.token == all_tokens) revoke_all_tokens(change.user, by.name);
   const Directory users = directory();
-  for (const UserRecord* record : users->ordered()) {  // the log has chosen the request's id
+  for (const UserRecord* record : users->ordered()) {  // find the id that the log assigned to the request
     if (!record->extension.request || record->extension.request->link_hash != link_hash) continue;
     result.request = record->id;
     queue_alert(Code::APPROVAL_NEEDED, change.user, record->text + " Another operator must approve it on the Users screen");
@@ -229,7 +229,7 @@ Users::ChangeResult Users::approve(const std::string& request, const Requester& 
       throw Denied("the login of " + requested->by + " has changed since this request. Reject it, and request the change again");
     const AccessRequest& details = *requested->extension.request;
     draft_access_change({users, details.change, record, requested->by + " and " + by.name, true});
-    // Only the role counts, or an operator could prevent their own removal by changing their password.
+    // Only a role change invalidates the request. Otherwise an operator could block their own removal by changing their password.
     if (const StoredUser* user = users.find(record.user);
         user && std::ranges::count(user->role_versions, requested->version) == 0)
       throw Denied("user " + record.user + " has changed since this request. Reject it, and request the change again");

@@ -1,4 +1,5 @@
-// The migration of investors' and providers' logins that have no account. Until it has one, such a login reaches none.
+// The migration that assigns an account to investor and provider logins that lack one. Until then, such a login cannot access any
+// account.
 #include <spdlog/spdlog.h>
 
 #include "app/gateway/users/user_rules.hpp"
@@ -36,7 +37,7 @@ Principal Users::with_account(Principal who) {
   return who;
 }
 
-// A provider without an account cannot send signals, so that raises an alert.
+// Logins that match several accounts raise an alert, because a provider without an account cannot send signals.
 void Users::assign_accounts() {
   if (!settings_.candidate_accounts) return;
   std::string names;

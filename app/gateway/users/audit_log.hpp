@@ -15,7 +15,7 @@ struct AuditRow {
   std::string node;
   std::string text;
   bool applied = true;  // false if it lost against a concurrent change on another node
-  std::string cursor;   // continues after this row
+  std::string cursor;   // the pagination cursor for the rows after this one
 };
 BOOST_DESCRIBE_STRUCT(AuditRow, (), (id, at, event, user, by, address, node, text, applied, cursor))
 

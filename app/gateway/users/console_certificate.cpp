@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 using drafting::Certificate;
 using drafting::Key;
 
-constexpr std::int64_t day_s = 86'400, clocks_apart_s = 3'600;
+constexpr std::int64_t day_s = 86'400, certificate_skew_s = 3'600;
 constexpr std::int64_t valid_days = 365, renewed_days = 30, authority_days = 3'650;
 constexpr const char* organization = "Tallystick console";
 
@@ -40,7 +40,7 @@ NameKind kind_of_name(const std::string& name) {
   return ::inet_pton(AF_INET6, name.c_str(), bytes.data()) == 1 ? NameKind::ip_6 : NameKind::dns;
 }
 
-// What stands in a certificate goes through OpenSSL's own little language: nothing else may get into it.
+// Names are inserted into OpenSSL's extension syntax. To prevent injection, only host names and IP addresses are accepted.
 void refuse_unless_host(const std::string& name) {
   const bool fits = !name.empty() && name.size() <= 253 && std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
@@ -66,20 +66,20 @@ struct ConsoleAuthority {
   Key key;
 };
 
-struct Place {
+struct ConsoleTlsPaths {
   fs::path directory;
   fs::path authority() const { return directory / "ca.pem"; }
   fs::path authority_key() const { return directory / "ca.key"; }
   fs::path console() const { return directory / "console.pem"; }
 };
 
-// Null where there is none that can be used.
-ConsoleAuthority read_console_authority(const Place& place) {
-  ConsoleAuthority read{drafting::certificate_in(read_if_there(place.authority()).value_or("")),
-                        drafting::key_in(read_if_there(place.authority_key()).value_or(""))};
-  const bool whole = read.certificate && read.key && X509_check_private_key(read.certificate.get(), read.key.get()) == 1;
+// Returns null members if the CA's certificate or key is missing, invalid or mismatched.
+ConsoleAuthority read_console_authority(const ConsoleTlsPaths& paths) {
+  ConsoleAuthority read{drafting::certificate_in(read_if_there(paths.authority()).value_or("")),
+                        drafting::key_in(read_if_there(paths.authority_key()).value_or(""))};
+  const bool key_matches = read.certificate && read.key && X509_check_private_key(read.certificate.get(), read.key.get()) == 1;
   ERR_clear_error();
-  return whole ? std::move(read) : ConsoleAuthority{};
+  return key_matches ? std::move(read) : ConsoleAuthority{};
 }
 
 std::int64_t end_of(const X509* certificate) {
@@ -87,10 +87,10 @@ std::int64_t end_of(const X509* certificate) {
   return ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &parts) == 1 ? timegm(&parts) : 0;
 }
 
-ConsoleAuthority make_console_authority(const Place& place, const std::vector<std::string>& names, std::int64_t now_s) {
+ConsoleAuthority make_console_authority(const ConsoleTlsPaths& paths, const std::vector<std::string>& names, std::int64_t now_s) {
   ConsoleAuthority made{nullptr, drafting::new_key()};
   made.certificate = drafting::drafted(made.key.get(), organization, "authority of " + names.front().substr(0, 50),
-                                       {now_s - clocks_apart_s, now_s + authority_days * day_s});
+                                       {now_s - certificate_skew_s, now_s + authority_days * day_s});
   X509* self = made.certificate.get();
   drafting::need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
   std::string limits = std::string("critical,") + private_networks;
@@ -102,8 +102,8 @@ ConsoleAuthority make_console_authority(const Place& place, const std::vector<st
   drafting::add_extension(self, self, NID_subject_key_identifier, "hash");
   drafting::add_extension(self, self, NID_authority_key_identifier, "keyid:always");
   drafting::sign(self, made.key.get());
-  write_private_file_atomically(place.authority_key(), drafting::pem_of(made.key.get()));
-  write_file_atomically(place.authority(), drafting::pem_of(self));
+  write_private_file_atomically(paths.authority_key(), drafting::pem_of(made.key.get()));
+  write_file_atomically(paths.authority(), drafting::pem_of(self));
   return made;
 }
 
@@ -116,7 +116,7 @@ Issued issue(const ConsoleAuthority& authority, const std::vector<std::string>& 
   const std::int64_t until = std::min(now_s + valid_days * day_s, end_of(authority.certificate.get()));
   Issued issued{nullptr, drafting::new_key()};
   issued.certificate =
-      drafting::drafted(issued.key.get(), organization, names.front().substr(0, 64), {now_s - clocks_apart_s, until});
+      drafting::drafted(issued.key.get(), organization, names.front().substr(0, 64), {now_s - certificate_skew_s, until});
   X509* certificate = issued.certificate.get();
   X509* issuer = authority.certificate.get();
   drafting::need(X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1, "naming the issuer");
@@ -133,8 +133,9 @@ Issued issue(const ConsoleAuthority& authority, const std::vector<std::string>& 
   return issued;
 }
 
-// Whether a browser that trusts this authority believes the certificate, for all these names, at that time.
-bool vouches(const ConsoleAuthority& authority, X509* certificate, const std::vector<std::string>& names, std::int64_t at_s) {
+// Whether a browser that trusts `authority` would accept the certificate for all `names` at time `at_s`.
+bool is_trusted_for_names(const ConsoleAuthority& authority, X509* certificate, const std::vector<std::string>& names,
+                          std::int64_t at_s) {
   const std::unique_ptr<X509_STORE, cluster::Freed<X509_STORE_free>> store(X509_STORE_new());
   const std::unique_ptr<X509_STORE_CTX, cluster::Freed<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
   drafting::need(store && check && X509_STORE_add_cert(store.get(), authority.certificate.get()) == 1 &&
@@ -142,20 +143,21 @@ bool vouches(const ConsoleAuthority& authority, X509* certificate, const std::ve
                  "checking a certificate");
   X509_STORE_CTX_set_time(check.get(), 0, at_s);
   X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
-  const bool believed = X509_verify_cert(check.get()) == 1;
+  const bool verified = X509_verify_cert(check.get()) == 1;
   ERR_clear_error();
-  return believed && std::all_of(names.begin(), names.end(), [&](const std::string& name) {
+  return verified && std::all_of(names.begin(), names.end(), [&](const std::string& name) {
            return kind_of_name(name) == NameKind::dns ? X509_check_host(certificate, name.c_str(), name.size(), 0, nullptr) == 1
                                                       : X509_check_ip_asc(certificate, name.c_str(), 0) == 1;
          });
 }
 
-bool serves(const ConsoleAuthority& authority, const std::string& pem, const std::vector<std::string>& names, std::int64_t at_s) {
+bool is_usable_server_pem(const ConsoleAuthority& authority, const std::string& pem, const std::vector<std::string>& names,
+                          std::int64_t at_s) {
   const Certificate certificate = drafting::certificate_in(pem);
   const Key key = drafting::key_in(pem);
-  const bool whole = certificate && key && X509_check_private_key(certificate.get(), key.get()) == 1;
+  const bool key_matches = certificate && key && X509_check_private_key(certificate.get(), key.get()) == 1;
   ERR_clear_error();
-  return whole && vouches(authority, certificate.get(), names, at_s);
+  return key_matches && is_trusted_for_names(authority, certificate.get(), names, at_s);
 }
 
 std::string read_pem(const fs::path& file) {
@@ -195,24 +197,25 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
   for (const std::string& name : names) refuse_unless_host(name);
   if (!fs::exists(data.path)) make_directory(data);
   const AsOwnerOf owner(data.path);
-  const Place place{data.path / "console"};
-  make_private_directory(place.directory);
+  const ConsoleTlsPaths paths{data.path / "console"};
+  make_private_directory(paths.directory);
   const std::int64_t now_s = now.ns / ns_per_s, soon_s = now_s + renewed_days * day_s;
-  TlsFiles files{place.console(), place.console()};
-  ConsoleAuthority authority = read_console_authority(place);
-  if (authority.certificate && serves(authority, read_if_there(place.console()).value_or(""), names, soon_s)) return files;
+  TlsFiles files{paths.console(), paths.console()};
+  ConsoleAuthority authority = read_console_authority(paths);
+  if (authority.certificate && is_usable_server_pem(authority, read_if_there(paths.console()).value_or(""), names, soon_s))
+    return files;
   Issued issued;
   if (authority.certificate) issued = issue(authority, names, now_s);
-  if (!issued.certificate || !vouches(authority, issued.certificate.get(), names, soon_s)) {
-    if (fs::exists(place.authority()))
+  if (!issued.certificate || !is_trusted_for_names(authority, issued.certificate.get(), names, soon_s)) {
+    if (fs::exists(paths.authority()))
       spdlog::warn(
           "console: created a new certificate authority because the old one expired or does not cover {}. "
           "Import {} into your browsers again",
-          names.back(), place.authority().string());
-    authority = make_console_authority(place, names, now_s);
+          names.back(), paths.authority().string());
+    authority = make_console_authority(paths, names, now_s);
     issued = issue(authority, names, now_s);
   }
-  write_private_file_atomically(place.console(), drafting::pem_of(issued.certificate.get()) + drafting::pem_of(issued.key.get()));
+  write_private_file_atomically(paths.console(), drafting::pem_of(issued.certificate.get()) + drafting::pem_of(issued.key.get()));
   return files;
 }
 

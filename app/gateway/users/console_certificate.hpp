@@ -1,10 +1,10 @@
-// What the console proves itself with beyond loopback: a certificate of its own, or the person's.
+// The console's TLS certificate for addresses other than loopback. It is either generated or supplied by the user.
 //
-// Its own is made at first need, by an authority in DATA/console/ that nobody else uses and that can vouch for little: for this
-// machine's names, for private networks, and for servers alone. So who lets a browser trust ca.pem gives nothing else away.
+// A generated certificate is issued on first use by a dedicated certificate authority (CA). The CA is constrained to server
+// certificates for this machine's names and for private networks, so trusting ca.pem in a browser exposes no other site.
 //
-//   DATA/console/ca.pem, ca.key    the authority; ca.pem is for browsers and programs that come here
-//   DATA/console/console.pem       certificate and key in one file, replaced as one
+//   DATA/console/ca.pem, ca.key    the CA; import ca.pem into browsers and API clients
+//   DATA/console/console.pem       the certificate and its key in one file, replaced atomically
 #pragma once
 
 #include <filesystem>
@@ -20,13 +20,13 @@ namespace tally {
 // localhost, the host's name, and the addresses of its interfaces.
 std::vector<std::string> machine_names();
 
-// The console's own: for a year, made anew a month before its end, or when a name is asked for that it does not have; so ask at
-// the start and once a day. Where the authority cannot vouch for a name, or is near its own end, it is replaced, and a warning is
-// logged. Throws cluster::CertificateError, std::system_error.
+// Returns the generated certificate, which is valid for a year. It is reissued a month before it expires, or if it lacks one of
+// `names`, so call this at startup and once a day. If the CA does not cover a name or is about to expire, the CA is replaced and
+// a warning is logged. Throws cluster::CertificateError or std::system_error.
 TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::string>& names, Time now);
 
-// The person's own, as they are. Throws cluster::CertificateError where they cannot be read, or the key is another's; one that is
-// over is used, with a warning in the log.
+// Validates a user-supplied certificate and key. Throws cluster::CertificateError if they are unreadable or do not match. An
+// expired certificate is accepted with a warning in the log.
 TlsFiles own_certificate(const std::filesystem::path& certificate, const std::filesystem::path& key, Time now);
 
 }  // namespace tally

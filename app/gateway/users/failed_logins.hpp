@@ -1,4 +1,5 @@
-// Logins that failed, as few events: the first is told at once, what follows within ten minutes together. Pure.
+// Batches failed logins into alerts. The first failure is reported at once, and those of the next ten minutes are reported
+// together. It does no I/O and reads no clock.
 #pragma once
 
 #include <map>
@@ -13,11 +14,12 @@ namespace tally {
 class FailedLogins {
  public:
   static constexpr std::int64_t every_ns = 600 * ns_per_s;
-  static constexpr std::size_t named_max = 5;  // the others are counted
+  static constexpr std::size_t named_max = 5;  // distinct (user, address) pairs listed in an alert; the rest are only counted
 
-  // `who`: nothing where nobody has that name. It is not told: some type their password there.
+  // `who` is nullopt if the user does not exist. Unknown names are never reported, because users sometimes type their password
+  // into the name field.
   void add(const std::optional<std::string>& who, const std::string& address, Time now);
-  // What there is to tell, where it is time; it is told then.
+  // Returns an alert if one is due, and clears the failures that it reports.
   std::optional<AlertTriggered> due(Time now);
 
  private:

@@ -6,8 +6,8 @@
 
 namespace tally {
 
-std::int64_t FailureCounts::pause_s(const std::string& whom, Time now) const {
-  const auto found = rows_.find(whom);
+std::int64_t FailureCounts::pause_s(const std::string& key, Time now) const {
+  const auto found = rows_.find(key);
   if (found == rows_.end() || found->second.failures < free_) return 0;
   const auto& [failures, last] = found->second;
   const std::int64_t pause = std::min(pause_s_max_, std::int64_t{1} << std::min(failures - free_, 30));
@@ -15,9 +15,9 @@ std::int64_t FailureCounts::pause_s(const std::string& whom, Time now) const {
   return std::clamp<std::int64_t>((left_ns + ns_per_s - 1) / ns_per_s, 0, pause);
 }
 
-void FailureCounts::failed(const std::string& whom, Time now) {
-  if (!rows_.contains(whom)) make_room(now);
-  Row& row = rows_[whom];
+void FailureCounts::failed(const std::string& key, Time now) {
+  if (!rows_.contains(key)) make_room(now);
+  Row& row = rows_[key];
   if (now - row.last >= forgotten_ns) row.failures = 0;
   ++row.failures;
   row.last = now;

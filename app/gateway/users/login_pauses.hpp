@@ -1,8 +1,8 @@
-// How long somebody waits who mistook their password, or guesses others'. Pure: the time is an input.
+// Exponential back-off for failed logins. It does no I/O, and the time is an input.
 //
-// Each failure beyond the first few doubles the pause, of the name and of the address. Who guesses from everywhere must not lock
-// out the one whose name it is: where they got in before, their name has a count of its own, and no name waits longer than half a
-// minute.
+// After the first few failures, each one doubles the delay for both the username and the client address. A distributed attacker
+// must not be able to lock a user out. So failures from an address where the user has logged in before are counted separately,
+// and a username's delay is capped at 30 seconds.
 #pragma once
 
 #include <cstdint>
@@ -16,14 +16,14 @@ namespace tally {
 
 class FailureCounts {
  public:
-  static constexpr std::size_t rows_max = 4'096;  // when it is full, the one that matters least goes
+  static constexpr std::size_t rows_max = 4'096;  // when full, the row with the fewest failures is evicted
   static constexpr std::int64_t forgotten_ns = 3'600 * ns_per_s;
 
   FailureCounts(int free, std::int64_t pause_s_max) : free_(free), pause_s_max_(pause_s_max) {}
 
-  std::int64_t pause_s(const std::string& whom, Time now) const;  // from now; 0: none
-  void failed(const std::string& whom, Time now);
-  void forget(const std::string& whom) { rows_.erase(whom); }
+  std::int64_t pause_s(const std::string& key, Time now) const;  // the remaining delay; 0 if there is none
+  void failed(const std::string& key, Time now);
+  void forget(const std::string& key) { rows_.erase(key); }
   std::size_t size() const { return rows_.size(); }
 
  private:
@@ -44,14 +44,15 @@ class LoginPauses {
 
   std::int64_t pause_s(const std::string& name, const std::string& address, Time now) const;
   void failed(const std::string& name, const std::string& address, Time now);
-  void succeeded(const std::string& name, const std::string& address);  // the address keeps its count: it may guess at others
+  // Resets the username's count. The address keeps its count, because it may be guessing other users' passwords.
+  void succeeded(const std::string& name, const std::string& address);
 
  private:
   std::string row_of(const std::string& name, const std::string& address) const;
 
   FailureCounts names_{3, 30};
   FailureCounts addresses_{10, 900};
-  std::deque<std::string> known_;  // "name household" that got in, the newest last
+  std::deque<std::string> known_;  // "username network" pairs that have logged in, newest last
 };
 
 }  // namespace tally

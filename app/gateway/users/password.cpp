@@ -19,7 +19,7 @@ std::string scrypt(std::string_view password, const std::string& salt, const Pas
   if (!salt_read)
     throw std::runtime_error("the stored password is corrupt (its salt is not valid hexadecimal). Set a new password");
   const std::uint64_t n = std::uint64_t{1} << cost.log2_n;
-  const std::uint64_t memory_max = 2 * 128 * n * cost.r + (std::uint64_t{1} << 20);  // scrypt takes half of it, and some
+  const std::uint64_t memory_max = 2 * 128 * n * cost.r + (std::uint64_t{1} << 20);  // scrypt needs a little over half of this
   std::vector<std::byte> hash(hash_bytes);
   if (EVP_PBE_scrypt(password.data(), password.size(), reinterpret_cast<const unsigned char*>(salt_read->data()),
                      salt_read->size(), n, cost.r, cost.p, memory_max, reinterpret_cast<unsigned char*>(hash.data()),
@@ -33,14 +33,14 @@ std::string scrypt(std::string_view password, const std::string& salt, const Pas
 }  // namespace
 
 PasswordHash hash_password(std::string_view password, const PasswordCost& cost) {
-  PasswordHash kept{random_hex(salt_bytes), {}, cost};
-  kept.hash = scrypt(password, kept.salt, cost);
-  return kept;
+  PasswordHash stored{random_hex(salt_bytes), {}, cost};
+  stored.hash = scrypt(password, stored.salt, cost);
+  return stored;
 }
 
-bool is_password(std::string_view password, const PasswordHash& kept) {
-  const std::string hash = scrypt(password, kept.salt, kept.cost);
-  return hash.size() == kept.hash.size() && CRYPTO_memcmp(hash.data(), kept.hash.data(), hash.size()) == 0;
+bool is_password(std::string_view password, const PasswordHash& stored) {
+  const std::string hash = scrypt(password, stored.salt, stored.cost);
+  return hash.size() == stored.hash.size() && CRYPTO_memcmp(hash.data(), stored.hash.data(), hash.size()) == 0;
 }
 
 PasswordHash unknown_password(const PasswordCost& cost) { return {random_hex(salt_bytes), random_hex(hash_bytes), cost}; }

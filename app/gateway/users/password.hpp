@@ -1,4 +1,4 @@
-// Passwords as they are kept: by scrypt (RFC 7914), which makes each guess cost a tenth of a second and 32 MB.
+// Password hashing with scrypt (RFC 7914). Each guess costs a tenth of a second and 32 MB.
 #pragma once
 
 #include <string_view>
@@ -8,9 +8,9 @@
 namespace tally {
 
 PasswordHash hash_password(std::string_view password, const PasswordCost& cost);
-// Takes as long whatever is wrong.
-bool is_password(std::string_view password, const PasswordHash& kept);
-// What no password is known for.
+// Verifies a password. The comparison takes constant time.
+bool is_password(std::string_view password, const PasswordHash& stored);
+// A random hash that matches no password. Checking against it makes an unknown user's login take as long as a real one.
 PasswordHash unknown_password(const PasswordCost& cost);
 
 }  // namespace tally

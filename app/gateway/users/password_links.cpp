@@ -1,4 +1,4 @@
-// The use of invitation and reset links. access_changes.cpp creates them.
+// Redemption of invitation and password reset links. access_changes.cpp creates them.
 #include "node/storage/users/secret.hpp"
 #include "app/gateway/users/totp.hpp"
 #include "app/gateway/users/user_rules.hpp"
@@ -42,7 +42,7 @@ void Users::use_link(std::string_view link, std::string_view code, std::string_v
   // Another request may have used the link while the password was being hashed.
   commit(std::move(change), user.name,
          [&](const UserDirectory& users, UserRecord& record) { user_of_link(users, link, record.at); });
-  // Until now, an intruder could create more tokens with the old password.
+  // Revoke the tokens again, because an intruder could have created more with the old password since the link was issued.
   for (const UserRecord* record : before->ordered())
     if (record->target == all_tokens && record->extension.link && record->extension.link->hash == user.link->hash)
       revoke_all_tokens(user.name, record->by);

@@ -11,7 +11,7 @@ namespace {
 
 using AddressBytes = std::array<unsigned char, 16>;
 
-// As IPv6; an address of IPv4 is mapped into it.
+// Parses an address into IPv6 bytes. An IPv4 address becomes an IPv4-mapped address.
 std::optional<AddressBytes> bytes_of(const std::string& address) {
   AddressBytes bytes{};
   if (::inet_pton(AF_INET6, address.c_str(), bytes.data()) == 1) return bytes;

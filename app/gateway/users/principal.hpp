@@ -1,5 +1,5 @@
-// Who asks, and how far the role reaches. Every route and view goes by rights_of and may_see, may_change; nothing else knows what
-// an auditor is.
+// The authenticated caller of a request, and the authorization checks for its role. All routes and views use rights_of, may_see
+// and may_change, so each role's permissions are defined in one place.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ namespace tally {
 struct Principal {
   std::string name;
   Role role = Role::investor;
-  std::string of;       // the investor whom an investor stands for, the signal source that a provider sends for; else empty
-  Time expires;         // of the session or token
-  std::string session;  // which session or token of theirs it is; no secret
+  std::string of;       // the investor or signal source that the user represents; empty for other roles
+  Time expires;         // when the session or token expires
+  std::string session;  // the id of the session or token; not a secret
   bool by_token = false;
   bool restricted = false;           // a token with fewer rights than the user who owns it
   std::string account{};             // the only account of an investor or provider; empty until one is assigned
-  bool needs_second_factor = false;  // the session may do nothing but set one up
+  bool needs_second_factor = false;  // the session may only be used to set up a second factor
 };
 
 constexpr bool sees_everything(const Principal& who) { return rights_of(who.role).sees == Reach::all; }
@@ -41,10 +41,10 @@ inline std::string role_in_words(Role role, std::string_view of) {
   return text;
 }
 
-// Whose something is. What belongs to nobody, such as the account's orders, is for those who reach all.
+// The owner of a resource. A resource without an owner, such as the account's orders, requires Reach::all.
 struct Owner {
-  Role role = Role::operator_;  // investor or provider; any other: nobody's
-  std::string_view name;        // the investor's or the signal source's
+  Role role = Role::operator_;  // investor or provider; any other role means no owner
+  std::string_view name;        // the name of the investor or signal source
 };
 
 constexpr bool reaches(Reach reach, const Principal& who, const Owner& owner) {

@@ -33,7 +33,7 @@ void Users::record_refusal(const Requester& by, const std::string& request, cons
     if (today >= daily_refusals_max) return;
     if (today + 1 == daily_refusals_max) refusal.text += " Further refusals for this user today are only in the console's log.";
     refusal.address = by.address;
-    // Without the credential, the record stands even if the token has been revoked meanwhile.
+    // Omit the credential, so that the record stays valid even if the token has been revoked meanwhile.
     commit(std::move(refusal), by.name, [](const UserDirectory&, UserRecord&) {});
   } catch (const std::exception& error) {
     spdlog::error("console: cannot write to the audit log ({}): {}", error.what(), text);

@@ -1,5 +1,5 @@
-// The second factor of a login. Accepted and wrong codes are recorded in the user log, so a restart or another node gives neither
-// a second use nor more attempts.
+// Two-factor authentication. Accepted and incorrect codes are recorded in the user log. A restart or a switch to another node
+// therefore neither allows a code to be reused nor resets the attempt limit.
 #include <algorithm>
 
 #include "app/gateway/users/totp.hpp"
@@ -24,7 +24,7 @@ void refuse_in_code_pause(const SecondFactor& factor, Time now) {
 
 }  // namespace
 
-// Spends the code. Returns the id of the second factor, or nothing if the user has none.
+// Verifies and consumes the code. Returns the id of the second factor, or nullopt if the user has none.
 std::optional<std::string> Users::check_code(const std::string& name, std::string_view code, const std::string& address) {
   if (!existing_user(*directory(), name).second_factor) return std::nullopt;
   if (code.empty()) throw CodeRequired("enter the code from your authenticator app, or a recovery code");
@@ -60,7 +60,7 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
 
 void Users::change_second_factor(UserRecord change, const Principal& who, const Reauthentication& proof) {
   if (who.by_token) throw Denied("an API token cannot change a second factor. Log in with your password instead");
-  prove(who.name, proof.password, proof.address);
+  verify_password(who.name, proof.password, proof.address);
   change.target = who.session;
   change.extension.checked_factor = check_code(who.name, proof.code, proof.address);
   commit(std::move(change), {who, proof.address}, [&](const UserDirectory& users, UserRecord& record) {

@@ -12,13 +12,14 @@ namespace {
 
 constexpr std::string_view token_prefix = "tally_";
 
-void refuse_unless_what(std::string_view what) {
+void validate_token_description(std::string_view what) {
   const bool printable = std::none_of(what.begin(), what.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
   if (what.empty() || what.size() > Users::what_max || !printable || as_utf8(what) != what)
     throw BadRequest("the token description must be a single line of 1 to 100 bytes");
 }
 
-// Changes stay in the log for good. Removals and revocations are not limited, because each needs an earlier addition.
+// The log keeps changes permanently, so their number is limited. Removals and revocations are exempt, because each needs an
+// earlier addition.
 void refuse_too_many_changes(const UserLogContents& log, const UserRecord& record, const Requester& by) {
   if (record.is_activity() || record.event == AuditEvent::user_removed || record.event == AuditEvent::token_revoked ||
       record.event == AuditEvent::recovery_code_used)
@@ -122,33 +123,33 @@ void Users::set_password(const std::string& name, std::string_view password, con
   commit(std::move(change), by, [&](const UserDirectory& users, UserRecord&) { existing_user(users, name); });
 }
 
-Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& wish, const Requester& by) {
-  refuse_unless_what(wish.what);
-  if (wish.days < 1 || wish.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
-  if (wish.role) refuse_unless_scope(*wish.role, wish.of, wish.account);
-  if (!wish.role && !wish.of.empty())
+Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& request, const Requester& by) {
+  validate_token_description(request.what);
+  if (request.days < 1 || request.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
+  if (request.role) refuse_unless_scope(*request.role, request.of, request.account);
+  if (!request.role && !request.of.empty())
     throw BadRequest(
         "a token that is limited to one investor or signal source also needs a role. Specify the role investor or provider");
   std::string secret = std::string(token_prefix) + fresh_secret();
   const Time made = now();
-  StoredToken token{hash_of_secret(secret), wish.what, {}, {}, made, made + wish.days * ns_per_day};
+  StoredToken token{hash_of_secret(secret), request.what, {}, {}, made, made + request.days * ns_per_day};
   if (by.principal && by.principal->by_token) {
     token.parent = by.principal->session;
     token.expires = std::min(token.expires, by.principal->expires);
   }
-  const std::string text = "API token " + id_of_secret(token.hash) + " (" + wish.what + ") was created by " + by.name +
+  const std::string text = "API token " + id_of_secret(token.hash) + " (" + request.what + ") was created by " + by.name +
                            (token.parent ? " with token " + *token.parent : "") + " for user " + name + ", and expires on " +
                            iso_date(token.expires) + ".";
   commit(new_record(AuditEvent::token_created, name, text), by, [&](const UserDirectory& users, UserRecord& record) {
     const StoredUser& user = existing_user(users, name);
-    const Role role = wish.role.value_or(user.role);
+    const Role role = request.role.value_or(user.role);
     token.role = text_of(role);
-    token.of = wish.role ? wish.of : user.of;
+    token.of = request.role ? request.of : user.of;
     if (user.role != Role::operator_ && (role != user.role || token.of != user.of))
       throw Denied("a token cannot have a different role than user '" + name + "', who has the role " +
                    role_in_words(user.role, user.of) + ". Omit the role");
-    token.account = wish.role && !is_account_bound(user.role) ? wish.account : user.account;
-    if (!wish.account.empty() && wish.account != token.account)
+    token.account = request.role && !is_account_bound(user.role) ? request.account : user.account;
+    if (!request.account.empty() && request.account != token.account)
       throw Denied("a token cannot have a different account than user '" + name + "'. Omit the account");
     if (!token.account.empty()) record.extension.account = token.account;
     const auto valid = std::ranges::count_if(user.tokens, [made](const StoredToken& one) { return one.expires > made; });
@@ -169,7 +170,7 @@ void Users::revoke_token(const std::string& name, const std::string& id, const R
   });
 }
 
-// One write, so that no token can create another in between.
+// All revocations are one write, so that no token can create another token in between.
 void Users::revoke_all_tokens(const std::string& name, const std::string& by) {
   log_.append(settings_.now(), [&](const UserLog::Contents& log) {
     const Directory users = directory_of(log);

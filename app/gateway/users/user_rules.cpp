@@ -18,7 +18,7 @@ const StoredUser& existing_user(const UserDirectory& users, std::string_view nam
 void refuse_unless_name(std::string_view name, const std::string& what) {
   if (name.empty()) throw BadRequest(what + " must not be empty");
   try {
-    const Symbol judged(name);
+    const Symbol validated(name);
   } catch (const NameError& error) {
     throw BadRequest(what + ": " + error.what());
   }

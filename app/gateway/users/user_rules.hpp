@@ -1,4 +1,4 @@
-// The rules that several kinds of changes to users share. Pure. They throw BadRequest, Denied or NotFound.
+// Validation rules shared by several kinds of changes to users. The functions are pure, and throw BadRequest, Denied or NotFound.
 #pragma once
 
 #include "app/gateway/users/principal.hpp"

@@ -44,7 +44,7 @@ Principal session_principal(const UserDirectory& users, const StoredUser& user, 
   return who;
 }
 
-// For work that is repeated later, so that a failure loses nothing of importance.
+// Runs `work` and only logs a failure. Use it for work that is retried later.
 void log_users_failure(const char* what, const std::function<void()>& work) {
   try {
     work();
@@ -55,7 +55,7 @@ void log_users_failure(const char* what, const std::function<void()>& work) {
 
 }  // namespace
 
-// The turn to hash a password. The number of callers that wait for it is bounded.
+// A scoped lock that serializes password hashing. The number of waiting callers is bounded.
 class Users::Turn {
  public:
   explicit Turn(Users& users) : waiting_(users.waiting_) {
@@ -76,7 +76,7 @@ class Users::Turn {
 
 Users::Users(const DataDirectory& data, UsersSettings settings)
     : settings_(with_clock(std::move(settings))),
-      nobody_(unknown_password(settings_.cost)),
+      dummy_hash_(unknown_password(settings_.cost)),
       node_(cluster_node_name(data)),
       log_(data) {
   if (settings_.record)
@@ -97,7 +97,7 @@ Users::~Users() {
 Users::Directory Users::directory() { return directory_of(log_.read()); }
 
 Users::Directory Users::directory_of(const UserLog::Contents& log) {
-  const std::scoped_lock lock(folding_);
+  const std::scoped_lock lock(directory_mutex_);
   if (!directory_ || directory_->log() != log) directory_ = std::make_shared<const UserDirectory>(log);
   return directory_;
 }
@@ -271,11 +271,11 @@ PasswordHash Users::hashed(std::string_view password) {
 }
 
 // Returns the hash that the password matched. An unknown name takes as long as a known one.
-PasswordHash Users::prove(const std::string& name, std::string_view password, const std::string& address) {
-  refuse_in_pause(name, address);  // before it takes a place in the queue
+PasswordHash Users::verify_password(const std::string& name, std::string_view password, const std::string& address) {
+  refuse_in_pause(name, address);  // checked first, so that a throttled login is not queued
   const Directory users = directory();
   const StoredUser* person = users->find(name);
-  const PasswordHash& kept = person && person->password ? *person->password : nobody_;
+  const PasswordHash& kept = person && person->password ? *person->password : dummy_hash_;
   {
     const Turn turn(*this);
     refuse_in_pause(name, address);  // the logins that were ahead in the queue may have failed
@@ -294,14 +294,14 @@ PasswordHash Users::prove(const std::string& name, std::string_view password, co
 
 Users::LetIn Users::log_in(const std::string& name, std::string_view password, const std::string& address,
                            std::string_view code) {
-  const std::string bounded = name.substr(0, Symbol::length_max + 1);  // a name that was longer is still unknown
-  const PasswordHash proven = prove(bounded, password, address);
+  const std::string bounded = name.substr(0, Symbol::length_max + 1);  // one extra byte keeps an overlong name invalid
+  const PasswordHash proven = verify_password(bounded, password, address);
   return begin_session(bounded, proven, address, check_code(bounded, code, address));
 }
 
 void Users::change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address) {
   refuse_unless_password(fresh);
-  const PasswordHash proven = prove(who.name, old, address), next = hashed(fresh);
+  const PasswordHash proven = verify_password(who.name, old, address), next = hashed(fresh);
   UserRecord change = new_record(AuditEvent::password_changed, who.name, "User " + who.name + " changed their password.");
   change.password = next;
   change.target = who.session;

@@ -28,7 +28,7 @@
 
 namespace tally {
 
-struct NotLetIn : Denied {  // a wrong name, password or setup token
+struct NotLetIn : Denied {  // authentication failed: a wrong name, password or setup token
   using Denied::Denied;
 };
 struct CodeRequired : NotLetIn {  // the password is right, and the user has a second factor
@@ -50,10 +50,10 @@ struct UsersSettings {
   std::function<std::vector<std::string>(Role, const std::string& of)> candidate_accounts = {};
 };
 
-// Whether any account requires a second approval. It does not bind the command line.
+// Whether any account requires a second approval. The policy does not apply to the command line.
 struct ApprovalPolicy {
   bool known = true;
-  std::optional<std::int64_t> expiry_ns{};  // of a request; none if no approval is required
+  std::optional<std::int64_t> expiry_ns{};  // the lifetime of a request; unset if no approval is required
 
   bool required() const;  // throws TryAgain if it is not known
 };
@@ -72,11 +72,12 @@ struct Requester {
 class Users {
  public:
   static constexpr std::size_t people_max = 1'000;
-  static constexpr std::size_t tokens_max = 32, sessions_max = UserDirectory::sessions_max;  // of one user
+  static constexpr std::size_t tokens_max = 32, sessions_max = UserDirectory::sessions_max;  // per user
   static constexpr std::size_t password_min = 8, password_max = 1'024, what_max = 100;       // bytes
-  static constexpr std::size_t daily_changes_max = 200;                                      // by one user who is no operator
-  static constexpr std::size_t changes_max = 200'000;  // in the log; beyond it, only changes that take access away are accepted
-  static constexpr int waiting_max = 8;                // logins; passwords are hashed one at a time
+  static constexpr std::size_t daily_changes_max = 200;                                      // per user; operators are exempt
+  // Total changes in the log. Beyond this limit, only changes that revoke access are accepted.
+  static constexpr std::size_t changes_max = 200'000;
+  static constexpr int waiting_max = 8;  // queued logins; passwords are hashed one at a time
   static constexpr int days_max = 3'650;
 
   explicit Users(const DataDirectory& data, UsersSettings settings = {});
@@ -87,7 +88,8 @@ class Users {
   using Directory = std::shared_ptr<const UserDirectory>;
   Directory directory();
 
-  // Appends a note (user_record.hpp). With a sentence for the audit log it stays in the log, and otherwise it counts as activity.
+  // Appends a note (user_record.hpp). If `sentence` is given, the note is permanent and appears in the audit log. Otherwise it is
+  // stored as an activity record.
   void add_note(const char* kind, const std::string& content, const std::string& by, const std::string& sentence = {});
   // Runs `task` every two seconds on the worker that raises the alerts. Waits for a running call of the previous task.
   void on_maintenance(std::function<void()> task);
@@ -112,7 +114,7 @@ class Users {
 
   void log_out(const Principal& who, const std::string& address = {});
   void confirm_password(const Principal& who, std::string_view password, const std::string& address) {
-    prove(who.name, password, address);
+    verify_password(who.name, password, address);
   }
   // Ends the user's other sessions. Tokens stay valid.
   void change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address);
@@ -121,23 +123,23 @@ class Users {
 
   struct Reauthentication {
     std::string password{};
-    std::string code{};  // of the current second factor, if there is one
+    std::string code{};  // a code from the current second factor, if there is one
     std::string address{};
   };
-  // Replaces any current one, and ends the user's other sessions. `code` must match `key`. Returns new recovery codes.
+  // Replaces any existing second factor, and ends the user's other sessions. `code` must match `key`. Returns new recovery codes.
   std::vector<std::string> enable_second_factor(const Principal& who, const Reauthentication& proof, const std::string& key,
                                                 std::string_view code);
   void disable_second_factor(const Principal& who, const Reauthentication& proof);
 
   // ---- Changes that may need a second operator (access_changes.cpp)
 
-  static constexpr std::size_t requests_max = 100;  // pending ones
+  static constexpr std::size_t requests_max = 100;  // pending approval requests
 
   struct ChangeResult {
-    std::string request{};          // its id, if the change waits for an approval
+    std::string request{};          // the request's id, if the change awaits approval
     std::string link{};             // the secret, for the requester
     std::string code{};             // the link's confirmation code, for the approver
-    std::optional<Time> expires{};  // of the request if there is one, or else of the link
+    std::optional<Time> expires{};  // when the approval request expires; without a request, when the link does
   };
   ChangeResult submit(const AccessChange& change, const Requester& by, const ApprovalPolicy& policy = {});
   ChangeResult approve(const std::string& request, const Requester& by);
@@ -175,10 +177,10 @@ class Users {
     std::vector<Token> tokens;
     std::string account{};
     bool second_factor = false;
-    std::size_t recovery_codes = 0;  // unused ones
+    std::size_t recovery_codes = 0;  // the number of unused codes
     std::optional<Time> link_expires{};
   };
-  std::vector<User> list();  // by name
+  std::vector<User> list();  // sorted by name
 
   void add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
            const Requester& by, const std::string& account = {});
@@ -190,7 +192,7 @@ class Users {
 
   struct TokenRequest {
     std::string what;  // the description
-    int days = 90;     // a token that is created with a token expires no later than that one
+    int days = 90;     // a token created by another token expires no later than its parent
     // An operator's token may be restricted to another role. Any other token has the role of its user.
     std::optional<Role> role = {};
     std::string of = {};
@@ -200,14 +202,14 @@ class Users {
     std::string secret;  // shown once, because only its hash is stored
     Token token;
   };
-  MadeToken make_token(const std::string& name, const TokenRequest& wish, const Requester& by);
-  // Also revokes the tokens that were created with it, and theirs.
+  MadeToken make_token(const std::string& name, const TokenRequest& request, const Requester& by);
+  // Also revokes, recursively, the tokens that were created with this token.
   void revoke_token(const std::string& name, const std::string& id, const Requester& by);
   void revoke_all_tokens(const std::string& name, const std::string& by);
 
   // ---- Refused requests (refused_requests.cpp)
 
-  static constexpr std::size_t daily_refusals_max = 200;  // of one user, because the records stay in the log
+  static constexpr std::size_t daily_refusals_max = 200;  // per user, because the records are permanent
 
   enum class Repeats : std::uint8_t { record, omit };
   // Adds a record to the audit log. A failure to write it is only logged, so that the caller can still report the refusal.
@@ -248,24 +250,25 @@ class Users {
 
   void refuse_in_pause(const std::string& name, const std::string& address);
   PasswordHash hashed(std::string_view password);
-  PasswordHash prove(const std::string& name, std::string_view password, const std::string& address);
+  PasswordHash verify_password(const std::string& name, std::string_view password, const std::string& address);
 
   const UsersSettings settings_;
-  const PasswordHash nobody_;  // the password of an unknown name is compared with this
+  const PasswordHash dummy_hash_;  // a dummy hash that is checked for unknown usernames
   const std::string node_;
   UserLog log_;
-  std::mutex folding_;  // guards directory_
+  std::mutex directory_mutex_;  // guards directory_
   Directory directory_;
   std::mutex turn_;  // held while a password is hashed, which takes 32 MB
   std::atomic<int> waiting_ = 0;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // guards the members below
   LoginPauses pauses_;
   FailedLogins failures_;
   std::map<std::string, AlertTriggered> alerts_;   // for each rule, the newest one that has not been raised yet
   std::map<std::string, Time, std::less<>> used_;  // the last use of sessions, by hash
   std::string first_;                              // the hash of the setup token
-  std::size_t left_unassigned_ = 0;                // by the last migration, which is repeated only if more logins have no account
-  std::mutex task_mutex_;                          // held while task_ runs
+  // The number of logins that the last migration left without an account. The migration runs again only if that number grows.
+  std::size_t left_unassigned_ = 0;
+  std::mutex task_mutex_;  // held while task_ runs
   std::function<void()> task_;
   Worker maintenance_;
 };

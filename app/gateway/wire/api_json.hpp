@@ -1,5 +1,6 @@
-// JSON as the API speaks it, of any described struct: what does not fit into the numbers of a browser is text. Decimals, ids and
-// 64-bit integers are text, times ISO 8601 text in UTC, enumerations their names; an absent optional is left out.
+// Serialization of any Boost.Describe struct to the API's JSON. Decimals, ids and 64-bit integers become strings, because
+// JavaScript numbers cannot hold them exactly. Times are ISO 8601 strings in UTC, enumerators are written by name, and empty
+// optionals are omitted.
 #pragma once
 
 #include <boost/json/array.hpp>

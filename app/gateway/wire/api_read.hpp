@@ -1,5 +1,5 @@
-// Reads what the API takes into a described struct. Members of type optional may be absent; what is unknown, missing or of
-// another type is a BadRequest with its path.
+// Deserialization of an API request's JSON into a Boost.Describe struct. Optional members may be absent. An unknown, missing or
+// mistyped field throws BadRequest with the field's path.
 #pragma once
 
 #include <boost/json/object.hpp>

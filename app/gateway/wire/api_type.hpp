@@ -1,4 +1,5 @@
-// The type of what api_json.hpp writes: one description, from which the page's types, OpenAPI and the docs are made.
+// A runtime schema of the JSON that api_json.hpp writes. The console's TypeScript types, the OpenAPI document and the reference
+// docs are generated from it.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -19,12 +20,13 @@ struct Member {
 };
 
 struct Type {
+  // `whole` is a 64-bit integer sent as a string, `flag` is a boolean, and `words` is an enumeration.
   enum class Kind { text, decimal, whole, time, number, flag, words, list, map, object, anything };
   Kind kind = Kind::anything;
-  std::string name{};                // of an object or of words: a type of its own
-  std::vector<std::string> words{};  // the only ones
+  std::string name{};                // the type name of an object or enumeration
+  std::vector<std::string> words{};  // the values of an enumeration
   std::vector<Member> members{};
-  std::shared_ptr<const Type> element{};  // of a list or map
+  std::shared_ptr<const Type> element{};  // the element type of a list or map
 };
 using TypePtr = std::shared_ptr<const Type>;
 

@@ -17,7 +17,7 @@ bool is(const std::exception& error) {
   return (... || dynamic_cast<const Types*>(&error));
 }
 
-// "denied LEVERAGE: 6 is more than 5" names its rule.
+// Extracts the rule code from a denial. For example, "denied LEVERAGE: 6 is more than 5" gives "LEVERAGE".
 std::string rule_in(const std::string& detail) {
   constexpr std::string_view denied = "denied ";
   if (!detail.starts_with(denied)) return {};

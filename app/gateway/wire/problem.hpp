@@ -1,4 +1,4 @@
-// Why something that was asked over HTTP did not happen, as RFC 9457 has it: what a command line tells by its exit code.
+// An HTTP error response in the format of RFC 9457 (Problem Details). It is the API's counterpart of the CLI's exit codes.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -12,10 +12,11 @@ namespace tally {
 struct Problem {
   int status = 500;
   std::string title;
-  std::string detail;  // cause and mend, in one sentence
-  std::string rule{};  // that denied it
-  std::string kind{};  // "unknown": nobody knows whether it was done, the same key makes asking again safe; "again": a moment
-                       // later it may go
+  std::string detail;  // the cause and the remedy
+  std::string rule{};  // the code of the rule that denied the request
+  // A retry hint. "unknown" means that the request may or may not have taken effect, and a retry with the same idempotency key is
+  // safe. "again" means that the failure is temporary.
+  std::string kind{};
   int retry_after_s = 0;
 
   boost::json::object json() const;
