@@ -42,7 +42,7 @@ AlertReader::AlertReader(const Where& where, const NotifySettings& settings, con
   });
 }
 
-// Returns nothing if the node refuses the request.
+// Returns an empty object if the node refuses the request.
 boost::json::object AlertReader::ask_if_possible(const boost::json::object& request) {
   try {
     return access_->ask(request);

@@ -49,8 +49,8 @@ class AlertReader {
 
   std::unique_ptr<TopicAccess> access_;
   Symbol account_;
-  Offset first_ = 0;                  // of a new destination
-  std::vector<SavedCursor> cursors_;  // the one for open alerts, then those of the destinations
+  Offset first_ = 0;                  // the starting offset for a new destination
+  std::vector<SavedCursor> cursors_;  // the open-alerts cursor, followed by one per destination
   bool is_single_ = false;
   TopicPlace place_;
   std::map<std::string, InvestorId, std::less<>> owners_;  // by subscription

@@ -6,19 +6,19 @@
 namespace tally {
 
 struct DeliveryFailure {
-  std::string cause{};   // empty: it was delivered
+  std::string cause{};   // empty if the delivery succeeded
   std::string output{};  // the program's last error line. It may contain a secret, so it stays on this machine
 
   std::string text() const { return output.empty() ? cause : cause + ": " + output; }
 };
 
-// What would make every attempt on this machine fail; empty if nothing is known. It sends nothing.
+// The reason why every delivery from this machine would fail, or an empty string if none is known. Sends nothing.
 std::string delivery_obstacle(const NotifyDestination& destination);
 
-// A URL may be a secret, so it reaches no process list or log.
+// Sends the notification. A webhook URL may be a secret, so it never appears in a process list or log.
 DeliveryFailure deliver(const NotifyDestination& destination, const Notification& notification, const std::string& account,
                         std::int64_t timeout_seconds);
-// Sends a GET request. A failure has no output, which could name the host.
+// Pings the dead man's switch with a GET request. A failure omits curl's output, which could reveal the host.
 DeliveryFailure request_switch(const DeadMansSwitch& settings, std::int64_t timeout_seconds);
 // Sends a test message to a destination, or one request to DeadMansSwitch::destination().
 DeliveryFailure deliver_test(const NotifyDestination& destination, std::int64_t timeout_seconds);

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::chrono::seconds shutdown_notice_timeout{10};
 
-// Empty if the account has neither a position nor an order.
+// The warning to send at shutdown. Empty if the account has no position and no open order.
 std::string shutdown_notice(const Journal& journal, Symbol account, const std::string& node) {
   constexpr std::size_t listed_bytes_max = 200;
   std::set<std::string> products;

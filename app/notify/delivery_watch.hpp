@@ -24,15 +24,16 @@ class DeliveryWatch {
   boost::json::object take_report(const boost::json::object& request);
 
   std::vector<HealthProblem> problems(Symbol account) const;
-  // Adds the deliveries, and a task to each real-money account of `health` whose operators would not be told anything.
+  // Adds the delivery states to `health`. Also adds an operator task to each real-money account that notifies no operator.
   void report_to(NodeHealth& health) const;
 
-  // Has each notifier tell the operators of any open positions, and waits up to 10 s for that. `node` is empty outside a cluster.
+  // Makes each notifier warn the operators about open positions, and waits up to 10 s for that. `node` is empty outside a
+  // cluster.
   void announce_shutdown(const Journal& journal, const std::string& node);
 
  private:
   using Clock = std::chrono::steady_clock;
-  using Key = std::pair<std::string, std::string>;  // the account, and the cursor's name. That is empty for tallyd's own notifier
+  using Key = std::pair<std::string, std::string>;  // (account, cursor name); the name is empty for tallyd's own notifier
   struct Report {
     Clock::time_point at = Clock::now();
     std::map<std::string, std::string> failures{};  // by destination

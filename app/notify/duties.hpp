@@ -1,15 +1,16 @@
-// What a node's notifier has to do, judged by the status. These rules do no I/O.
+// Rules that derive a notifier's duties from the node's health report. They do no I/O.
 #pragma once
 
 #include "node/core/health.hpp"
 
 namespace tally {
 
-// The code of the reason why an exit might not work, or why this node cannot know. Empty if the dead man's switch may be
-// requested.
+// A code that explains why exit orders might fail, or why this node cannot verify that they would work. If it is empty, the
+// notifier may ping the dead man's switch.
 std::string exit_obstacle(const NodeHealth& health, const std::string& account);
 
-// Whether this standby must deliver to a destination, because the leader and every standby before it by name fail to.
+// Whether this standby must take over delivery to a destination. It must if delivery fails on the leader and on every standby
+// whose node name sorts earlier.
 bool must_stand_in(const NodeHealth& health, const std::string& account, const std::string& destination);
 
 }  // namespace tally

@@ -56,7 +56,7 @@ std::string notification_title(const Notification& notification) {
   return std::string(first.rule.text()) + (more == 0 ? "" : " and " + std::to_string(more) + " more");
 }
 
-// Without its final line break.
+// Formats one alert, without a final line break.
 std::string alert_paragraph(const AlertGroup& group) {
   const auto& [alert, count, first] = group;
   return as_utf8("\n[" + std::string(shape::enumerator_name(alert.severity)) + "] " + std::string(alert.rule.text()) + ' ' +
@@ -69,7 +69,7 @@ const char* alert_list_hint(const Notification& notification) {
   return notification.kind == NotificationKind::reminder ? " Run `tally alert list`." : " Run `tally alert list --all`.";
 }
 
-// It names the rules, so that many alerts of one rule do not hide another rule.
+// Summarizes the alerts that did not fit. It names their rules, so that many alerts of one rule do not hide another rule.
 std::string omitted_alerts_text(const Notification& notification, std::size_t shown) {
   const std::size_t open = notification.kind == NotificationKind::reminder ? notification.open_critical : 0;
   const std::size_t omitted = std::max(notification.alerts.size(), open) - shown;
@@ -85,7 +85,7 @@ std::string omitted_alerts_text(const Notification& notification, std::size_t sh
          alert_list_hint(notification) + '\n';
 }
 
-// The first alert is always shown. One that would not fit even alone leaves half of the room to the others.
+// The first alert is always shown. An alert that is too long on its own is cut to half of the space if there are others.
 std::string alert_paragraphs(const Notification& notification, std::size_t room) {
   if (notification.form == NotificationForm::count_only)
     return std::string("\nThe full message could not be delivered.") + alert_list_hint(notification) + '\n';

@@ -5,7 +5,7 @@
 
 namespace tally {
 
-// Chat services refuse long messages. They count characters, of which a text never has more than bytes.
+// Chat services reject long messages. Their limits are in characters, so a limit in bytes is on the safe side.
 inline constexpr std::size_t notification_bytes_max = 1'000;
 
 // Valid UTF-8 of at most notification_bytes_max: a title line, a paragraph for each alert that fits, and a count of the others.

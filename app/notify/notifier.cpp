@@ -50,7 +50,7 @@ struct NotifyChannel {
   bool owes_notice = false;
   std::optional<Time> failing_since{};
   std::string lasting_failure{};
-  std::string obstacle{};  // known without an attempt, and so on a standby too
+  std::string obstacle{};  // a configuration error; a standby detects it too, without sending
   std::filesystem::file_time_type secret_written{};
   Worker sender;
 
@@ -78,7 +78,7 @@ class Notifier {
   }
   ~Notifier() { stop_sending(); }
 
-  // Returns when `stop` does. Throws Failure when the node goes down.
+  // Runs until `stop` returns true. Throws Failure when the node goes down.
   void follow(AlertReader& reader, const std::function<bool()>& stop) {
     std::vector<bool> reading(channels_.size());
     next_duty_check_ = {};
@@ -88,7 +88,7 @@ class Notifier {
       const bool has_duties = std::ranges::count(duties, true) > 0;
       if (std::exchange(reading, duties) != duties && has_duties) start_reading(reader);
       if (has_duties) read(reader, duties);
-      if (!switch_.empty()) hold_switch(reader, standing);
+      if (!switch_.empty()) ping_switch(reader, standing);
       std::unique_lock lock(mutex_);
       account_ = reader.account();
       for (std::size_t at = 0; at < channels_.size(); ++at) {
@@ -156,8 +156,8 @@ class Notifier {
     return duties_;
   }
 
-  // Each request follows a fresh status, so a node that hangs causes none.
-  void hold_switch(AlertReader& reader, NodeStanding standing) {
+  // Pings the dead man's switch. Each ping requires a fresh health report, so the pings stop if the node hangs.
+  void ping_switch(AlertReader& reader, NodeStanding standing) {
     NotifyChannel& channel = *switch_.front();
     std::unique_lock lock(mutex_);
     if (channel.due || steady_time() < next_switch_check_) return;
@@ -180,7 +180,7 @@ class Notifier {
     channel.sender.wake();
   }
 
-  // A request is made in the first round after this time.
+  // Half a second short, because the ping is sent in the first polling round after the interval.
   std::int64_t switch_interval_ns() const { return settings_.dead_mans_switch.interval_seconds * ns_per_s - ns_per_s / 2; }
 
   void report(AlertReader& reader) {
@@ -211,7 +211,7 @@ class Notifier {
     for (std::size_t at = 0; at < channels_.size(); ++at) {
       channels_[at]->outbox.clear();
       channels_[at]->started_after = positions[at];
-      channels_[at]->active = false;  // until the open alerts are complete
+      channels_[at]->active = false;  // until all open alerts have been read
     }
     open_ = {};
     read_ = 0;
@@ -282,7 +282,7 @@ class Notifier {
     if (failed) {
       channel.outbox.failed(due, now);
       if (channel.is_switch()) next_switch_check_ = began + std::min(switch_retry_ns, switch_interval_ns());
-      // A full follow-up is expected to fail, although its destination works.
+      // A full-text follow-up resends alerts that failed before, so its failure does not mean that the destination is down.
       if (!due.is_follow_up || due.form != NotificationForm::full) channel.failing_since = channel.failing_since.value_or(began);
       if (now - channel.failing_since.value_or(now) >= lasting_failure_ns) channel.lasting_failure = failure.cause;
     } else {
@@ -302,26 +302,26 @@ class Notifier {
   // Only the reading thread uses these.
   std::vector<bool> duties_;
   Time next_duty_check_;
-  std::int64_t checked_at_ = 0;  // of the node's last health check
+  std::int64_t checked_at_ = 0;  // the time of the node's last health check
   Time check_seen_at_;
   std::optional<std::string> switch_obstacle_;
   bool has_notice_ = false;
 
   std::mutex mutex_;  // guards everything below but the workers
   Channels channels_;
-  Channels switch_;  // none or one
+  Channels switch_;  // the dead man's switch, if one is configured
   Time next_switch_check_;
   AlertGroups open_;
   Offset read_ = 0;
   Time healthy_at_ = steady_time();
   std::string account_;
-  std::string notice_;          // of the node's shutdown
+  std::string notice_;          // the node's shutdown notice
   bool has_delivered_ = false;  // since the cursors were saved
   Time saved_at_;
   Worker timer_;
 };
 
-// A node that cannot write ends at once, without recording an alert, and its own notifier ends with it.
+// A node with a full disk exits at once, without recording an alert. Its notifier exits too, so it reports the cause first.
 void report_full_disk(const Where& where, const NotifySettings& settings) {
   constexpr std::uintmax_t full_below_bytes = 1 << 20;
   constexpr std::int64_t timeout_seconds = 10;

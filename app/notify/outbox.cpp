@@ -11,7 +11,7 @@ bool has_elapsed(const std::optional<Time>& since, std::int64_t seconds, Time no
   return !since || now.ns - since->ns >= seconds * ns_per_s;
 }
 
-// If even the count fails, the destination is down, and the next attempt is the full message again.
+// If even the count-only form fails, the destination is down, so the next attempt uses the full message again.
 NotificationForm form_after_failure(const Notification& failed, bool has_failed_before) {
   if (failed.alerts.empty() || failed.form == NotificationForm::count_only) return NotificationForm::full;
   if (failed.form == NotificationForm::without_text) return NotificationForm::count_only;
@@ -122,7 +122,7 @@ void Outbox::delivered(const Notification& notification, Time now) {
   failure_.reset();
   back_off_seconds_ = 0;
   if (notification.is_follow_up) {
-    if (!follow_ups_.empty()) follow_ups_.pop_front();  // clear() may have come in between
+    if (!follow_ups_.empty()) follow_ups_.pop_front();  // clear() may have run during the delivery
     return;
   }
   if (notification.kind == NotificationKind::reminder) reminded_at_ = now;

@@ -1,15 +1,15 @@
-// What one destination has still to receive, and when. It has no clock and sends nothing itself.
+// The queue and schedule of notifications for one destination. It reads no clock and sends nothing itself.
 //
 // Invariants
-//   no loss    an alert stays pending until a notification that counts it was delivered
-//   grouping   a rule and subject is sent at most once per grouping interval, unless its severity rises
-//   reminders  a critical alert is repeated until it is acknowledged
-//   back-off   after a failure, the same notification waits twice as long as before, up to five minutes. Any other waits at
-//              most ten seconds
-//   no blocking  a failure may be an outage or the refusal of one message. So from the second failure on, a message that only
-//              counts the alerts follows at once. If that arrives, the alerts are sent in ever smaller parts, after all else
-//   giving up  a single alert of such a part is dropped only if a shorter form of it arrives right after its failure
-//   recovery   after a failure, an operator gets a heartbeat if nothing else is due, which shows that delivery works again
+// - An alert stays pending until a notification that includes or counts it is delivered.
+// - Alerts with the same rule and subject are sent at most once per grouping interval, unless their severity rises.
+// - A critical alert is repeated until it is acknowledged.
+// - The retry delay of a failed notification doubles, up to five minutes. A different notification waits at most ten seconds.
+// - One rejected message cannot block the queue. A failure may be an outage or a rejection of the content, so from the second
+//   failure on, a message with only the number of alerts is tried at once. If it arrives, the alerts are resent as follow-ups, at
+//   the lowest priority and in ever smaller batches.
+// - A follow-up with a single alert is dropped only if a shorter form of it is delivered right after it failed.
+// - After a failure, an operator gets a heartbeat if nothing else is due. This shows that delivery works again.
 #pragma once
 
 #include <deque>
@@ -32,13 +32,13 @@ struct Notification {
   NotificationKind kind = NotificationKind::alert;
   std::vector<AlertGroup> alerts{};  // the most severe first
   std::size_t open_critical = 0;     // groups that are not acknowledged
-  std::string note{};                // only without alerts
+  std::string note{};                // the text of a notification that has no alerts
   NotificationForm form = NotificationForm::full;
-  bool is_follow_up = false;  // a part of the alerts that were only counted
+  bool is_follow_up = false;  // resends alerts for which only a count was delivered
   bool for_operator = true;
 };
 
-// What the notifier knows of its node.
+// The notifier's view of its node.
 struct NodeContact {
   Time healthy_at;      // when the node last responded and had a leader
   bool active = false;  // this notifier is the one that delivers
@@ -47,7 +47,7 @@ struct NodeContact {
 class Outbox {
  public:
   static constexpr std::size_t alerts_per_notification = 50;
-  static constexpr std::size_t follow_ups_max = 100;  // beyond them, alerts are only counted
+  static constexpr std::size_t follow_ups_max = 100;  // beyond this, counted alerts get no follow-up
 
   // Investors get neither reminders, which only an operator can end, nor reports about the node.
   Outbox(const NotifyIntervals& intervals, bool for_operator) : intervals_(intervals), for_operator_(for_operator) {}
@@ -79,7 +79,7 @@ class Outbox {
     NotificationKind kind = NotificationKind::alert;
     bool is_follow_up = false;
     std::size_t alerts = 0;
-    NotificationForm next_form = NotificationForm::full;  // a shorter one is tried at once
+    NotificationForm next_form = NotificationForm::full;  // a shorter form is tried without delay
   };
 
   bool has_room_for(const AlertGroup& group) const;
@@ -96,10 +96,10 @@ class Outbox {
   AlertGroups sending_;  // taken from `pending_`, and not delivered yet
   std::deque<std::vector<AlertGroup>> follow_ups_;
   std::map<AlertGroups::Key, LastSent> sent_;
-  std::optional<Time> reminded_at_;  // or when a critical alert was last sent
+  std::optional<Time> reminded_at_;  // when a reminder or a critical alert was last sent
   std::optional<Time> heartbeat_at_;
   std::optional<Time> down_reported_at_;
-  std::optional<FailedAttempt> failure_;  // since the last delivery
+  std::optional<FailedAttempt> failure_;  // cleared by a successful delivery
   std::int64_t back_off_seconds_ = 0;
 };
 

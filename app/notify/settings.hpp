@@ -14,8 +14,8 @@ struct NotifyDestination {
   std::string webhook{};               // a URL; empty if there is a command
   std::vector<std::string> command{};  // receives the notification on standard input
   bool json = false;                   // the command receives JSON instead of text
-  Severity severity = Severity::info;  // the lowest that is sent
-  InvestorId investor{};               // receives only this investor's alerts; empty: an operator, who receives all
+  Severity severity = Severity::info;  // the minimum severity that is sent
+  InvestorId investor{};               // limits the alerts to this investor; empty for an operator, who receives all
   std::string webhook_file{};          // a private file with the URL, which is read for each delivery
 };
 
@@ -24,12 +24,12 @@ struct NotifyIntervals {
   std::int64_t repeat_seconds = 1'800;      // between reminders of an open critical alert
   std::int64_t heartbeat_seconds = 86'400;  // 0: no heartbeat
   std::int64_t down_seconds = 60;           // until a node that is down or has no leader is reported
-  std::int64_t timeout_seconds = 30;        // of one delivery
+  std::int64_t timeout_seconds = 30;        // per delivery attempt
 };
 
-// A URL that the leader requests only while exits would work. An outside service raises the alarm if the requests stop.
+// A URL that the leader pings only while it could send exit orders. An external monitor raises the alarm if the pings stop.
 struct DeadMansSwitch {
-  static constexpr const char* name = "dead man's switch";  // no destination can have it
+  static constexpr const char* name = "dead man's switch";  // not a valid destination name
 
   std::string url_file{};  // empty: there is no switch
   std::int64_t interval_seconds = 60;
@@ -38,7 +38,7 @@ struct DeadMansSwitch {
 };
 
 struct NotifySettings {
-  static constexpr std::size_t destinations_max = 100;  // each has a cursor, and a cluster has 256
+  static constexpr std::size_t destinations_max = 100;  // each needs one of the cluster's 256 cursors
 
   std::vector<NotifyDestination> destinations;
   NotifyIntervals intervals;
