@@ -79,7 +79,8 @@ std::string AccountService::missing_interpreter(const Profile& profile) {
       continue;  // the leader reports an invalid strategy
     }
     const std::string& name = interpreters_[text];
-    const bool is_relative = name.find('/') != std::string::npos && !name.starts_with('/');  // StandbyCheck knows its folder
+    // StandbyCheck resolves relative paths.
+    const bool is_relative = name.find('/') != std::string::npos && !name.starts_with('/');
     if (!name.empty() && !is_relative && find_executable(name).empty())
       missing = fmt::format("the strategy {} needs the program '{}', which is not installed",
                             std::filesystem::path(strategy.file).filename().string(), name);

@@ -10,14 +10,14 @@
 
 namespace tally {
 
-// Lacks the node's name, which Service adds.
+// The health of the child processes. Service fills in the node's name later.
 struct ServiceReport {
   std::vector<ProcessHealth> processes{};
   std::vector<HealthProblem> problems{};
   std::string unready{};
   ServiceHooks::BrokerReach broker_reach{};
   bool lacks_only_programs = false;
-  std::vector<WorkerHealth> workers{};  // of the processes
+  std::vector<WorkerHealth> workers{};  // the worker threads of the child processes
 
   void add(std::string_view account, const std::string& name, const SupervisedProcess::Status& process);
 };

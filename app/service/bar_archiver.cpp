@@ -48,7 +48,8 @@ void BarArchiver::append(const std::vector<EntryPtr>& entries, const Journal& jo
   archive_.append(entries, [&] { return flow_times(journal, account_); });
 }
 
-// Strategies warm up on the record if the broker has no price history.
+// Whether to replace the broker process's own journal (its record) to free space. It is kept if the broker offers no price
+// history, because strategies then warm up on the recorded bars.
 bool BarArchiver::should_renew_record(const Journal& journal) {
   if (next_ <= broker_->end() || next_ < measured_at_ + archive_review_every) return false;
   measured_at_ = next_;
@@ -64,11 +65,11 @@ bool BarArchiver::should_renew_record(const Journal& journal) {
   const auto status = standing_of_running(record);
   const Offset end = broker_->end().value_or(0);
   broker_->ask_end();
-  if (broker_->end() != end) {  // it is still catching up
+  if (broker_->end() != end) {  // the broker process is still catching up
     measured_at_ = 0;
     return false;
   }
-  // The new record takes the resting stops from the account's journal.
+  // Resting stops do not prevent the replacement, because the new record restores them from the account's journal.
   const auto rests = [](const StandingOrder& order) {
     return is_stop_id(order.order.text()) && !order.venue_order.empty() && order.filled == Quantity{};
   };
@@ -119,7 +120,7 @@ void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader, c
 boost::json::object archived_bars(const ServiceDirectory& directory, const boost::json::object& request) {
   BarArchive archive(directory.path, {});
   const Time after{request.at("after").to_number<std::int64_t>()};
-  constexpr std::size_t page_bytes = 128 << 10;  // a slow link must carry it within the timeout
+  constexpr std::size_t page_bytes = 128 << 10;  // small enough for a slow link to transfer within the timeout
   boost::json::array entries;
   std::size_t bytes = 0;
   for (Offset next = offset_after(archive, after); entries.empty() && next <= archive.end();) {

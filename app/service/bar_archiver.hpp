@@ -1,6 +1,7 @@
 // The writer of one account's bar archive. A leader copies from its broker process, and a follower from the leader's archive.
 //
-// Of `service.barsMaxMb`, the archive gets a half, and the process's present and previous records a quarter each.
+// The archive may use half of `service.barsMaxMb`. The broker process's own journal (its record) and the previous record may use
+// a quarter each.
 #pragma once
 
 #include "node/config/read_service_settings.hpp"
@@ -15,8 +16,8 @@ class BarArchiver {
   BarArchiver(const DataDirectory& data, Symbol account)
       : data_(data), account_(account), archive_(ServiceDirectory(data, account).path, {}) {}
 
-  // Each call copies for about a second at most. They throw TapeUnavailable and Failure if the source is down.
-  // The first returns true if the broker process's record has used up its space, and can be replaced now.
+  // Each call copies for about a second at most. Both throw TapeUnavailable or Failure if the source is down. copy_from_broker
+  // returns true if the broker process's record is full and can be replaced now.
   bool copy_from_broker(int pid, const Journal& journal);
   void copy_from_leader(const ControlServer::Operation& ask_leader, const Journal& journal);
 
@@ -29,10 +30,11 @@ class BarArchiver {
   BarArchive archive_;
   Offset until_limits_ = 0;  // entries to append before the limits are read again
   Offset measured_at_ = 0;   // the record's end when its size was last measured
-  int pid_ = 0;              // of the process that the next three refer to
+  int pid_ = 0;              // the broker process that the next three members refer to
   std::optional<RemoteBarTape> broker_;
   Offset next_ = 1;
-  std::vector<Message> settings_;  // by which the scoreboard simulates fills; they precede the process's first bar
+  // The venue settings that the scoreboard uses to simulate fills. They are archived before the process's first bar.
+  std::vector<Message> settings_;
 };
 
 // The control operation `archived_bars`.

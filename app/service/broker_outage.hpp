@@ -1,7 +1,8 @@
-// The rule by which a cluster node that cannot reach the broker gives up the account. Pure: time is an input.
+// The rule that makes a cluster node give up an account's leadership if it cannot reach the broker. The time is an input.
 //
-// A node cannot tell its own outage from the broker's, so it lets the other nodes try, and declines the account for a while. That
-// pause is shorter if it had a connection, because its keys are known to work. node/cluster/fitness.hpp limits the moves.
+// A node cannot distinguish its own network failure from a broker outage, so it refuses leadership for a while and lets other
+// nodes try. The pause is shorter if the node was connected before, because its keys are then known to work.
+// node/cluster/fitness.hpp limits the number of leadership transfers.
 #pragma once
 
 #include <chrono>
@@ -13,8 +14,8 @@ class BrokerOutage {
  public:
   using Clock = std::chrono::steady_clock;
 
-  // The state of this node's broker process. Each process is one attempt. Its queries may fail for some time before it reports a
-  // lost connection, because each has to time out.
+  // Records the state of this node's broker process. A new pid counts as a new attempt. `failing_for` is how long its queries
+  // have been failing, which can begin well before it reports a disconnect, because each query must time out.
   void observe(int pid, bool connected, std::chrono::milliseconds failing_for, const std::string& reason, Clock::time_point now);
 
   // Why this node should not be the leader; empty if it may.
@@ -22,7 +23,7 @@ class BrokerOutage {
 
  private:
   int pid_ = 0;
-  bool was_connected_ = false;  // that process
+  bool was_connected_ = false;  // whether process pid_ ever connected
   Clock::time_point down_since_, unready_until_;
   std::string failure_;
 };

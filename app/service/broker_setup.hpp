@@ -1,5 +1,5 @@
-// The broker that a profile's `service` section names, as one node sees it. All functions but inspect_broker() throw
-// ProfileError.
+// Loading and validation of the broker configuration that a profile's `service` section names. All functions except
+// inspect_broker() throw ProfileError.
 #pragma once
 
 #include "node/broker/broker_config.hpp"
@@ -8,18 +8,19 @@
 
 namespace tally {
 
-// Its relative paths start at the data directory, and it listens on the profile's venue address.
+// Relative paths in the result are resolved against the data directory. The broker process listens on the profile's venue
+// address.
 BrokerConfig service_broker_config(const DataDirectory& data, const Profile& profile);
 
 // Checks the configuration, but not the keys or the adapter, which differ between nodes.
 void validate_service_broker(const DataDirectory& data, const Profile& profile);
 
 struct BrokerSetup {
-  std::string kind{};              // as BrokerConfig::broker
-  bool is_stationary = false;      // a FIX session whose sequence numbers cannot be reset
-  std::string inputs{};            // as ProcessPlan::inputs
-  std::string missing{};           // why this node cannot run it, such as absent keys
-  std::string outdated_adapter{};  // its name
+  std::string kind{};              // see BrokerConfig::broker
+  bool is_stationary = false;      // a FIX session pinned to one node, because its sequence numbers cannot be reset
+  std::string inputs{};            // a fingerprint of the settings and keys; see ProcessPlan::inputs
+  std::string missing{};           // why this node cannot run the broker process, such as missing keys
+  std::string outdated_adapter{};  // the adapter's name, if it is from another release
 };
 
 // Reads local files only.

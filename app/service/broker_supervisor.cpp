@@ -47,7 +47,8 @@ void BrokerSupervisor::configure(const Profile& profile) {
   session_store_ = read_file(file);
 }
 
-// The address is kept over restarts, because an order in doubt is settled sooner if its sender had the same one.
+// The broker process keeps its address across restarts, because an order with an unknown outcome is resolved sooner if it was
+// sent from the same address.
 void BrokerSupervisor::lead(const Journal& journal, ServiceHooks::Format format) {
   std::unique_lock lock(mutex_);
   if (profile_.service.runs_broker()) {
@@ -129,7 +130,7 @@ BrokerConnectionAssigned BrokerSupervisor::assignment_here(OperatorId by, const 
       journal_->generation(account_), node_->name(), setup_.is_stationary ? session_store_ : "", by, reason, node_->time().now()};
 }
 
-// Records that the session now stays here, or that it can move again. Returns false until the process may start.
+// Journals that the session is pinned to this node, or is no longer pinned. Returns false until the process may start.
 bool BrokerSupervisor::keep_assignment() {
   const BrokerConnectionAssigned recorded = authorization_.assignment.value_or(BrokerConnectionAssigned{});
   const bool is_here = recorded.session_store == session_store_;
@@ -141,7 +142,8 @@ bool BrokerSupervisor::keep_assignment() {
   return is_here || !setup_.is_stationary;
 }
 
-// A stale record would first replay all the bars that it has missed. The previous one is kept for an investigation.
+// Moves the broker process's own journal (its record) aside if it is stale, because the process would otherwise first replay all
+// the bars that it missed. The previous record is kept for troubleshooting.
 void BrokerSupervisor::prepare_record() {
   const std::lock_guard lock(mutex_);
   const std::filesystem::path current = directory_.broker().path, previous = directory_.path / "broker.previous";
@@ -153,7 +155,7 @@ void BrokerSupervisor::prepare_record() {
   }
   record_is_stale_ = false;
   if (recorded != venue) write_file_atomically(directory_.path / "venue", venue);
-  std::filesystem::remove(venue_address_file(directory_.broker()));  // it appears again when the process has started
+  std::filesystem::remove(venue_address_file(directory_.broker()));  // the new process recreates it
 }
 
 void BrokerSupervisor::restart_if_hung() {
@@ -174,7 +176,7 @@ void BrokerSupervisor::restart_if_hung() {
 void BrokerSupervisor::check_connection() {
   const int pid = process_.status().pid;
   std::unique_lock lock(mutex_);
-  // A single node has no successor, and a FIX session is rightly down outside its hours.
+  // A standalone node cannot fail over, and a FIX session is expected to be down outside its hours.
   if (!format_ || setup_.kind == "fix" || pid == 0) return;
   lock.unlock();
   try {

@@ -1,11 +1,11 @@
-// The supervisor of one account's broker process on one node. Any thread may call it.
+// The supervisor of one account's broker process on one node. Thread-safe. The process's "record" is its own local journal.
 //
 // Invariants
-//  - The process runs only while this node leads the account, and the journal fixes the deadlines of orders.
-//  - It sends orders to a real account only under an approval in the journal.
-//  - A copy of an account connects to no broker until an operator has confirmed that the original has stopped.
-//  - A session that cannot move runs only on the node that the journal assigns it to.
-//  - Any other session starts on an empty record if another process has served the account since it last ran here.
+// - The process runs only while this node is the account's leader and the journal format supports order deadlines.
+// - It sends orders to a real account only if the journal holds an approval.
+// - A restored copy of an account connects to no broker until an operator has confirmed that the original has stopped.
+// - A pinned session (FIX without a sequence reset) runs only on the node that the journal assigns it to.
+// - Any other session starts with an empty record if another process has served the account since it last ran here.
 #pragma once
 
 #include "app/service/broker_outage.hpp"
@@ -25,12 +25,12 @@ class BrokerSupervisor {
   struct Condition {
     bool leads = false;
     SupervisedProcess::Status process{};
-    std::string unready{};      // what this node lacks
-    std::string placement{};    // where a session that cannot move stays
-    bool is_elsewhere = false;  // that is another node
-    std::string obstacle{};     // why the journal lets no process start here
+    std::string unready{};      // why this node is not ready to trade
+    std::string placement{};    // describes which node a pinned session runs on
+    bool is_elsewhere = false;  // the session is pinned to another node
+    std::string obstacle{};     // why the journal's state forbids starting the process here
     bool needs_confirmation = false;
-    bool is_cut_off = false;      // it is unready because it cannot reach the broker
+    bool is_cut_off = false;      // the node is unready because it cannot reach the broker
     bool may_be_general = false;  // other nodes may have the same fault
     std::string outdated_adapter{};
   };
@@ -40,17 +40,17 @@ class BrokerSupervisor {
   void configure(const Profile& profile);
   // This node is about to run the account. Chooses the address that locate_service() reads.
   void lead(const Journal& journal, ServiceHooks::Format format);
-  void attach(AccountNode* node);  // null when it ends
-  // Follows the journal and the leadership.
+  void attach(AccountNode* node);  // pass null when the node stops
+  // Starts or stops the process according to the journal and the current leadership.
   Condition update(const Journal& journal, const std::function<bool()>& leads);
   void restart_if_hung();
   // Makes a cluster node unready if its process stays disconnected, because another node may have valid keys or a network.
   void check_connection();
-  // Restarts the process with an empty record, as after a failover. A FIX session that cannot move keeps its record.
+  // Restarts the process with an empty record, as after a failover. A pinned FIX session keeps its record.
   void renew_record();
   KeyMarks keys_in_use() const;
 
-  // An operator's requests, while a node is attached. They throw Failure, and those that return false had nothing to change.
+  // Operator requests, which need an attached node. They throw Failure. A result of false means that nothing had to change.
   BrokerStatus status() const;
   bool set_live(bool live, OperatorId by, const std::string& reason);
   bool confirm(OperatorId by, const std::string& reason);

@@ -14,7 +14,7 @@ namespace tally {
 
 // The child processes end with the threads that started them.
 void restart_on_unstoppable_worker(char** arguments) {
-  while (::waitpid(-1, nullptr, WNOHANG) > 0) continue;  // those from before such a restart
+  while (::waitpid(-1, nullptr, WNOHANG) > 0) continue;  // reap the children from before a restart
   std::error_code unknown;
   on_unstoppable_worker([arguments, program = std::filesystem::read_symlink("/proc/self/exe", unknown)](const std::string& name) {
     spdlog::critical("the worker {} hangs, so tallyd restarts", name);

@@ -18,7 +18,7 @@ namespace {
 constexpr const char* heartbeat_variable = "TALLY_HEARTBEAT";
 constexpr std::chrono::seconds heartbeat_interval{2}, heartbeat_silence_max{15};
 
-// It is dropped if tallyd does not read it.
+// Never blocks. The heartbeat is dropped if tallyd is not reading.
 void send_heartbeat() {
   const std::string report = boost::json::serialize(health_json({.node = "", .workers = worker_statuses()}));
   ::send(HeartbeatReceiver::child_descriptor, report.data(), report.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -84,7 +84,7 @@ bool HeartbeatReceiver::attach() const {
 void HeartbeatReceiver::release_child_end() { ::close(std::exchange(ends_[1], -1)); }
 
 std::string HeartbeatReceiver::receive() {
-  // After a longer pause, tallyd was suspended too, so the child had no chance to report.
+  // Cap the elapsed time. A longer gap means that tallyd was suspended too, so the child had no chance to report.
   const auto now = std::chrono::steady_clock::now();
   silence_ += std::min<std::chrono::nanoseconds>(now - std::exchange(checked_at_, now), check_interval);
   for (std::array<char, 32'768> bytes{}; ends_[0] >= 0;) {
@@ -98,7 +98,8 @@ std::string HeartbeatReceiver::receive() {
     boost::json::error_code truncated;
     const boost::json::value parsed = boost::json::parse(last_report_, truncated);
     if (parsed.is_object()) workers_ = health_in(parsed.get_object()).workers;
-    std::erase_if(workers_, [](const WorkerHealth& worker) { return worker.name == "heartbeat"; });  // the process's row shows it
+    // Covered by the process's status.
+    std::erase_if(workers_, [](const WorkerHealth& worker) { return worker.name == "heartbeat"; });
   }
   if (silence_ >= heartbeat_silence_max) return "it did not respond";
   const auto silent = std::ranges::find(workers_, "silent", &WorkerHealth::state);

@@ -12,8 +12,8 @@ namespace tally {
 // starts.
 [[nodiscard]] std::unique_ptr<Worker> start_child_heartbeat();
 
-// If the systemd unit has a watchdog, resets it for as long as no worker that trading depends on is silent. Without one,
-// such a worker is escalated after two minutes (escalation.hpp).
+// Pings systemd's watchdog, if the unit has one, while all workers that trading depends on respond. Without a systemd watchdog, a
+// hung worker is escalated after two minutes (escalation.hpp).
 [[nodiscard]] std::unique_ptr<Worker> start_watchdog();
 
 // tallyd's end of one child's heartbeat.
@@ -28,10 +28,10 @@ class HeartbeatReceiver {
   HeartbeatReceiver& operator=(const HeartbeatReceiver&) = delete;
 
   static std::vector<std::string> child_environment();
-  bool attach() const;  // in the child, before it executes
+  bool attach() const;  // call in the child, between fork and exec
   void release_child_end();
 
-  // Becomes readable with a heartbeat or the child's exit, and is negative after that.
+  // The descriptor becomes readable on a heartbeat or when the child exits. It is -1 after the exit.
   int descriptor() const { return ends_[0]; }
   // Never waits. Returns why the child must be restarted, or an empty string.
   std::string receive();

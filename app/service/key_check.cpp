@@ -11,7 +11,8 @@
 namespace tally {
 namespace {
 
-// Other rows, such as the position mode, are the same on every node and must not prevent a takeover.
+// Only checks of credentials and connectivity count. Others, such as the position mode, give the same result on every node and
+// must not prevent a failover.
 KeyCheck key_check_of(const std::vector<BrokerCheck>& rows) {
   KeyCheck result;
   for (const BrokerCheck& row : rows)
@@ -55,7 +56,8 @@ KeyMarks key_marks(const BrokerConfig& config) try {
   return {};
 }
 
-// A FIX broker allows one logon for a session, so it is never contacted. Binance has neither a single session nor ordered nonces.
+// A FIX broker allows one logon per session, so it is never contacted. Binance is safe to check, because it has no session limit
+// and no ordered nonces.
 KeyCheck check_keys(const BrokerConfig& config, const KeyMarks& leader, const std::stop_token& stop) {
   try {
     if (config.broker == "external") return check_adapter_keys(config, leader, stop);

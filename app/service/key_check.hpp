@@ -1,7 +1,8 @@
-// A standby's test of its broker keys, which must not disturb the leader.
+// A standby node's check of its broker API keys, which must not disturb the leader.
 //
-// A second login may end the leader's session, and a signed request may overtake its nonce. A standby therefore uses the leader's
-// key only if the adapter declares that harmless. Otherwise the leader's connection is the proof for that key.
+// A second login may end the leader's session, and a signed request may invalidate the leader's next nonce. A standby that shares
+// the leader's key therefore uses it only if the adapter declares that safe. Otherwise the leader's working connection is taken
+// as proof that the key is valid.
 #pragma once
 
 #include <set>
@@ -11,16 +12,17 @@
 
 namespace tally {
 
-// 16 bits of the hash of each entry of an adapter's key file. They tell keys apart, and are too few to confirm a guess.
+// A 16-bit fingerprint of each entry in an adapter's key file. That is enough to distinguish keys, but too short to verify a
+// guessed key.
 using KeyMarks = std::set<std::uint16_t>;
-KeyMarks key_marks(const BrokerConfig& config);  // none if the file cannot be read
+KeyMarks key_marks(const BrokerConfig& config);  // empty if the file cannot be read
 
 struct KeyCheck {
-  bool reached_broker = false;  // and it accepted the key
+  bool reached_broker = false;  // the broker responded and accepted the key
   std::string failure{};
 };
 
-// Without the leader's marks, its key counts as the same.
+// If `leader` is empty, the leader is assumed to use the same key.
 KeyCheck check_keys(const BrokerConfig& config, const KeyMarks& leader, const std::stop_token& stop);
 
 }  // namespace tally

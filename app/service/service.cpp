@@ -23,7 +23,7 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds service_update_every{100}, service_configure_every{1'000}, service_quiet_every{10'000};
-constexpr std::chrono::seconds service_alert_after{2};  // a leader that is not ready hands over sooner
+constexpr std::chrono::seconds service_alert_after{2};  // an unready leader transfers leadership before this
 
 // One account's failure must not affect the others, so it is thrown at the end.
 void for_each_account(const Service::Host& host, const std::function<void(Symbol)>& visit) {
@@ -40,7 +40,7 @@ void for_each_account(const Service::Host& host, const std::function<void(Symbol
 
 }  // namespace
 
-// A cluster node checks more often, because a failover depends on it.
+// The service's four background workers. They run more often on a cluster node, because failover depends on them.
 class Service::Workers {
  public:
   Workers(Service& service, Host host) : service_(service), host_(std::move(host)) {
@@ -77,7 +77,8 @@ class Service::Workers {
  private:
   using Clock = std::chrono::steady_clock;
 
-  // A failure is reported by a task, because the back-off of a step would delay the failover of all other accounts.
+  // A failure is rethrown from a separate task. Throwing it here would trigger the worker's back-off, and so delay the failover
+  // of all other accounts.
   void update_processes() {
     const bool configures = Clock::now() - configured_at_ > service_configure_every - 2 * service_update_every;
     std::exception_ptr failure;
@@ -95,7 +96,7 @@ class Service::Workers {
     });
   }
 
-  // Every bar wakes it, but it copies at most once a second.
+  // Every bar wakes the archive worker, but it copies at most once a second.
   void archive() {
     if (Clock::now() < next_archive_) return archive_.wake_after(next_archive_ - Clock::now());
     for_each_account(host_, [this](Symbol account) { service_.archive_bars(host_, account); });
@@ -125,7 +126,7 @@ void Service::stop_standby_checks() {
   for (AccountService* service : services) service->standby().stop();
 }
 
-// It also stands in for `alerts`, which cannot report its own failure.
+// Also raises the alerts if the `alerts` worker has failed, because that worker cannot report its own failure.
 void Service::watch_brokers(const Host& host, Worker& caller) {
   for_each_account(host, [this](Symbol account) { service_of(account).broker().restart_if_hung(); });
   for (const WorkerHealth& worker : worker_statuses())
@@ -174,7 +175,7 @@ std::shared_ptr<void> Service::attach(AccountNode& node, ControlServer::Operatio
   return {nullptr, [&broker](void*) { broker.attach(nullptr); }};
 }
 
-// It is needed every second, and parsing one with thousands of products takes about as long.
+// The parsed profile is cached. It is needed every second, and parsing thousands of products takes about that long.
 const Profile& Service::current_profile(Symbol account) {
   const std::filesystem::path file = unpacked_file(ConfigDirectory(data_, account).current(), bundled_profile);
   if (std::error_code missing; !std::filesystem::exists(file, missing))
@@ -246,7 +247,7 @@ void Service::update(const Host& host) {
   });
 }
 
-// The reader adds tallyd's own workers, so that no worker has to report its own silence.
+// The status of tallyd's own workers is added here, on the caller's thread, because a hung worker cannot report itself.
 std::map<Symbol, ServiceReport> Service::current_reports() const {
   std::unique_lock lock(mutex_);
   auto reports = reports_;
@@ -269,7 +270,7 @@ std::map<Symbol, ServiceReport> Service::current_reports() const {
   return reports;
 }
 
-// A problem is identified without the cause at the end of its text, which may differ between two failures.
+// The deduplication key omits a problem's text, because the cause that it quotes may differ between two failures.
 void Service::raise_alerts(const Host& host, Worker& caller) {
   const std::unique_lock lock(alerts_mutex_, std::try_to_lock);
   if (!lock) return;

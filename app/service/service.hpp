@@ -1,6 +1,9 @@
-// The child processes of one tallyd: the console, and those that its accounts' profiles name. Four workers serve them.
-// `processes` compares them with the configuration in force, and waits for no other process. `alerts` raises one alert for each
-// lasting problem of the node, `broker-watch` checks the broker connections, and `bar-archive` copies their bars.
+// The supervisor of tallyd's child processes: the console, and the processes that its accounts' profiles name. It has four
+// workers:
+// - `processes` starts and stops processes to match the current configuration. It never blocks on another process.
+// - `alerts` raises one alert for each lasting problem of the node.
+// - `broker-watch` checks the broker connections.
+// - `bar-archive` archives the brokers' bars.
 #pragma once
 
 #include "app/notify/delivery_watch.hpp"
@@ -15,19 +18,19 @@ class Service final : public ServiceHooks {
   struct Host {
     std::string name{};
     std::shared_ptr<const Journal> journal{};
-    std::function<std::vector<Symbol>()> accounts{};  // that this node may lead
+    std::function<std::vector<Symbol>()> accounts{};  // the accounts for which this node may become the leader
     std::function<bool(Symbol)> leads{};
     ControlServer::Operations operations{};
-    std::optional<ConsoleHabits> console{};  // from a cluster node's command line; none: from the profile
+    std::optional<ConsoleHabits> console{};  // a cluster node's command-line settings; if unset, the profile applies
     // These two are set only in a cluster.
     std::function<std::vector<HealthProblem>()> problems{};
-    std::function<std::vector<Symbol>()> all_accounts{};  // also those of which it is a witness
+    std::function<std::vector<Symbol>()> all_accounts{};  // includes accounts for which this node is only a witness
   };
 
   explicit Service(DataDirectory data) : data_(std::move(data)) {}
 
-  // Supervises until the result is destroyed, which must happen before the node's end. The console ends then. The others end with
-  // this object, so that the node can finish the requests that are in flight.
+  // Supervises until the returned handle is destroyed, which must happen before the node shuts down. That also stops the console.
+  // The other processes stop with this object, so that the node can finish the requests that are in flight.
   [[nodiscard]] std::shared_ptr<void> supervise(Host host);
 
   DeliveryWatch& deliveries() { return deliveries_; }
@@ -65,14 +68,14 @@ class Service final : public ServiceHooks {
   void archive_bars(const Host& host, Symbol account);
 
   const DataDirectory data_;
-  mutable std::mutex mutex_;  // of the next three
+  mutable std::mutex mutex_;  // guards the next three members
   std::string node_;
   std::map<Symbol, AccountService> accounts_;
-  std::map<Symbol, ServiceReport> reports_;  // the console's has an empty name
+  std::map<Symbol, ServiceReport> reports_;  // by account; the empty key holds the console and node-wide problems
   std::map<Symbol, ParsedProfile> profiles_;
   std::map<Symbol, BarArchiver> archivers_;
   DeliveryWatch deliveries_;
-  std::mutex alerts_mutex_;  // of problems_
+  std::mutex alerts_mutex_;  // guards problems_
   std::map<std::string, Problem> problems_;
   std::optional<PortReservation> console_port_;
   SupervisedProcess console_{"the console", {}};

@@ -1,4 +1,5 @@
-// The control operations of service_operation_names (docs/internals/formats/control-socket.md).
+// The control-socket operations for the broker process and service alerts, as listed in service_operation_names. See
+// docs/internals/formats/control-socket.md.
 #pragma once
 
 #include "app/service/broker_supervisor.hpp"

@@ -77,7 +77,7 @@ bool StandbyCheck::follow_profile() {
 void StandbyCheck::test_programs(bool leads) {
   for (auto& [setting, watch, test] : programs_) {
     if (leads && test.failures == 0) {
-      test = {};  // it is due as soon as this node is a standby again
+      test = {};  // retest as soon as this node is a standby again
       continue;
     }
     try {
@@ -127,7 +127,7 @@ void StandbyCheck::test_keys(const std::function<bool()>& leads, const ControlSe
   const BrokerSetup setup = inspect_broker(data_, profile_);
   if (const std::pair inputs(setup.inputs, leader->keys); std::exchange(key_inputs_, inputs) != inputs) keys_.ran_at.reset();
   if (!std::exchange(leader_was_connected_, leader->connected) && leader->connected) keys_.failures = std::min(keys_.failures, 2);
-  // During the leader's outage, the result decides whether the account moves.
+  // While the leader is disconnected from the broker, this result decides whether the account fails over.
   const bool is_urgent = !leader->connected && (reached_broker_ || keys_.failures > 0);
   const Clock::duration pause_max = is_urgent            ? outage_retest_pause_max
                                     : keys_.failures > 0 ? key_retest_pause_max
@@ -144,7 +144,8 @@ void StandbyCheck::publish() {
   Verdict next{.outreaches_leader = outreaches_leader_};
   for (const Program& program : programs_)
     if (next.programs.empty()) next.programs = program.test.failure;
-  if (keys_.failures > 1) next.keys = "its test of the broker connection fails: " + keys_.failure;  // one may be a lost packet
+  // A single failure may be only a lost packet.
+  if (keys_.failures > 1) next.keys = "its test of the broker connection fails: " + keys_.failure;
   verdict_.set(std::move(next));
 }
 

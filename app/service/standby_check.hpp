@@ -1,7 +1,7 @@
-// The worker by which a standby proves that it could trade an account: it starts each strategy program, and tests its keys.
+// A worker that verifies that a standby node could trade an account. It starts each strategy program and tests the broker keys.
 //
-// A test is repeated when its inputs change, and every ten minutes. A failed one is repeated sooner. A leader proves both by
-// trading, so it only repeats a program's failed test. Any thread may call this class.
+// A test is repeated when its inputs change, and every ten minutes. A failed test is repeated sooner. A leader exercises both by
+// trading, so it only repeats failed program tests. Thread-safe.
 #pragma once
 
 #include <list>
@@ -18,9 +18,9 @@ namespace tally {
 class StandbyCheck {
  public:
   struct Verdict {
-    std::string programs{};  // these two are empty, or the reason for a failure
-    std::string keys{};
-    bool outreaches_leader = false;  // it has reached the broker during the leader's outage
+    std::string programs{};          // why a strategy program does not start; empty if all do
+    std::string keys{};              // why the key test fails; empty if it does not
+    bool outreaches_leader = false;  // this node reached the broker while the leader could not
   };
 
   StandbyCheck(DataDirectory data, Symbol account) : data_(std::move(data)), account_(account) {}
@@ -64,7 +64,7 @@ class StandbyCheck {
   std::string profile_text_;
   Profile profile_;
   std::list<Program> programs_;
-  std::pair<std::string, KeyMarks> key_inputs_;  // this node's, and the leader's
+  std::pair<std::string, KeyMarks> key_inputs_;  // this node's broker setup and the leader's key fingerprints
   Test keys_;
   bool leader_was_connected_ = false;
   bool reached_broker_ = false;

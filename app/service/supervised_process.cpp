@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::chrono::milliseconds restart_pause_min{250}, restart_pause_max{30'000};
 constexpr std::chrono::seconds process_stable_after{45};    // longer than an adapter may take to fail its start
-constexpr std::chrono::milliseconds process_exit_poll{10};  // between the close of its files and its end
+constexpr std::chrono::milliseconds process_exit_poll{10};  // after the child closes its files, until it exits
 constexpr int process_stop_ms = 3'000;
 
 // A pipe whose lines go to a rotating file. It stays unused if there is no file.
@@ -103,7 +103,7 @@ SupervisedProcess::Status SupervisedProcess::status() const {
   return status;
 }
 
-// The problem must last long enough to raise its alert.
+// Keeps reporting a hung process for a few seconds, which is long enough to raise an alert.
 void SupervisedProcess::note_silence() {
   const std::lock_guard lock(mutex_);
   silence_reported_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(5);
@@ -140,7 +140,8 @@ void SupervisedProcess::supervise() {
   }
 }
 
-// Returns how the process ended. One with a log has its own process group, so that Ctrl-C leaves the order of stopping to tallyd.
+// Returns how the process ended. A process with a log file gets its own process group, so that Ctrl-C does not reach it and
+// tallyd controls the shutdown order.
 std::string SupervisedProcess::run(const ProcessPlan& plan) {
   try {
     if (before_start_) before_start_();
@@ -167,7 +168,7 @@ std::string SupervisedProcess::run(const ProcessPlan& plan) {
       output.copy();
       if (std::string failure = heartbeat.receive(); !failure.empty()) {
         if (!heartbeat.is_overdue()) note_silence();
-        return failure;  // which kills it
+        return failure;  // ChildProcess's destructor kills the child
       }
     }
     const std::string end = child.terminate(process_stop_ms);

@@ -18,9 +18,9 @@
 namespace tally {
 
 struct ProcessPlan {
-  std::vector<std::string> arguments{};  // of `tally`
+  std::vector<std::string> arguments{};  // command-line arguments for `tally`
   std::string inputs{};                  // a digest of the files that it reads at its start
-  std::filesystem::path directory{};     // its working directory; empty: that of tallyd
+  std::filesystem::path directory{};     // the working directory; empty to inherit tallyd's
   bool reports_orphaning = false;        // it gets SIGTERM instead of SIGKILL if tallyd dies
   bool operator==(const ProcessPlan&) const = default;
 };
@@ -45,7 +45,7 @@ class SupervisedProcess {
   SupervisedProcess(const SupervisedProcess&) = delete;
   SupervisedProcess& operator=(const SupervisedProcess&) = delete;
 
-  // These return at once. A different plan replaces the running process, and none stops it.
+  // These return at once. A different plan restarts the process, and nullopt stops it.
   void plan(const std::optional<ProcessPlan>& plan);
   void kill_unresponsive(int pid);
   Status status() const;
@@ -64,7 +64,7 @@ class SupervisedProcess {
   const std::function<void()> before_start_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  Wakeup wakeup_;  // of the thread, while the process runs
+  Wakeup wakeup_;  // wakes the supervising thread while the process runs
   std::optional<ProcessPlan> plan_;
   bool replanned_ = false;  // the thread has not adopted plan_ yet
   bool unresponsive_ = false;
