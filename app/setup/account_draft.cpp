@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-constexpr const char* publishing_marker = ".init-unfinished";  // while it exists, the files of an account are a draft's
+constexpr const char* publishing_marker = ".init-unfinished";  // marks the directory's files as an unfinished draft
 
 void require_no_account(const DataDirectory& data) {
   if (data.has_journal() || std::filesystem::exists(data.accounts()))

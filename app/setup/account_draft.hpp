@@ -1,7 +1,8 @@
-// A new account, which is prepared in a folder inside its data directory. That directory may be a mount point, or have a parent
+// A new account, which is staged in a folder inside its data directory. That directory may be a mount point, or have a parent
 // that only root can write to, so it cannot be replaced as a whole.
 //
-// The journal moves in last. Until then the directory holds no account, and the next draft clears what a killed one left.
+// The journal is moved in last. Until then the directory holds no account, and the next draft removes the leftovers of an
+// interrupted one.
 #pragma once
 
 #include "node/config/data_directory.hpp"
@@ -12,7 +13,8 @@ namespace tally {
 // Moves the account in `draft`, a folder inside `target`, into `target`. Throws Refused if that would overwrite anything.
 void publish_account(const DataDirectory& draft, const DataDirectory& target);
 
-// True if the directory has only what a home directory, a file system, a refused start or an interrupted draft leaves in it.
+// True if the directory holds only harmless entries: dotfiles, lost+found, or leftovers of a failed start or an interrupted
+// draft.
 bool is_unused(const DataDirectory& data);
 
 class AccountDraft {

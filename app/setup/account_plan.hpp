@@ -10,19 +10,19 @@ namespace tally {
 
 struct AccountPlan {
   AccountId account{};
-  std::optional<BrokerChoice> broker{};  // none: the simulated exchange, with synthetic prices
+  std::optional<BrokerChoice> broker{};  // if unset, the simulated exchange with synthetic prices is used
   BrokerSurvey survey{};
   std::vector<BrokerProduct> products{};
   std::vector<ChosenStrategy> strategies{};
   InvestorId investor{};
-  Money cash{};  // of the whole account
+  Money cash{};  // the account's total cash
   bool console = true;
 
   std::string currency() const { return broker ? broker->currency() : "USD"; }
-  std::int64_t bar_ns() const;  // the longest bar from which those of all strategies can be built
+  std::int64_t bar_ns() const;  // the greatest common divisor of the strategies' bar lengths
 };
 
-// With a broker, the lots and ticks are left out.
+// The new account's profile, as YAML. With a broker, lot and tick sizes are omitted, because the broker supplies them.
 std::string first_profile_text(const AccountPlan& plan);
 
 struct FirstSubscriptions {
@@ -33,7 +33,8 @@ struct FirstSubscriptions {
 // Each product of each strategy gets an equal share of `capital`. A group gets the shares of its products. Throws NameError.
 FirstSubscriptions first_subscriptions(const AccountPlan& plan, Money capital);
 
-// The table that gives everything at the broker to the plan's investor. Throws BadRequest if a holding has no price.
+// A CSV table of opening balances that assigns all cash and holdings at the broker to the plan's investor. Throws BadRequest if a
+// holding has no price.
 std::string sole_owner_table(const AccountPlan& plan);
 
 }  // namespace tally

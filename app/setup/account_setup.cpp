@@ -117,8 +117,8 @@ class AccountSetup {
     answer_question(question, given, asks_details(), take);
   }
 
-  // For an answer that proves wrong only in a later step. `correction` returns the questions to repeat, or null if there are
-  // none.
+  // until_it_works() retries a step that may fail because of an earlier answer. Given the error, `correction` returns the
+  // questions to repeat, or null if there are none.
   using Questions = std::function<void()>;
   void until_it_works(const std::function<void()>& step, const std::function<Questions(const std::string&)>& correction) const {
     for (int attempt = 1;; ++attempt) try {
@@ -199,7 +199,7 @@ class AccountSetup {
     }
   }
 
-  // A strategy that does not fit the products may be the right answer, so the user can change those first.
+  // If the strategy does not fit the products, the products may be the mistake, so the user can change them first.
   void add_strategy(const std::string& choice) {
     ChosenStrategy strategy;
     int attempts = 0;
@@ -212,7 +212,8 @@ class AccountSetup {
                    });
     if (std::ranges::count(plan_.strategies, strategy.name, &ChosenStrategy::name) > 0)
       throw BadRequest(strategy.name + " is named twice. List its products once, as in NAME=A,B");
-    if (plan_.strategies.empty()) std::filesystem::remove_all(draft_.path() / "strategies");  // of an earlier answer
+    // Remove the files of an earlier choice.
+    if (plan_.strategies.empty()) std::filesystem::remove_all(draft_.path() / "strategies");
     for (const auto& [name, content] : strategy.files) draft_.write(name, content);
     strategy.stops = try_strategy(draft_.path() / strategy.file);
     plan_.strategies.push_back(std::move(strategy));
@@ -246,8 +247,8 @@ class AccountSetup {
   std::optional<std::filesystem::path> given_keys() const { return answers_.keys ? answers_.keys : plan_.broker->key_file(); }
   void provide_keys() const { prepare_broker_access(plan_.broker->config(draft_.path()), given_keys()); }
 
-  // Only typed answers are asked again. A broker refuses the keys of a paper account and of a real one alike, so a repeated
-  // failure also puts the kind of money in doubt.
+  // The questions to repeat after the error `why`. Only interactive answers are repeated. A broker gives the same error for wrong
+  // keys and for keys of the other account type, so a second failure also repeats the choice between paper and real money.
   Questions questions_about(const std::string& why) {
     const auto is_named = [&](const BrokerProduct& product) { return names_word(why, product.symbol); };
     if (answers_.products.empty() && std::ranges::any_of(plan_.products, is_named))
@@ -300,7 +301,7 @@ class AccountSetup {
   void ask_for_investor() {
     ask_detail({"--investor", "First investor", "me"}, answers_.investor, [&](const std::string& name) {
       plan_.investor = InvestorId(name);
-      first_subscriptions(plan_, {});  // their names must be valid too
+      first_subscriptions(plan_, {});  // validates the derived subscription names
     });
   }
 
@@ -356,7 +357,8 @@ class AccountSetup {
     for (StrategySetting& strategy : profile.strategies) strategy.file = (draft_.path() / strategy.file).string();
     const BrokerConfig config = read_broker_config(draft_.path() / "broker.yaml", profile);
     std::vector<BrokerCheck> checks = make_adapter(config, draft_.path())->check();
-    checks.push_back(local_checks(config, std::nullopt).front());  // of the clock. The others compare files written by hand
+    // Only the first local check, of the clock, applies. The others compare hand-written files.
+    checks.push_back(local_checks(config, std::nullopt).front());
     for (BrokerCheck& check : warm_up_checks(config, profile.strategies)) checks.push_back(std::move(check));
     for (const auto& [what, verdict, text] : checks)
       if (verdict != BrokerCheck::Verdict::good)
@@ -377,7 +379,7 @@ class AccountSetup {
                    });
   }
 
-  // The account has no market data yet.
+  // Fills in missing prices from the broker, because the account has no market data yet.
   void add_broker_prices(std::vector<OpeningRow>& rows) const {
     for (const BrokerProduct& listed : plan_.products) {
       const ProductId product = listed.defined.product;
@@ -409,7 +411,7 @@ class AccountSetup {
       if (!answers_.investor.empty()) return nullptr;
       return [this] { ask_for_investor(); };
     });
-    first_subscriptions(plan_, {});  // their names must be valid too
+    first_subscriptions(plan_, {});  // validates the derived subscription names
   }
 
   void import_table() {
@@ -421,7 +423,7 @@ class AccountSetup {
     BrokerHoldings& held = opening.broker.emplace();
     held.cash[""] = plan_.survey.cash;
     for (const auto& [product, holding] : plan_.survey.holdings) held.positions[product] = holding.quantity;
-    // The preview is progress here, and must not precede the result of --json.
+    // Redirect the import's preview to stderr, so that stdout holds only the result of --json.
     const std::shared_ptr<std::streambuf> restored(std::cout.rdbuf(std::cerr.rdbuf()), [](auto* own) { std::cout.rdbuf(own); });
     import_opening_balances(line_, opening);
   }
@@ -451,7 +453,7 @@ class AccountSetup {
     return capital;
   }
 
-  // Sizing by a wide stop would leave most of the amount idle that the user has just chosen to invest.
+  // With a wide stop, risk-based sizing would leave most of the chosen capital idle, so the user chooses the sizing.
   void ask_for_entry_size(ChosenStrategy& strategy, Money capital) const {
     const FirstSubscriptions first = first_subscriptions(plan_, capital);
     const AddSubscription& one = *std::ranges::find(first.single, SignalSourceId(strategy.name), &AddSubscription::source);

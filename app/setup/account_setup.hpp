@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// An empty answer is asked for, or gets its default.
+// Answers given as command-line options. An empty field is prompted for, or gets its default.
 struct SetupAnswers {
   std::string account = "main";
   std::string broker{}, money{}, investor{}, deposit{}, capital{}, risk{}, opening_balances{}, slots{};

@@ -138,7 +138,8 @@ AlertSetup set_up_alerts(const std::filesystem::path& folder, const std::string&
   const auto phone = secret_in(answers.phone, "--phone"), url = secret_in(answers.dead_mans_switch, "--dead-mans-switch");
   const NotifySettings settings = text.empty() ? NotifySettings{} : notify_settings_in(text, "the notifier's file", true);
   const bool interactive = may_ask && can_prompt() && ::isatty(STDERR_FILENO) == 1;
-  // The notifier's paths and commands start at the data directory. After `sudo -u`, the present one may be closed to the user.
+  // The notifier's paths and commands are relative to the data directory. After `sudo -u`, the current directory may be
+  // inaccessible, so errors in restoring it are ignored.
   std::error_code closed;
   const std::shared_ptr<void> returns(nullptr, [&closed, before = std::filesystem::current_path(closed)](void*) {
     std::filesystem::current_path(before, closed);

@@ -20,14 +20,15 @@ struct AlertAnswers {
 };
 
 struct AlertSetup {
-  std::string text{};  // of the notifier's file; empty if there is no need for one
+  std::string text{};  // the notifier's settings file; empty if none is needed
   bool works = true;   // every test succeeded
 };
 
 void add_alert_options(Command& command, AlertAnswers& answers);
 
-// Supplies the secrets that the notifier's file `text` needs in `folder`, offers what it lacks, and tests the switch and each
-// operator's destination. A new secret is kept only if its test succeeds. Throws CommandFailed if that of an option does not.
+// Stores in `folder` the secrets that the notifier settings `text` need, and offers to add a missing phone or dead man's switch.
+// Then tests the switch and each operator destination. A new secret is kept only if its test succeeds. Throws CommandFailed if
+// the test fails for a secret that was given as an option.
 AlertSetup set_up_alerts(const std::filesystem::path& folder, const std::string& text, const AlertAnswers& answers, bool may_ask);
 std::string with_notifier(const std::string& profile);
 

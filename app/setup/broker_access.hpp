@@ -1,4 +1,4 @@
-// The two things that each machine needs for itself to reach the broker: the adapter and the keys.
+// Per-machine setup for reaching the broker: installing the adapter and storing the API keys.
 #pragma once
 
 #include <filesystem>

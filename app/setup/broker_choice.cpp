@@ -103,7 +103,7 @@ void BrokerChoice::load_file(const std::filesystem::path& file) {
     if (const auto named = folder / external.value<std::string>("keyFile"); std::filesystem::exists(named)) key_file_ = named;
     file_["external"]["keyFile"] = own_key_file;
   }
-  if (external.has("command")) {  // it will start in the data directory, and no longer beside this file
+  if (external.has("command")) {  // make paths absolute, because the command will run in the data directory
     auto command = external.value<std::vector<std::string>>("command");
     for (std::string& word : command) {
       if (&word == &command.front() && word.find('/') == std::string::npos) continue;  // it is on the PATH
@@ -142,7 +142,7 @@ void BrokerChoice::choose_products(const std::string& list) {
 }
 
 void BrokerChoice::choose_bars(std::int64_t strategy_bar_ns) {
-  if (binance_) {  // it has no quotes, so only short bars keep the marks fresh
+  if (binance_) {  // this adapter has no quotes, so only short bars keep the marks fresh
     feed_interval_ = strategy_bar_ns % bars::bar_length_of("1m") == 0 ? "1m" : "1s";
     return;
   }

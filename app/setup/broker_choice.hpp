@@ -25,12 +25,13 @@ class BrokerChoice {
 
   void choose_real_money(bool real);
   void choose_products(const std::string& list);
-  void choose_bars(std::int64_t strategy_bar_ns);  // unless the broker file has chosen them
+  void choose_bars(std::int64_t strategy_bar_ns);  // keeps an interval that the broker file specifies
   void set(const std::string& assignment);         // KEY=VALUE, for the adapter's `settings`
 
   const std::string& venue() const { return venue_; }
   const std::string& default_products() const { return default_products_; }
-  const std::optional<std::filesystem::path>& key_file() const { return key_file_; }  // that the broker file names, if it exists
+  // The key file that the broker file names, if it exists.
+  const std::optional<std::filesystem::path>& key_file() const { return key_file_; }
   const std::vector<BrokerProduct>& products() const { return products_; }
   std::string adapter() const;  // the name of an installed adapter; empty if it uses none
   std::string currency() const;

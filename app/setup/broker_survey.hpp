@@ -17,12 +17,13 @@ struct SurveyedHolding {
 struct BrokerSurvey {
   bool simulated = true;
   Money cash{};
-  std::map<ProductId, SurveyedHolding> holdings{};  // of the configured products
+  std::map<ProductId, SurveyedHolding> holdings{};  // configured products only
   std::vector<std::string> other_holdings{};        // symbols
   backtest::BrokerSection terms{};
 };
 
-// For an external adapter, which it starts, or the built-in Binance adapter. Throws Failure and ProfileError.
+// Reads the account through an external adapter, which it starts, or the built-in Binance adapter. Throws Failure or
+// ProfileError.
 BrokerSurvey survey_broker(const BrokerConfig& config);
 
 }  // namespace tally

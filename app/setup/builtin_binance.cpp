@@ -27,7 +27,7 @@ boost::json::value binance_account(const BinanceSettings& settings, const binanc
   return binance_result(settings, binance_spot::http({binance_spot::Call::account}, key, stamp), "the API key");
 }
 
-// By asset, without the empty ones.
+// The non-zero balances, by asset.
 std::map<std::string, Money> binance_balances(const boost::json::value& account) {
   std::map<std::string, Money> balances;
   for (const auto& [asset, total] : binance_spot::read_balances(account))

@@ -9,7 +9,7 @@ inline constexpr const char* builtin_binance_choice = "binance-builtin";
 
 class BinanceAddresses {
  public:
-  explicit BinanceAddresses(bool real_money);  // of the exchange, or else of its test network
+  explicit BinanceAddresses(bool real_money);  // true selects the production hosts, and false the testnet
 
   void set(const std::string& key, const std::string& value);  // throws BadRequest if the key is unknown
   YAML::Node broker_hosts() const;

@@ -11,7 +11,7 @@
 namespace tally {
 namespace {
 
-// The intents of a random walk, up to a little after the first entry.
+// Runs the strategy on a random walk until shortly after its first entry, and returns its entry intents.
 std::vector<StrategyIntent> sample_entries(const strategy::Program& program) {
   constexpr std::int64_t steps_max = 1'000, steps_after_entry = 100;
   std::vector<StrategyBinding> bind;

@@ -1,4 +1,4 @@
-// The stop ratios of a strategy's entries as far as they are known without prices, and the position size that follows.
+// An estimate of a strategy's stop ratios without real prices, and of the position size that results from them.
 #pragma once
 
 #include "messages/ledger.hpp"
@@ -17,7 +17,7 @@ EntryStops entry_stops_of(const strategy::Program& program);
 // Whether a typical entry invests the whole capital.
 bool invests_everything(const SubscriptionTerms& terms, const EntryStops& stops);
 
-// One or two sentences on the amount that an entry invests of this capital.
+// One or two sentences that explain how much of `capital` an entry invests.
 std::string entry_size_text(Money capital, const SubscriptionTerms& terms, const EntryStops& stops, const std::string& currency);
 
 }  // namespace tally

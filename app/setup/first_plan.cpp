@@ -11,7 +11,7 @@
 namespace tally {
 namespace {
 
-// `tally init` accepts any text for --by.
+// Converts --by into a valid OperatorId, because `tally init` accepts any text for it.
 OperatorId first_plan_author(std::string name) {
   std::ranges::replace_if(
       name,
@@ -37,7 +37,7 @@ std::string record_first_plan(const CommandLine& line, InvestorId investor, bool
   book(SetPlan{fresh_key(), by, plan});
   if (!follows) return text + "  To invest new deposits of " + name + " too, run `tally investor plan " + name + " main`.\n";
   book(FollowPlan{fresh_key(), by, investor, plan.name});
-  book(KeepCash{fresh_key(), by, investor});  // the first deposit may not be posted yet, but is already divided
+  book(KeepCash{fresh_key(), by, investor});  // the first deposit is already allocated, even if not yet posted
   return text + "  New deposits of " + name + " follow it too.\n";
 }
 

@@ -1,4 +1,4 @@
-// The plan `main` of a new account, which copies the first investor's subscriptions.
+// The default investment plan (`main`) of a new account, which copies the first investor's subscriptions.
 #pragma once
 
 #include "app/commands/command_line.hpp"
@@ -6,7 +6,8 @@
 
 namespace tally {
 
-// Returns the sentences for the summary. Empty if the subscriptions make no valid plan, for example without capital.
+// Records the plan and returns text for the summary. If `follows` is set, the investor's new deposits are invested by the plan.
+// Returns an empty string if the subscriptions make no valid plan, for example without capital.
 std::string record_first_plan(const CommandLine& line, InvestorId investor, bool follows);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// Questions on the terminal, each of which an option can answer instead.
+// Interactive prompts for setup. Each question can also be answered with a command-line option.
 #pragma once
 
 #include <functional>
@@ -6,7 +6,7 @@
 
 namespace tally {
 
-inline constexpr int typed_attempts_max = 50;  // ends a program that keeps typing one wrong answer
+inline constexpr int typed_attempts_max = 50;  // stops a script that repeats a wrong answer forever
 
 bool can_prompt();  // standard input is a terminal
 

@@ -9,7 +9,7 @@ struct ProtectionAnswers {
   std::string stop_multiple{}, close_out{}, guarantor{};
 };
 
-// Returns the profile with the answers. The instructions are recorded as those of `by`.
+// Returns the profile with the chosen protection settings. `by` is recorded as the operator who gave the instructions.
 std::string with_protection(std::string profile, const AccountPlan& plan, const ProtectionAnswers& answers, const std::string& by,
                             bool interactive);
 

@@ -15,7 +15,7 @@
 namespace tally {
 namespace {
 
-// All of them if `list` is empty.
+// Resolves `list` to product names. An empty list selects all products.
 std::vector<std::string> chosen_product_names(const std::string& list, const std::vector<BrokerProduct>& products) {
   std::vector<std::string> names;
   for (const std::string& item : list_items(list)) {

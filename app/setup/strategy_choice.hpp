@@ -12,15 +12,15 @@ namespace tally {
 struct ChosenStrategy {
   std::string name{};
   std::string file{};                          // relative to the data directory
-  std::map<std::string, std::string> files{};  // the contents of that file and of those that it names
+  std::map<std::string, std::string> files{};  // the contents of `file` and of the files that it references
   std::vector<StrategyBinding> bind{};         // a single role can have several products
   std::int64_t bar_ns = 0;
   std::string anchor{};
   EntryStops stops{};
   bool ranks = false;                   // it chooses among its products, so they should share their capital
   std::string own_slots{};              // the value of its parameter `slots`, if it has one
-  std::optional<std::int64_t> slots{};  // of its group; none: a subscription for each product
-  std::optional<Ratio> risk{};          // none: the default sizing
+  std::optional<std::int64_t> slots{};  // the slots of its subscription group; if unset, one subscription per product
+  std::optional<Ratio> risk{};          // the risk fraction; if unset, the default sizing applies
 };
 
 // `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Throws std::runtime_error.
