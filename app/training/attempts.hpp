@@ -1,6 +1,8 @@
-// How often somebody has tried to find something in the same bars: who tries a hundred times finds one edge in a hundred by luck.
+// A count of the training attempts on the same bars, for the multiple-testing correction. With enough attempts, some model shows
+// an edge by luck.
 //
-// DIRECTORY/attempts has a line for each: the series, and what was tried on it. The same attempt again is no new one.
+// The file DIRECTORY/attempts has one line per attempt, with the series id and a description. An identical attempt is counted
+// once.
 #pragma once
 
 #include <filesystem>
@@ -13,11 +15,11 @@ namespace tally::training {
 
 // SHA-256 of all bars, in hex.
 std::string bars_hash_of(std::span<const AnchorBar> bars);
-// Of a series, whatever is appended to it later: of its first thousand bars.
+// The id of a series: the hash of its first 1,000 bars, so that appending bars does not change it.
 std::string series_of(std::span<const AnchorBar> bars);
 
-// Which attempt on the series this is, from 1. `what`: everything that makes it another one, on one line. Throws
-// std::system_error.
+// Records an attempt and returns its number for the series, starting at 1. `what` is a single line with every setting that
+// distinguishes this attempt from others. Throws std::system_error.
 std::uint64_t count_attempt(const std::filesystem::path& directory, const std::string& series, const std::string& what);
 
 }  // namespace tally::training

@@ -11,7 +11,7 @@ constexpr int rounds = 50;
 
 double logit(double share) { return std::log(share / (1 - share)); }
 
-// Coarse enough that the last bit of a machine's logarithm is gone, and models are the same everywhere.
+// Rounds away platform differences in the last bits of std::log, so that every machine produces the same model.
 float rounded(double margin) { return static_cast<float>(std::round(margin * 16'384) / 16'384); }
 
 }  // namespace
@@ -34,14 +34,14 @@ Calibration calibrate(std::span<const advice::Test> tests, std::span<const float
   Calibration flat{0, logit(share)};
   Calibration fit = flat;
   for (int round = 0; round < rounds; ++round) {  // Newton's method on the weighted log loss
-    // A little of a prior that holds the slope near 0, so that the second derivatives can always be divided by.
+    // A weak prior pulls the slope towards 0 and keeps the Hessian invertible.
     double by_slope = -fit.slope, by_level = 0, slope_slope = 1, slope_level = 0, level_level = 1e-9;
     std::size_t row = 0;
     for (const advice::Test& test : tests)
       for (std::size_t i = 0; i < test.yes.size(); ++i, ++row) {
-        const double said = fit.of(test.said[i]), margin = static_cast<double>(test.said[i]),
+        const double predicted = fit.of(test.said[i]), margin = static_cast<double>(test.said[i]),
                      weight = static_cast<double>(weights[row]);
-        const double missed = weight * (test.yes[i] - said), curve = weight * said * (1 - said);
+        const double missed = weight * (test.yes[i] - predicted), curve = weight * predicted * (1 - predicted);
         by_slope += missed * margin, by_level += missed;
         slope_slope += curve * margin * margin, slope_level += curve * margin, level_level += curve;
       }

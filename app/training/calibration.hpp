@@ -1,4 +1,4 @@
-// From what trees say to a confidence that can be taken at its word.
+// Probability calibration: the mapping from a tree ensemble's raw score (margin) to a reliable confidence.
 #pragma once
 
 #include <array>
@@ -9,18 +9,18 @@
 
 namespace tally::training {
 
-// The chance of yes is the logistic function of slope * margin + level (Platt, 1999).
+// Platt scaling (Platt, 1999). The probability of a positive label is the logistic function of slope * margin + level.
 struct Calibration {
-  double slope = 0;  // never below 0: trees that are wrong more often than right say nothing
+  double slope = 0;  // never negative; a model that is worse than chance is treated as uninformative
   double level = 0;
 
   double of(float margin) const;
-  // Model::confidence reads these: a margin of at least the k-th is a confidence of at least (k + 1) / 100.
+  // The thresholds for Model::confidence. A margin of at least steps()[k] means a confidence of at least (k + 1) / 100.
   std::array<float, 100> steps() const;
 };
 
-// Of forward tests alone: what trees say of rows that they were trained on is worth nothing here. `weights`: one a row of all
-// tests, one after the other.
+// Fits the calibration. `tests` must be out-of-sample (walk-forward) results, because in-sample predictions are overconfident.
+// `weights` has one entry per row, concatenated over all tests.
 Calibration calibrate(std::span<const advice::Test> tests, std::span<const float> weights, double base_rate);
 
 }  // namespace tally::training

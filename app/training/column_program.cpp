@@ -15,10 +15,10 @@
 namespace tally::training {
 namespace {
 
-// A file that is gone with the scope.
-class ShownBars {
+// A temporary CSV file of bars, which the destructor deletes.
+class TemporaryBarCsv {
  public:
-  explicit ShownBars(std::span<const AnchorBar> bars)
+  explicit TemporaryBarCsv(std::span<const AnchorBar> bars)
       : name_((std::filesystem::temp_directory_path() / "tally-bars-XXXXXX").string()) {
     const int file = ::mkstemp(name_.data());
     if (file < 0) throw ColumnError("cannot create a temporary file in " + std::filesystem::temp_directory_path().string());
@@ -33,9 +33,9 @@ class ShownBars {
     }
     if (!out.flush()) throw ColumnError(name_ + " cannot be written");
   }
-  ~ShownBars() { std::remove(name_.c_str()); }
-  ShownBars(const ShownBars&) = delete;
-  ShownBars& operator=(const ShownBars&) = delete;
+  ~TemporaryBarCsv() { std::remove(name_.c_str()); }
+  TemporaryBarCsv(const TemporaryBarCsv&) = delete;
+  TemporaryBarCsv& operator=(const TemporaryBarCsv&) = delete;
   const std::string& name() const { return name_; }
 
  private:
@@ -65,8 +65,8 @@ double value_of(std::string_view text, const std::string& where) {
 }  // namespace
 
 std::vector<Known> run_column_program(const std::string& command, std::span<const AnchorBar> bars) {
-  const ShownBars shown(bars);
-  const std::string text = output_of(command, shown.name());
+  const TemporaryBarCsv input_file(bars);
+  const std::string text = output_of(command, input_file.name());
   std::vector<Known> known;
   std::size_t number = 0;
   for (std::size_t begin = 0; begin < text.size();) {

@@ -1,9 +1,10 @@
-// An imported column: a program that is shown bars and says what it makes of them.
+// An imported feature column, which an external program computes from bars.
 //
 //   standard input    closed_at,open,high,low,close,volume     times as 2024-01-02T03:04:00Z
-//   standard output   known_at,value                           in order of time; no value: from then on there is none
+//   standard output   known_at,value                           in time order; an empty value means missing from then on
 //
-// A program and not a file, so that it can be shown fewer bars (look_ahead.hpp). One that needs no bars is `cat FILE`.
+// The source is a program and not a file, so that the look-ahead test can rerun it on fewer bars (look_ahead.hpp). For static
+// data, use `cat FILE`.
 #pragma once
 
 #include <string>
@@ -16,7 +17,7 @@ struct ColumnError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// `command` as one types it in a shell. Throws ColumnError where it fails or says something else.
+// Runs `command` in a shell. Throws ColumnError if it fails or its output is malformed.
 std::vector<Known> run_column_program(const std::string& command, std::span<const AnchorBar> bars);
 
 }  // namespace tally::training

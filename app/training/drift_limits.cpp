@@ -8,10 +8,11 @@
 namespace tally::training {
 namespace {
 
-// A live model is checked on many more windows than its training data holds, and the deciles were fitted to those.
+// A safety factor. A live model is checked on many more windows than its training data holds, and the deciles were fitted in
+// sample.
 constexpr double drift_limit_margin = 5;
 
-// The PSI of one column in each window of `length` samples. Windows start `step` samples apart.
+// The population stability index (PSI) of one column in each window of `length` samples. Windows start `step` samples apart.
 std::vector<double> psi_of_windows(const advice::Drift& drift, const Matrix& samples, std::size_t column, std::size_t length,
                                    std::size_t step) {
   std::vector<double> values;

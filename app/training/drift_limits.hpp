@@ -1,7 +1,7 @@
-// The reference against which a live model's features are checked for drift (strategy/advice/drift.hpp).
+// The baseline against which a live model's features are checked for drift (strategy/advice/drift.hpp).
 //
-// A slow feature has few independent values in five days, so its PSI is high even if the market never changes. Each feature's
-// limit is therefore derived from the PSI that it reached within the training data.
+// A slowly changing feature has few independent values in a five-day window, so its population stability index (PSI) is high even
+// if the market never changes. Each feature's limit is therefore derived from the PSI that it reached within the training data.
 #pragma once
 
 #include <array>

@@ -6,13 +6,13 @@
 namespace tally::training {
 namespace {
 
-// Where the tape is cut: at even distances, and not so late that looking takes long.
+// The length of the k-th truncated series. The cuts are evenly spaced within the first 50,000 bars, to keep the test fast.
 std::size_t cut(std::size_t bars, std::size_t k) {
   constexpr std::size_t last = 50'000;
   return std::max<std::size_t>(1, std::min(bars, last) * (k + 1) / (cuts + 1));
 }
 
-// Programs add up in another order where there is more to add: the last digits do not count.
+// Compares with a tolerance, because a program may sum in a different order when it has more data.
 bool same(double a, double b) {
   if (std::isnan(a) || std::isnan(b)) return std::isnan(a) == std::isnan(b);
   return a == b || std::fabs(a - b) <= 1e-9 * std::max(std::fabs(a), std::fabs(b));
@@ -42,7 +42,7 @@ std::optional<SeesAhead> column_sees_ahead(const std::string& name, const std::v
 
 std::optional<SeesAhead> features_see_ahead(const advice::FeatureSetPtr& set, std::span<const AnchorBar> bars,
                                             const Columns& columns) {
-  std::vector<std::vector<double>> rows(bars.size());  // of all bars
+  std::vector<std::vector<double>> rows(bars.size());  // the feature rows of the full series
   advice::Features whole(set);
   play(whole, bars, columns, [&](std::size_t i) { rows[i].assign(whole.row().begin(), whole.row().end()); });
   for (std::size_t k = 0; k < cuts && !bars.empty(); ++k) {

@@ -1,5 +1,6 @@
-// Whether a feature knows what was not known yet. No score tells: a small leak looks like an edge. What tells is the tape that
-// ends earlier: whoever sees ahead then says something else about the same past.
+// Detection of look-ahead bias in features. A model's score cannot reveal it, because a small leak looks like an edge. Instead,
+// the features are recomputed on truncated copies of the bars. A feature that uses future data then gives different values for
+// the same past bars.
 #pragma once
 
 #include <functional>
@@ -12,25 +13,25 @@ namespace tally::training {
 
 inline constexpr std::size_t cuts = 20;
 
-// What sees ahead, and the first moment about which it changed its mind.
+// A feature with look-ahead bias, and the first time at which its value differed.
 struct SeesAhead {
   std::string feature;
-  std::int64_t at = 0;      // of the bar, or when a column's value was known
-  std::int64_t cut_at = 0;  // close of the last bar of the shorter tape
+  std::int64_t at = 0;      // the bar's close, or the known_at of a column's value
+  std::int64_t cut_at = 0;  // the close of the last bar of the truncated series
 };
 
-// Whether a column that was made of bars up to `cut_at` says something else about them than one that was made of all.
+// The first difference, up to `cut_at`, between a column computed from all bars and one computed from the truncated series.
 std::optional<SeesAhead> difference(const std::string& name, const std::vector<Known>& whole, const std::vector<Known>& shorter,
                                     std::int64_t cut_at);
 
-// Makes a column of bars: what it would have been, had these been all.
+// Computes a column from only the given bars.
 using ColumnMaker = std::function<std::vector<Known>(std::span<const AnchorBar>)>;
 
-// `whole` is what `make` gives of all bars.
+// Tests an imported column. `whole` is the result of `make` for all bars.
 std::optional<SeesAhead> column_sees_ahead(const std::string& name, const std::vector<Known>& whole, const ColumnMaker& make,
                                            std::span<const AnchorBar> bars);
 
-// The same of a set's own values. The grammar has no way to look ahead; this is the proof, and not the promise.
+// Tests the features of a feature set. The expression language should make look-ahead impossible, and this test verifies that.
 std::optional<SeesAhead> features_see_ahead(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars,
                                             const Columns& columns);
 

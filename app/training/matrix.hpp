@@ -1,4 +1,4 @@
-// Rows of features as floats, one after the other.
+// A row-major matrix of feature values.
 #pragma once
 
 #include <span>

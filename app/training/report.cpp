@@ -11,7 +11,7 @@ namespace {
 
 std::string minute_of(Time time) { return iso_time(time).substr(0, 16); }
 
-// "0.512" of "0.5123".
+// Formats a score with three decimals: 0.5123 becomes "0.512".
 std::string score(Ratio ratio) {
   const std::string text =
       Ratio::from_units((ratio.units() + (ratio.units() < 0 ? -500'000 : 500'000)) / 1'000'000 * 1'000'000).text();
@@ -43,7 +43,7 @@ Table reliability_of(const ModelFacts& facts) {
   return table;
 }
 
-Table worth_of(const ModelFacts& facts) {
+Table feature_importance_table(const ModelFacts& facts) {
   Table table({{"FEATURE"}, {"AUC LOST WHEN SHUFFLED", true}});
   for (const advice::FeatureImportance& feature : facts.worth) table.row({feature.feature, score(feature.auc_lost)});
   return table;
@@ -67,7 +67,7 @@ void print_report(std::ostream& out, const ModelFacts& facts, bool bold) {
   out << '\n';
   reliability_of(facts).print(out, bold);
   out << '\n';
-  worth_of(facts).print(out, bold);
+  feature_importance_table(facts).print(out, bold);
 }
 
 }  // namespace tally::training

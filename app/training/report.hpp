@@ -1,4 +1,4 @@
-// What a model's file says of it, for people: the verdict first, then what it rests on.
+// The human-readable report of a trained model: the verdict, followed by the statistics that support it.
 #pragma once
 
 #include <ostream>

@@ -41,14 +41,14 @@ void play_and_sample(Features& features, std::span<const AnchorBar> bars, const 
   });
 }
 
-// What a strategy said, to be done at the next open.
-struct Wish {
+// A strategy's signal, which is executed at the next open.
+struct SampledSignal {
   std::int8_t direction;
   std::int64_t at;
-  std::vector<double> row;  // what was known then; empty where not everything was
+  std::vector<double> row;  // the features at the signal; empty if any was unavailable
 };
 struct Position {
-  Wish opened;
+  SampledSignal opened;
   double entry;
 };
 
@@ -70,7 +70,7 @@ Samples barrier_samples(const advice::FeatureSetPtr& set, const advice::Label& l
     asked_at.push_back(bars[i].closed_at);
   });
   std::erase_if(answers, [](const Answer& answer) { return answer.unchanged; });
-  // Those that the tape ended before are no rows.
+  // Match the labels to their candidates. A candidate whose outcome is still unknown at the last bar is dropped.
   std::sort(answers.begin(), answers.end(), [](const Answer& a, const Answer& b) { return a.asked_at < b.asked_at; });
   for (std::size_t row = 0, answer = 0; row < asked_at.size() && answer < answers.size(); ++row) {
     if (asked_at[row] != answers[answer].asked_at) continue;
@@ -90,25 +90,25 @@ Samples entry_samples(const advice::FeatureSetPtr& set, const strategy::Program&
   strategy.adopt(strategy.adoption_of(program, std::move(bindings)));
   std::vector<StrategyIntent> intents;
   strategy.foresee(bars, intents);
-  std::map<std::int64_t, std::int8_t> said;  // direction from the bar on that closed then
-  for (const StrategyIntent& intent : intents) said[intent.anchor_closed_at.ns] = intent.direction.value;
+  std::map<std::int64_t, std::int8_t> directions;  // the target direction, by the close time of the signal's bar
+  for (const StrategyIntent& intent : intents) directions[intent.anchor_closed_at.ns] = intent.direction.value;
 
   Features features(set);
-  std::optional<Wish> wish;
+  std::optional<SampledSignal> pending;
   std::optional<Position> held;
   play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     const double open = bars[i].bar.open;
-    if (wish) {
+    if (pending) {
       if (held) {
         out.rows.add(held->opened.row);
         out.answers.push_back({held->opened.at, bars[i].closed_at, held->opened.direction * (open / held->entry - 1) > cost});
         held.reset();
       }
-      if (wish->direction != 0 && !wish->row.empty() && open > 0) held = Position{std::move(*wish), open};
-      wish.reset();
+      if (pending->direction != 0 && !pending->row.empty() && open > 0) held = Position{std::move(*pending), open};
+      pending.reset();
     }
-    if (const auto intent = said.find(bars[i].closed_at); intent != said.end())
-      wish = Wish{intent->second, intent->first, {features.row().begin(), features.row().end()}};
+    if (const auto intent = directions.find(bars[i].closed_at); intent != directions.end())
+      pending = SampledSignal{intent->second, intent->first, {features.row().begin(), features.row().end()}};
   });
   return out;
 }

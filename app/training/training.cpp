@@ -23,14 +23,14 @@ using advice::Verdict;
 
 namespace {
 
-constexpr std::size_t rows_least = 50;  // to train on
+constexpr std::size_t rows_least = 50;  // the minimum number of training samples
 
-// To so many parts of one.
+// Converts `value` to a Ratio, rounded to a multiple of 1 / `parts`.
 Ratio ratio(double value, std::int64_t parts = 10'000) {
   return Ratio::from_units(std::llround(value * static_cast<double>(parts)) * (Ratio::whole(1).units() / parts));
 }
 
-// "0.512"
+// Formats a score with three decimals, such as "0.512".
 std::string shown(double value) {
   const auto thousandths = std::llround(value * 1'000);
   const std::string digits = std::to_string(thousandths % 1'000);
@@ -43,7 +43,7 @@ double share_of_yes(std::span<const Answer> answers) {
          static_cast<double>(answers.size());
 }
 
-// One forward test and the trees that were judged in it.
+// One walk-forward fold, with its model and out-of-sample predictions.
 struct Tested {
   FoldRows rows;
   Forest forest;
@@ -90,7 +90,8 @@ class Training {
     tested_.push_back({std::move(rows), std::move(forest), std::move(test)});
   }
 
-  // What the score would be if one tested as one must not: on rows beside those that were trained on.
+  // The AUC of shuffled k-fold cross-validation, for comparison only. It is inflated, because test rows are adjacent in time to
+  // training rows.
   double shuffled_auc() const {
     std::vector<std::uint32_t> order(samples_.answers.size());
     std::iota(order.begin(), order.end(), 0u);
@@ -109,17 +110,17 @@ class Training {
     return auc;
   }
 
-  Calibration judge(ModelFacts& facts) const {
+  Calibration evaluate(ModelFacts& facts) const {
     std::vector<Test> tests;
     for (const Tested& tested : tested_) tests.push_back(tested.test);
-    const Judged judged = advice::shift_test(tests, terms_.seed);
-    facts.auc = ratio(judged.auc);
-    facts.chance = ratio(judged.chance, 1'000'000);
-    facts.verdict = advice::verdict_of(judged, terms_.attempts);
-    facts.why = sentence(facts.verdict, judged);
+    const Judged significance = advice::shift_test(tests, terms_.seed);
+    facts.auc = ratio(significance.auc);
+    facts.chance = ratio(significance.chance, 1'000'000);
+    facts.verdict = advice::verdict_of(significance, terms_.attempts);
+    facts.why = sentence(facts.verdict, significance);
     for (const Tested& tested : tested_) facts.folds.push_back(fold_of(tested));
     facts.reliability = reliability(tests);
-    facts.worth = worth();
+    facts.worth = feature_importances();
     return calibrated(tests, tests.size());
   }
 
@@ -150,7 +151,7 @@ class Training {
   }
 
  private:
-  // Of the first `count` tests.
+  // The calibration fitted to the first `count` folds.
   Calibration calibrated(std::span<const Test> tests, std::size_t count) const {
     std::vector<float> weights;
     for (const Tested& tested : std::span(tested_).first(count))
@@ -169,30 +170,30 @@ class Training {
             ratio(share_of_yes(answers))};
   }
 
-  // Each test by what the tests before it taught: of the first one nothing can be said.
+  // The reliability table. Each fold is calibrated on the folds before it, so the first fold is left out.
   std::vector<advice::Reliability> reliability(std::span<const Test> tests) const {
     struct Tenth {
       std::uint64_t rows = 0;
-      double said = 0, yes = 0;
+      double predicted = 0, yes = 0;
     };
     std::array<Tenth, 10> tenths;
     for (std::size_t k = 1; k < tests.size(); ++k) {
       const Calibration calibration = calibrated(tests, k);
       for (std::size_t i = 0; i < tests[k].yes.size(); ++i) {
-        const double said = calibration.of(tests[k].said[i]);
-        Tenth& tenth = tenths[std::min<std::size_t>(9, static_cast<std::size_t>(said * 10))];
-        ++tenth.rows, tenth.said += said, tenth.yes += tests[k].yes[i];
+        const double predicted = calibration.of(tests[k].said[i]);
+        Tenth& tenth = tenths[std::min<std::size_t>(9, static_cast<std::size_t>(predicted * 10))];
+        ++tenth.rows, tenth.predicted += predicted, tenth.yes += tests[k].yes[i];
       }
     }
     std::vector<advice::Reliability> out;
     for (const Tenth& tenth : tenths) {
       const auto rows = static_cast<double>(std::max<std::uint64_t>(tenth.rows, 1));
-      out.push_back({tenth.rows, ratio(tenth.said / rows), ratio(tenth.yes / rows)});
+      out.push_back({tenth.rows, ratio(tenth.predicted / rows), ratio(tenth.yes / rows)});
     }
     return out;
   }
 
-  std::vector<advice::FeatureImportance> worth() const {
+  std::vector<advice::FeatureImportance> feature_importances() const {
     std::vector<advice::FeatureImportance> out;
     double all = 0;
     for (const Tested& tested : tested_) all += static_cast<double>(tested.test.yes.size());
@@ -200,7 +201,7 @@ class Training {
       double lost = 0;
       for (const Tested& tested : tested_) {
         const double share = static_cast<double>(tested.test.yes.size()) / all;
-        const auto without = said_without(tested, column);
+        const auto without = permuted_margins(tested, column);
         lost += share * (advice::auc_of(tested.test.said, tested.test.yes) - advice::auc_of(without, tested.test.yes));
       }
       out.push_back({features_->names()[column], ratio(lost)});
@@ -209,29 +210,30 @@ class Training {
     return out;
   }
 
-  // With that feature's values handed to other rows of the test.
-  std::vector<float> said_without(const Tested& tested, std::size_t column) const {
+  // The fold's predictions with one feature's values shuffled among its rows, for permutation importance.
+  std::vector<float> permuted_margins(const Tested& tested, std::size_t column) const {
     std::vector<std::uint32_t> others(tested.test.yes.size());
     std::iota(others.begin(), others.end(), tested.rows.test_begin);
     advice::Draws(terms_.seed + column).shuffle(others);
-    std::vector<float> said, row;
+    std::vector<float> predicted, row;
     for (std::size_t i = 0; i < others.size(); ++i) {
       const std::span<const float> own = samples_.rows.row(tested.rows.test_begin + i);
       row.assign(own.begin(), own.end());
       row[column] = samples_.rows.row(others[i])[column];
-      said.push_back(tested.forest.margin(row));
+      predicted.push_back(tested.forest.margin(row));
     }
-    return said;
+    return predicted;
   }
 
-  std::string sentence(Verdict verdict, const Judged& judged) const {
-    std::string score = " The AUC is " + shown(judged.auc) + " (0.5 is random).";
+  std::string sentence(Verdict verdict, const Judged& significance) const {
+    std::string score = " The AUC is " + shown(significance.auc) + " (0.5 is random).";
     if (terms_.attempts > 1) score += " The test allows for " + std::to_string(terms_.attempts) + " attempts on these bars.";
     if (verdict == Verdict::edge) return "Edge found: the model did significantly better than chance out of sample." + score;
     if (verdict == Verdict::nothing_here)
       return "No edge: the model did not do significantly better than chance out of sample." + score;
-    if (judged.spread == 0) return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
-    const double visible = advice::auc_visible(judged, terms_.attempts);
+    if (significance.spread == 0)
+      return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
+    const double visible = advice::auc_visible(significance, terms_.attempts);
     const double more = std::pow((visible - 0.5) / (advice::auc_worth_finding - 0.5), 2);
     return "Too few bars: the test cannot detect an edge with an AUC below " + shown(visible) + "." + score + " Provide about " +
            std::to_string(static_cast<int>(std::ceil(more))) + " times as many bars.";
@@ -256,7 +258,7 @@ Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, con
     Forest forest = training.forest_of(training.trees_of(fold.train));
     training.add_test(std::move(fold), std::move(forest));
   }
-  const Calibration calibration = training.judge(facts);
+  const Calibration calibration = training.evaluate(facts);
   std::vector<std::uint32_t> all(samples.answers.size());
   std::iota(all.begin(), all.end(), 0u);
   if (!training.can_train(all)) return training.written(std::move(facts), {}, calibration);
@@ -279,7 +281,7 @@ Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& fe
                        static_cast<std::uint32_t>(first + rows * k / terms.folds),
                        static_cast<std::uint32_t>(first + rows * (k + 1) / terms.folds)},
                       training.forest_of(model));
-  const Calibration calibration = training.judge(facts);
+  const Calibration calibration = training.evaluate(facts);
   if (!samples.answers.empty()) return training.written(std::move(facts), model, calibration);
   facts.why = "Not evaluated: no out-of-sample bars were provided.";
   return training.written(std::move(facts), model, {1, 0});

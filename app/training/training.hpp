@@ -12,19 +12,19 @@
 namespace tally::training {
 
 struct Terms {
-  std::string program;   // for the file: "tally 0.1.0"
+  std::string program;   // the version recorded in the model file, such as "tally 0.1.0"
   std::string strategy;  // the strategy whose entries were labelled
   advice::Label label;
   std::int64_t embargo_ns = 0;
   std::uint64_t seed = 1;
-  std::uint64_t attempts = 1;  // on these bars, this one included
+  std::uint64_t attempts = 1;  // training attempts on these bars, including this one
   std::size_t folds = 5;
   TreeTerms trees;
 };
 
 struct Written {
   advice::ModelFacts facts;
-  std::string bytes;  // of the model file
+  std::string bytes;  // the contents of the model file
 };
 
 Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const std::string& bars_hash,

@@ -16,7 +16,7 @@ constexpr int as_margin = 1;
 
 }  // namespace
 
-// Its C interface, as far as it is used here. These have kept their form since 1.0, the saving to a buffer since 1.6.
+// The subset of XGBoost's C API that is used here. The signatures are stable since 1.0, and saving to a buffer exists since 1.6.
 struct XgBoost::Functions {
   const char* (*last_error)();
   void (*version)(int*, int*, int*);
@@ -35,25 +35,25 @@ struct XgBoost::Functions {
     if (code != 0) throw TrainerError(std::string("XGBoost: ") + last_error());
   }
 
-  // Freed with the scope.
-  struct Held {
-    explicit Held(int (*with)(Handle)) : free(with) {}
-    ~Held() {
+  // An XGBoost handle that the destructor frees.
+  struct ScopedHandle {
+    explicit ScopedHandle(int (*with)(Handle)) : free(with) {}
+    ~ScopedHandle() {
       if (handle) free(handle);
     }
-    Held(const Held&) = delete;
-    Held& operator=(const Held&) = delete;
+    ScopedHandle(const ScopedHandle&) = delete;
+    ScopedHandle& operator=(const ScopedHandle&) = delete;
     int (*free)(Handle);
     Handle handle = nullptr;
   };
 
-  void fill(Held& to, const Matrix& rows) const {
+  void fill(ScopedHandle& to, const Matrix& rows) const {
     check(matrix(rows.values.data(), rows.rows(), rows.columns, std::numeric_limits<float>::quiet_NaN(), &to.handle));
   }
 };
 
 XgBoost::XgBoost() : call_(std::make_unique<Functions>()) {
-  ::setenv("OMP_WAIT_POLICY", "passive", 0);  // else its idle threads spin beside everything else
+  ::setenv("OMP_WAIT_POLICY", "passive", 0);  // otherwise idle OpenMP threads busy-wait
   for (const char* name : names)
     if (!library_) library_ = ::dlopen(name, RTLD_NOW | RTLD_LOCAL);
   if (!library_)
@@ -78,7 +78,7 @@ XgBoost::XgBoost() : call_(std::make_unique<Functions>()) {
   find("XGBoosterPredict", call_->predict);
 }
 
-// It stays open: its threads may outlive any who closed it.
+// The library is never unloaded, because its threads may still be running.
 XgBoost::~XgBoost() = default;
 
 std::string XgBoost::version() const {
@@ -89,7 +89,7 @@ std::string XgBoost::version() const {
 
 std::string XgBoost::train(const Matrix& rows, const std::vector<float>& yes, const std::vector<float>& weights,
                            const TreeTerms& terms) const {
-  Functions::Held matrix(call_->free_matrix), booster(call_->free_booster);
+  Functions::ScopedHandle matrix(call_->free_matrix), booster(call_->free_booster);
   call_->fill(matrix, rows);
   call_->check(call_->matrix_floats(matrix.handle, "label", yes.data(), yes.size()));
   call_->check(call_->matrix_floats(matrix.handle, "weight", weights.data(), weights.size()));
@@ -103,8 +103,7 @@ std::string XgBoost::train(const Matrix& rows, const std::vector<float>& yes, co
       {"seed", std::to_string(terms.seed % std::numeric_limits<std::int32_t>::max())},
       {"max_depth", std::to_string(terms.depth)},
       {"eta", std::to_string(terms.rate)},
-      {"min_child_weight",
-       std::to_string(terms.leaf_weight / 4)},  // it counts the curvature: a quarter where yes is as likely as no
+      {"min_child_weight", std::to_string(terms.leaf_weight / 4)},  // XGBoost sums Hessians, which are 1/4 per sample at p = 0.5
       {"subsample", "0.5"},
       {"colsample_bytree", "0.7"},
   };
@@ -117,15 +116,15 @@ std::string XgBoost::train(const Matrix& rows, const std::vector<float>& yes, co
 }
 
 std::vector<float> XgBoost::margins(const std::string& model, const Matrix& rows) const {
-  Functions::Held matrix(call_->free_matrix), booster(call_->free_booster);
+  Functions::ScopedHandle matrix(call_->free_matrix), booster(call_->free_booster);
   call_->fill(matrix, rows);
   call_->check(call_->booster(nullptr, 0, &booster.handle));
   call_->check(call_->load(booster.handle, model.data(), model.size()));
   call_->check(call_->set(booster.handle, "nthread", "1"));
   Length length = 0;
-  const float* said = nullptr;
-  call_->check(call_->predict(booster.handle, matrix.handle, as_margin, 0, 0, &length, &said));
-  return {said, said + length};
+  const float* predictions = nullptr;
+  call_->check(call_->predict(booster.handle, matrix.handle, as_margin, 0, 0, &length, &predictions));
+  return {predictions, predictions + length};
 }
 
 }  // namespace tally::training

@@ -1,6 +1,7 @@
-// XGBoost, where this machine has it: it is opened when a model is trained, so that no program needs it to start.
+// A wrapper around the XGBoost library. The library is loaded only for training, so no program needs it to start.
 //
-// Law: the same rows, answers, weights and terms give the same trees: one thread, and every draw from the seed.
+// Training is deterministic: the same rows, labels, weights and parameters give the same trees. It uses one thread and a fixed
+// seed.
 #pragma once
 
 #include <memory>
@@ -11,7 +12,7 @@
 
 namespace tally::training {
 
-// The library is not there, or did not do what it was asked.
+// The library is not installed, or a call to it failed.
 struct TrainerError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -19,8 +20,8 @@ struct TrainerError : std::runtime_error {
 struct TreeTerms {
   int trees = 100;
   int depth = 3;
-  double rate = 0.05;       // how far each tree goes
-  double leaf_weight = 10;  // least, of the answers that a leaf stands for
+  double rate = 0.05;       // the learning rate
+  double leaf_weight = 10;  // the minimum total sample weight in a leaf
   std::uint64_t seed = 1;
 };
 
@@ -33,10 +34,11 @@ class XgBoost {
 
   std::string version() const;  // "1.7.4"
 
-  // The trained model as its own JSON file (xgboost_model.hpp). `yes` and `weights`: one a row.
+  // Trains a model and returns it in XGBoost's JSON format (xgboost_model.hpp). `yes` (the labels) and `weights` have one entry
+  // per row.
   std::string train(const Matrix& rows, const std::vector<float>& yes, const std::vector<float>& weights,
                     const TreeTerms& terms) const;
-  // What the library itself says of rows by such a model: its margins. For who compares.
+  // The raw margins that XGBoost itself predicts for `rows`, for comparison with our own tree evaluation.
   std::vector<float> margins(const std::string& model, const Matrix& rows) const;
 
  private:

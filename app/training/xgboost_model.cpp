@@ -14,7 +14,7 @@ using advice::Tree;
 
 [[noreturn]] void refuse(const std::string& why) { throw ModelError("cannot import the XGBoost model: " + why); }
 
-// By a path of names, e.g. "learner.gradient_booster.name".
+// Looks up a dotted path such as "learner.gradient_booster.name". Returns null if it is missing.
 const json::value* find(const json::value& root, std::string_view path) {
   const json::value* at = &root;
   while (at && !path.empty()) {
@@ -50,7 +50,7 @@ std::int64_t whole(const json::value& value) {
   return value.get_int64();
 }
 
-// "5E-1", and "[5E-1]" since 3.1.
+// XGBoost writes the base score as "5E-1", or as "[5E-1]" since version 3.1.
 float base_score(std::string written) {
   std::erase_if(written, [](char c) { return c == '[' || c == ']'; });
   float score = 0;
@@ -59,7 +59,7 @@ float base_score(std::string written) {
   return score;
 }
 
-// Where the model's features stand in our rows.
+// Maps each of the model's feature indices to its column in our rows.
 std::vector<std::int32_t> places_of(const json::value& root, std::span<const std::string> features) {
   const json::value* const named = find(root, "learner.feature_names");
   std::vector<std::int32_t> places;
@@ -94,7 +94,7 @@ class TreeReader {
         if (type != json::value(0)) refuse("categorical splits are not supported");
   }
 
-  // Breadth first, so that the two children of a node stand side by side, behind it.
+  // Renumbers the nodes breadth-first, so that a node's two children are adjacent and come after it.
   Tree read() {
     std::vector<std::size_t> from{0};
     for (std::size_t i = 0; i < from.size(); ++i) {
@@ -130,9 +130,10 @@ class TreeReader {
 }  // namespace
 
 XgBoostModel read_xgboost_model(std::string_view bytes, std::span<const std::string> features) {
-  boost::system::error_code wrong;
-  const json::value root = json::parse(bytes, wrong);
-  if (wrong) refuse("the file is not valid JSON (" + wrong.message() + "). Save the model from XGBoost as model.json");
+  boost::system::error_code parse_error;
+  const json::value root = json::parse(bytes, parse_error);
+  if (parse_error)
+    refuse("the file is not valid JSON (" + parse_error.message() + "). Save the model from XGBoost as model.json");
   if (const std::string kind = text(root, "learner.gradient_booster.name"); kind != "gbtree")
     refuse("the booster is " + kind + ", but only gbtree is supported");
   const std::string objective = text(root, "learner.objective.name");

@@ -1,5 +1,5 @@
-// Reads the model file of XGBoost (JSON, since 1.0): what is taken is a forest that says yes or no, of numbers, all of which are
-// known. Anything else is refused by its name.
+// A reader for XGBoost's JSON model format (1.0 and later). It supports tree ensembles for binary classification on numeric
+// features without missing values. Other models are rejected with an error that names the unsupported part.
 #pragma once
 
 #include <span>
@@ -12,12 +12,12 @@
 namespace tally::training {
 
 struct XgBoostModel {
-  float begin = 0;
+  float begin = 0;  // the base margin
   std::vector<advice::Tree> trees;
 };
 
-// `features`: the names that a row has, in its order. A file that names its features is taken by them, one that does not by their
-// number. Throws advice::ModelError.
+// `features` lists the column names of our rows, in order. The model's features are matched by name if it has names, and
+// otherwise by position. Throws advice::ModelError.
 XgBoostModel read_xgboost_model(std::string_view json, std::span<const std::string> features);
 
 }  // namespace tally::training
