@@ -1,6 +1,6 @@
-// Optimized copies of the functions of std::string, which the programs link before their cold units.
-// RocksDB and the shared libraries call these functions by name. Without this, they would get the copies of a cold unit instead
-// of those in the standard library.
+// An optimized instantiation of std::string, which is linked before the cold (less optimized) translation units. RocksDB and the
+// shared libraries resolve these functions by symbol name. Without this file, they would bind to a cold unit's slow copies
+// instead of those in the standard library.
 #include <string>
 
 template class std::basic_string<char>;

@@ -5,14 +5,14 @@ add_library(tally_runtime INTERFACE)
 target_link_options(tally_runtime INTERFACE -Wl,--wrap=_ZN7rocksdb6crc32c6ExtendEjPKcm)  # ours is faster: persistence/crc32c.cpp
 target_link_options(tally_runtime INTERFACE -Wl,--gc-sections)  # drops the helpers of the discarded unoptimized copies
 target_sources(tally_runtime INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/optimized_strings.cpp)
-# With the C library's allocator, memory that one actor allocates and another frees costs half the time of a fan-out.
+# Use jemalloc. With the C library's allocator, freeing memory that another actor allocated takes half the time of a fan-out.
 if(NOT TALLY_SANITIZE)  # sanitizers bring their own allocator
   target_link_libraries(tally_runtime INTERFACE -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)
   target_sources(tally_runtime INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/huge_pages.cpp)
 endif()
 
-# The linker keeps the first copy of each inline function, so the best optimized objects come first. Cold units follow from
-# the libraries, and only if they are used.
+# The linker keeps the first copy of each inline function, so the most optimized objects come first. Cold (less optimized) units
+# are pulled from the libraries afterwards, and only if they are used.
 set(service_objects entities actors strategy files messages market persistence consensus live session cluster venues node)
 set(all_objects ${service_objects} gateway app)
 list(TRANSFORM service_objects REPLACE ".+" "$<TARGET_OBJECTS:tally_\\0>")
@@ -38,8 +38,8 @@ endif()
 # The unoptimized programs that ./run builds first. They are not installed.
 set(quick_dir ${CMAKE_BINARY_DIR}/unoptimized)
 
-# quick_program(NAME): the target quick_NAME. It consists of the twins of tally_NAME_main and of all libraries below that, so it
-# waits for no optimized object.
+# quick_program(NAME) defines the target quick_NAME. It links the unoptimized builds ("twins") of tally_NAME_main and of all its
+# dependencies, so it never waits for an optimized object.
 function(quick_program name)
   add_executable(quick_${name} EXCLUDE_FROM_ALL)
   set_target_properties(quick_${name} PROPERTIES OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY ${quick_dir})

@@ -75,7 +75,7 @@ AccountNode& StandaloneNode::build(Profile profile) {
     configuration_.report_to(health);
     return health_json(health);
   };
-  // A new topic server disconnects the consumers, and only its indicators can change.
+  // Recreating the topic server disconnects its consumers. Only its indicators can change, so it is kept if there are none.
   if (std::exchange(publishes_indicators_, !node.profile().indicators.empty()) || publishes_indicators_ || !topics_)
     topics_.emplace(topics_socket(data_), *journal_, cursors_, topic_settings(node.profile()));
   if (!scrubber_)
@@ -114,8 +114,8 @@ void StandaloneNode::serve_metrics(Running& running) const {
 void StandaloneNode::tear_down() {
   std::unique_lock lock(mutex_);
   const auto is_unused = [this] { return users_ == 0; };
-  // While a slow request runs, the others are admitted between the attempts, so that it delays no halt. The attempts get longer,
-  // so that overlapping requests cannot postpone the reload forever.
+  // Wait for running requests to finish. New requests are admitted between attempts, so that a slow request cannot delay a halt
+  // command. The attempts get longer, so that overlapping requests cannot postpone the reload forever.
   for (std::chrono::milliseconds attempt{100};; attempt += std::chrono::milliseconds(10)) {
     is_open_ = false;
     if (changed_.wait_for(lock, attempt, is_unused)) break;
@@ -147,7 +147,7 @@ boost::json::object StandaloneNode::run(const std::string& operation, const boos
 }
 
 ControlServer::Operations StandaloneNode::operations() {
-  ControlServer::Operations operations;  // first those that go on during a reload
+  ControlServer::Operations operations;  // first, the operations that stay available during a reload
   add_journal_operations(operations, *journal_);
   for (const char* name : configuration_operations)
     operations[name] = std::bind_front(&AccountConfiguration::run, &configuration_);

@@ -13,7 +13,7 @@ class ServiceHooks;
 
 class StandaloneNode {
  public:
-  // Starts the account. `service` outlives it, and `stop` asks for the end of the process. Throws Failure.
+  // Starts the account. `service` must outlive this object. `stop` requests the shutdown of the process. Throws Failure.
   StandaloneNode(AccountConfiguration::Ports ports, ServiceHooks& service, std::function<void()> stop);
   ~StandaloneNode();
 
@@ -41,7 +41,7 @@ class StandaloneNode {
   std::optional<TopicServer> topics_;
   bool publishes_indicators_ = false;
 
-  std::mutex mutex_;  // over the three that follow
+  std::mutex mutex_;  // guards is_open_, has_ended_ and users_
   std::condition_variable changed_;
   bool is_open_ = false;
   bool has_ended_ = false;

@@ -1,4 +1,4 @@
-// The log of a program that answers on standard output: warnings and worse, on standard error.
+// Logging setup for a program whose results go to standard output. Only warnings and errors are logged, to standard error.
 #pragma once
 
 #include <spdlog/sinks/stdout_color_sinks.h>

@@ -1,5 +1,6 @@
-// A year with every kind of fact. Each investor must get what their position would have got at a broker of their own, and the
-// broker's amounts, which the scenario computes from the net position alone, must equal the sum of the books.
+// The scenario `year`, which books every kind of fact (a corporate action or a non-trade payment). Each investor must receive the
+// same amounts as in a separate brokerage account. The broker's amounts, which the scenario computes from the net position alone,
+// must equal the sum of the investors' books.
 #include "actors/treasury/treasury.hpp"
 #include "app/job/scenarios/year_account.hpp"
 #include "files/time_text.hpp"

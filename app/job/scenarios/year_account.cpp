@@ -87,7 +87,7 @@ void YearAccount::submit(Message command) {
   const std::size_t orders = stage_.venue.orders().size();
   const bool converts = std::holds_alternative<ConvertCash>(command);
   if (!play_.send(std::move(command))) return;
-  if (converts) stage_.advance(0);  // a conversion's batch forms at a deadline of the same instant
+  if (converts) stage_.advance(0);  // a conversion's batch is formed by a zero-delay timer
   work_venue();
   if (is_fact) orders_after_facts += stage_.venue.orders().size() - orders;
   for_each_event(step_, [&](const Message& event) {

@@ -31,7 +31,8 @@ class YearAccount {
   Quantity position(const char* investor, const char* product) const;  // over all of the investor's subscriptions
   Quantity net_position(const char* product) const;
   Amounts per_position(const char* product, const char* amount) const;  // each investor's position x amount
-  // Each investor's change of cash, receivables and payables by facts of this kind, since the last command or in the whole year.
+  // Each investor's change in cash, receivables and payables from facts (corporate actions and non-trade payments) of this kind.
+  // It covers the time since the last command, or the whole year.
   Amounts booked(FactKind kind, bool whole_year = false) const;
   Money cash_in_books(const std::string& currency = {}) const;
 
