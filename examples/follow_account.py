@@ -18,33 +18,33 @@ import uuid
 
 
 class Tally:
-    """One console, spoken to with a token."""
+    """A minimal client for the console's HTTP API, authenticated with a token."""
 
     def __init__(self, url: str, token: str) -> None:
         self.url = url.rstrip("/")
         self.token = token
 
-    def ask(self, path: str, body: dict[str, object] | None = None, key: str | None = None) -> dict[str, object]:
-        """Reads, or with a body does something. Asked again under the same key it is done once."""
+    def call(self, path: str, body: dict[str, object] | None = None, key: str | None = None) -> dict[str, object]:
+        """Sends a GET, or a POST if there is a body. Retries with the same idempotency key take effect only once."""
         headers = {"Authorization": f"Bearer {self.token}"}
         if body is not None:
             headers["Content-Type"] = "application/json"
             headers["Idempotency-Key"] = key or uuid.uuid4().hex
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(self.url + path, data=data, headers=headers)
-        with urllib.request.urlopen(request, timeout=20) as answer:
-            told: dict[str, object] = json.load(answer)
-            return told
+        with urllib.request.urlopen(request, timeout=20) as response:
+            result: dict[str, object] = json.load(response)
+            return result
 
 
 def follow(tally: Tally, account: str, every: float, count: int) -> None:
-    """Prints the account's row whenever something was committed, `count` times; 0: for ever."""
+    """Prints the account whenever its journal advances. Stops after `count` rows, or never if `count` is 0."""
     seen = None
     while True:
-        told = tally.ask(f"/v1/accounts/{account}")
-        if told["offset"] != seen:
-            seen = told["offset"]
-            print(json.dumps(told["row"]), flush=True)
+        result = tally.call(f"/v1/accounts/{account}")
+        if result["offset"] != seen:
+            seen = result["offset"]
+            print(json.dumps(result["row"]), flush=True)
             count -= 1
             if count == 0:
                 return
@@ -58,21 +58,21 @@ def main() -> int:
     parser.add_argument("--signal", nargs=4, metavar=("SOURCE", "PRODUCT", "SIDE", "STOP"))
     parser.add_argument("--every", type=float, default=0.5, help="polling interval in seconds")
     parser.add_argument("--count", type=int, default=0, help="number of changes to print (0: no limit)")
-    asked = parser.parse_args()
-    tally = Tally(asked.url, os.environ.get("TALLY_TOKEN", ""))
+    args = parser.parse_args()
+    tally = Tally(args.url, os.environ.get("TALLY_TOKEN", ""))
     try:
-        if asked.signal:
-            source, product, side, stop = asked.signal
+        if args.signal:
+            source, product, side, stop = args.signal
             direction = {"long": 1, "flat": 0, "short": -1}[side]
             signal = {"source": source, "product": product, "direction": direction, "stop_loss_ratio": stop}
-            print(json.dumps(tally.ask(f"/v1/accounts/{asked.account}/signals", signal)["said"]))
+            print(json.dumps(tally.call(f"/v1/accounts/{args.account}/signals", signal)["said"]))
             return 0
-        follow(tally, asked.account, asked.every, asked.count)
+        follow(tally, args.account, args.every, args.count)
         return 0
     except urllib.error.HTTPError as refused:
         print(f"{refused.code}: {json.load(refused)['detail']}", file=sys.stderr)
     except (urllib.error.URLError, KeyError) as error:
-        print(f"{asked.url}: {error}", file=sys.stderr)
+        print(f"{args.url}: {error}", file=sys.stderr)
     except KeyboardInterrupt:
         return 0
     return 1

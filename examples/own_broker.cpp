@@ -1,5 +1,6 @@
-// A broker of one's own, whole: its adapter (own_broker/line_adapter.hpp), the desk that all brokers share, and an account's node
-// that trades there. Ends with 0 where both sides hold the same after a purchase of which the broker kept a part.
+// A complete example of a custom broker: an adapter (own_broker/line_adapter.hpp), the generic broker process, and an account
+// that trades through them. It makes one purchase, from which the broker deducts a fee in kind. The exit code is 0 if the account
+// and the broker then report the same position.
 #include <chrono>
 #include <filesystem>
 #include <iostream>
@@ -46,12 +47,12 @@ BarObserved minute(Price price) {
   return bar;
 }
 
-void say(AccountNode& node, Message message) {
+void submit_or_throw(AccountNode& node, Message message) {
   const Outcome outcome = node.command(std::move(message), "example");
   if (!outcome.accepted) throw std::runtime_error(outcome.refusal);
 }
 
-// Ada follows the signal `trend`, which says: buy.
+// Subscribes the investor Ada to the signal source `trend`, and sends a long signal.
 void buy(AccountNode& node) {
   const InvestorId ada("ada");
   const SignalSourceId trend("trend");
@@ -63,15 +64,15 @@ void buy(AccountNode& node) {
   deposit.key = fresh_key();
   deposit.investor = ada;
   deposit.amount = Money::whole(100'000);
-  say(node, deposit);
-  say(node, AddSubscription{fresh_key(), SubscriptionId("ada-btc"), ada, trend, btc, Money::whole(50'000), terms});
+  submit_or_throw(node, deposit);
+  submit_or_throw(node, AddSubscription{fresh_key(), SubscriptionId("ada-btc"), ada, trend, btc, Money::whole(50'000), terms});
   SendSignal signal;
   signal.key = fresh_key();
   signal.source = trend;
   signal.product = btc;
   signal.direction.value = 1;
   signal.stop_loss_ratio = Ratio::parse("0.05");
-  say(node, signal);
+  submit_or_throw(node, signal);
 }
 
 template <class Is>
@@ -103,7 +104,7 @@ int main() {
     AccountNode node(profile_for(desk.address()), journal);
     const BarObserved bar = minute(Price::whole(42'000));
     BarShower(desk.address()).show({&bar, 1}, "example");
-    // The account opens nothing before it has compared itself with the broker.
+    // The account opens no position until it has reconciled with the broker.
     const bool armed = within_seconds(20, [&] {
       bool clean = false;
       for_each_entry(*journal, node.account(), 1, journal->end(node.account()), [&](const Entry& entry) {

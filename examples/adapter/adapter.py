@@ -162,7 +162,7 @@ class Adapter:
             write({"id": request["id"], "result": method(request["params"])})
         except ProtocolError as error:
             write({"id": request["id"], "error": error.error})
-        except Exception as error:  # a defect proves nothing about the request
+        except Exception as error:  # after a bug, the request's outcome is unknown
             write({"id": request["id"], "error": {"code": "unknown", "message": repr(error)}})
 
     def serve(self) -> None:

@@ -1,5 +1,5 @@
-# A project of its own that takes Tallystick as a library. Where it is installed, find_package finds it; -DTALLYSTICK_FROM=URL
-# takes the sources of a git repository instead. docs/library.md
+# A standalone project that uses Tallystick as a library. By default, find_package locates an installed copy. With
+# -DTALLYSTICK_FROM=URL, the sources are fetched from a git repository instead. See docs/library.md.
 cmake_minimum_required(VERSION 3.25)
 project(my_account LANGUAGES CXX)
 

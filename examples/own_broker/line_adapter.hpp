@@ -1,6 +1,6 @@
-// An adapter for a broker that takes and tells everything in lines of words over TCP (line_exchange.hpp plays it). It is whole:
-// what an adapter must do stands in venues/broker.hpp, and this is how little it takes where a broker keeps its own
-// records.
+// A complete example adapter for a broker with a line-based TCP protocol, which line_exchange.hpp simulates. venues/broker.hpp
+// defines the contract. The adapter can be this small because the broker keeps its own records. It passes each of the broker's
+// reports to the platform with BrokerDesk::say().
 //
 //   to the broker     order ID SYMBOL buy|sell QUANTITY      cancel ID      list FROM_NS
 //   from the broker   accepted ID     rejected ID WHY     canceled ID FILLED     bust ID TRADE REVISION
@@ -49,7 +49,7 @@ class LineAdapter final : public BrokerAdapter {
            (order.side == Side::buy ? " buy " : " sell ") + order.quantity.text();
   }
 
-  // No is said only before anything was written. A line that may have gone out has left.
+  // Returns a rejection only if nothing was written. An order that may have reached the broker counts as sent.
   std::optional<std::string> place(const OrderCommanded& order) override {
     if (order.type != OrderType::market) return "this broker accepts only market orders";
     return write(preview(order)) ? std::nullopt : std::optional<std::string>("the connection was lost before the order was sent");
@@ -67,21 +67,21 @@ class LineAdapter final : public BrokerAdapter {
     desk_->say({report});
   }
 
-  void ask(const VenueStateRequested& question) override {
+  void ask(const VenueStateRequested& query) override {
     VenueStateReported state;
-    state.request = question.request;
-    if (!write("list " + std::to_string(question.executions_from.ns), Question{state, question.executions_from}))
-      desk_->say({state});  // not complete
+    state.request = query.request;
+    if (!write("list " + std::to_string(query.executions_from.ns), StateQuery{state, query.executions_from}))
+      desk_->say({state});  // report an incomplete state
   }
 
   std::vector<BrokerCheck> check() override {
-    const bool there = LineSocket::connect_tcp(address_, 2).has_value();
-    return {{"the broker", there ? BrokerCheck::Verdict::good : BrokerCheck::Verdict::missing,
-             there ? "reachable at " + address_ : "cannot connect to " + address_}};
+    const bool reachable = LineSocket::connect_tcp(address_, 2).has_value();
+    return {{"the broker", reachable ? BrokerCheck::Verdict::good : BrokerCheck::Verdict::missing,
+             reachable ? "reachable at " + address_ : "cannot connect to " + address_}};
   }
 
  private:
-  struct Question {
+  struct StateQuery {
     VenueStateReported state;
     Time executions_from;
   };
@@ -90,45 +90,45 @@ class LineAdapter final : public BrokerAdapter {
     for (std::unique_lock lock(mutex_); !stopping_;
          wake_.wait_for(lock, std::chrono::milliseconds(50), [this] { return stopping_; })) {
       lock.unlock();
-      if (auto socket = LineSocket::connect_tcp(address_, 2)) converse(*socket);
+      if (auto socket = LineSocket::connect_tcp(address_, 2)) run_session(*socket);
       lock.lock();
     }
   }
 
-  void converse(LineSocket& socket) {
+  void run_session(LineSocket& socket) {
     {
       std::lock_guard lock(mutex_);
       if (stopping_) return;
       socket_ = &socket;
     }
-    desk_->connected(true, "at " + address_);  // the account compares now, and asks for what was missed
+    desk_->connected(true, "at " + address_);  // the account now reconciles and requests missed trades
     try {
-      while (const auto line = socket.read_line(4'096)) take(*line);
+      while (const auto line = socket.read_line(4'096)) handle_line(*line);
     } catch (const SocketError&) {
     }
-    std::deque<Question> unanswered;
+    std::deque<StateQuery> unanswered;
     {
       std::lock_guard lock(mutex_);
       socket_ = nullptr;
-      unanswered.swap(questions_);
+      unanswered.swap(queries_);
     }
     desk_->connected(false, "the broker closed the connection");
-    for (Question& question : unanswered) desk_->say({question.state});  // not complete
+    for (StateQuery& query : unanswered) desk_->say({query.state});  // report an incomplete state
   }
 
-  // False: nothing was written, nor will it be.
-  bool write(const std::string& line, std::optional<Question> question = {}) {
+  // Returns false only if nothing was written and nothing will be.
+  bool write(const std::string& line, std::optional<StateQuery> query = {}) {
     std::lock_guard lock(mutex_);
     if (!socket_) return false;
-    if (question) questions_.push_back(*std::move(question));  // the connection's end answers it, if nothing else does
+    if (query) queries_.push_back(*std::move(query));  // a disconnect ends any pending request
     try {
       socket_->write_line(line);
-    } catch (const SocketError&) {  // some of it may be on its way
+    } catch (const SocketError&) {  // part of the line may have been sent
     }
     return true;
   }
 
-  void take(const std::string& line) {
+  void handle_line(const std::string& line) {
     std::istringstream words(line);
     std::string what, id;
     words >> what >> id;
@@ -150,41 +150,42 @@ class LineAdapter final : public BrokerAdapter {
     desk_->say({report});
   }
 
-  // Of each buy this broker keeps a part as its fee.
+  // This broker deducts its fee from the quantity of each purchase.
   TradeReported trade(const std::string& id, std::istringstream& words) const {
     std::string execution, symbol, side, quantity, price, kept;
     std::int64_t at = 0;
     words >> execution >> symbol >> side >> quantity >> price >> kept >> at;
-    TradeReported told;
-    told.trade.order = ClientOrderId(id);
-    told.trade.execution = ExecutionId(execution);
-    told.trade.product = product_of(symbol);
-    told.trade.side = side == "buy" ? Side::buy : Side::sell;
-    told.trade.last_quantity = Quantity::parse(quantity);
-    told.trade.last_price = Price::parse(price);
-    told.trade.at = {at};
-    told.kept = Quantity::parse(kept);
-    return told;
+    TradeReported reported;
+    reported.trade.order = ClientOrderId(id);
+    reported.trade.execution = ExecutionId(execution);
+    reported.trade.product = product_of(symbol);
+    reported.trade.side = side == "buy" ? Side::buy : Side::sell;
+    reported.trade.last_quantity = Quantity::parse(quantity);
+    reported.trade.last_price = Price::parse(price);
+    reported.trade.at = {at};
+    reported.kept = Quantity::parse(kept);
+    return reported;
   }
 
   static TradeRevisionReported bust(const std::string& id, std::istringstream& words) {
     std::string execution, revision;
     words >> execution >> revision;
-    TradeRevisionReported told;
-    told.order = ClientOrderId(id);
-    told.execution = ExecutionId(execution);
-    told.revision = ExecutionId(revision);
-    told.text = "the broker busted the trade";
-    return told;
+    TradeRevisionReported reported;
+    reported.order = ClientOrderId(id);
+    reported.execution = ExecutionId(execution);
+    reported.revision = ExecutionId(revision);
+    reported.text = "the broker busted the trade";
+    return reported;
   }
 
-  // Answers come in the order of the questions. The trades were said as they came: the desk knows which are news.
+  // Handles one line of a `list` response. Responses arrive in request order. Their trades have already been forwarded to the
+  // desk, which ignores duplicates.
   void listed(const std::string& what, const std::string& id, std::istringstream& words) {
-    Question question;
+    StateQuery query;
     {
       std::lock_guard lock(mutex_);
-      if (questions_.empty()) return;
-      VenueStateReported& state = questions_.front().state;
+      if (queries_.empty()) return;
+      VenueStateReported& state = queries_.front().state;
       if (what == "open") {
         ExecutionReported open;
         open.order = ClientOrderId(id);
@@ -196,12 +197,12 @@ class LineAdapter final : public BrokerAdapter {
         state.positions.push_back({product_of(id), Quantity::parse(quantity)});
       }
       if (what != "end") return;
-      question = std::move(questions_.front());
-      questions_.pop_front();
+      query = std::move(queries_.front());
+      queries_.pop_front();
     }
-    question.state.complete = true;
-    question.state.executions = desk_->executions(question.executions_from);
-    desk_->say({std::move(question.state)});
+    query.state.complete = true;
+    query.state.executions = desk_->executions(query.executions_from);
+    desk_->say({std::move(query.state)});
   }
 
   std::string symbol_of(ProductId product) const {
@@ -218,10 +219,10 @@ class LineAdapter final : public BrokerAdapter {
   const std::string address_;
   const std::vector<Product> products_;
   BrokerDesk* desk_ = nullptr;
-  std::mutex mutex_;  // of the next four; never held while the desk is called
+  std::mutex mutex_;  // guards the next four members; never held while calling the desk
   std::condition_variable wake_;
   LineSocket* socket_ = nullptr;
-  std::deque<Question> questions_;
+  std::deque<StateQuery> queries_;
   bool stopping_ = false;
   std::thread thread_;
 };

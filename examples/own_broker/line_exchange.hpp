@@ -1,5 +1,5 @@
-// The other end of line_adapter.hpp: a broker in memory that trades every order at once, in two parts, and keeps a thousandth of
-// what is bought. It counts how often an order came, as no real one would tell.
+// An in-memory broker for line_adapter.hpp. It fills every order at once, in two parts, and deducts 0.1 % of each purchase as its
+// fee. Unlike a real broker, it exposes how often each order arrived, so that tests can detect duplicates.
 #pragma once
 
 #include <map>
@@ -25,7 +25,7 @@ class LineExchange {
   static constexpr Quantity step = Quantity::from_units(1'000'000);  // 0.001
 
   explicit LineExchange(Price price, const std::string& listen = "127.0.0.1:0")
-      : price_(price), server_(LineSocket::listen_tcp(listen), patient(), [this](LineSocket& socket) { serve(socket); }) {}
+      : price_(price), server_(LineSocket::listen_tcp(listen), server_options(), [this](LineSocket& socket) { serve(socket); }) {}
 
   std::string address() const { return server_.address(); }
   std::map<std::string, Order> orders() const {
@@ -37,7 +37,7 @@ class LineExchange {
     const auto held = positions_.find(symbol);
     return held == positions_.end() ? Quantity{} : held->second;
   }
-  // Takes the newest trade back.
+  // Busts (cancels) the newest trade.
   void bust_last() {
     std::lock_guard lock(mutex_);
     if (trades_.empty()) return;
@@ -45,7 +45,7 @@ class LineExchange {
     trades_.pop_back();
     positions_[orders_[trade.order].symbol] -= trade.change;
     busts_.push_back("bust " + trade.order + ' ' + trade.id + " b-" + trade.id);
-    tell(busts_.back());
+    send_line(busts_.back());
   }
 
  private:
@@ -56,7 +56,7 @@ class LineExchange {
     std::int64_t at = 0;
   };
 
-  static LineServer::Options patient() {
+  static LineServer::Options server_options() {
     LineServer::Options options;
     options.idle_seconds = 3'600;
     return options;
@@ -70,7 +70,7 @@ class LineExchange {
     try {
       while (const auto line = socket.read_line(4'096)) {
         std::lock_guard lock(mutex_);
-        take(*line);
+        handle_line(*line);
       }
     } catch (const SocketError&) {
     }
@@ -78,25 +78,25 @@ class LineExchange {
     if (customer_ == &socket) customer_ = nullptr;
   }
 
-  void take(const std::string& line) {
+  void handle_line(const std::string& line) {
     std::istringstream words(line);
     std::string what, id;
     words >> what >> id;
     if (what == "order") return take_order(id, words);
     if (what == "list") return list(std::stoll(id));
     if (what != "cancel") return;
-    const auto order = orders_.find(id);  // it may never have come
-    tell("canceled " + id + ' ' + (order == orders_.end() ? Quantity{} : order->second.filled).text());
+    const auto order = orders_.find(id);  // the order may never have arrived
+    send_line("canceled " + id + ' ' + (order == orders_.end() ? Quantity{} : order->second.filled).text());
   }
 
   void take_order(const std::string& id, std::istringstream& words) {
     Order& order = orders_[id];
-    if (++order.arrivals > 1) return tell("rejected " + id + " known already");
+    if (++order.arrivals > 1) return send_line("rejected " + id + " known already");
     std::string side, quantity;
     words >> order.symbol >> side >> quantity;
     order.buy = side == "buy";
     order.quantity = Quantity::parse(quantity);
-    tell("accepted " + id);
+    send_line("accepted " + id);
     const Quantity half = Quantity::from_units(order.quantity.units() / 2 / step.units() * step.units());
     if (half > Quantity{}) trade(id, order, half);
     trade(id, order, order.quantity - half);
@@ -111,22 +111,22 @@ class LineExchange {
     trade.line = "trade " + id + ' ' + trade.id + ' ' + order.symbol + (order.buy ? " buy " : " sell ") + quantity.text() + ' ' +
                  price_.text() + ' ' + kept.text() + ' ' + std::to_string(at);
     positions_[order.symbol] += trade.change;
-    tell(trade.line);
+    send_line(trade.line);
     trades_.push_back(std::move(trade));
   }
 
   void list(std::int64_t from) {
     for (const Trade& trade : trades_)
-      if (trade.at >= from) tell(trade.line);
-    for (const std::string& bust : busts_) tell(bust);
+      if (trade.at >= from) send_line(trade.line);
+    for (const std::string& bust : busts_) send_line(bust);
     for (const auto& [id, order] : orders_)
-      if (order.open) tell("open " + id);
-    for (const auto& [symbol, quantity] : positions_) tell("position " + symbol + ' ' + quantity.text());
-    tell("end");
+      if (order.open) send_line("open " + id);
+    for (const auto& [symbol, quantity] : positions_) send_line("position " + symbol + ' ' + quantity.text());
+    send_line("end");
   }
 
-  // Whoever is not there hears nothing of it, as with real ones.
-  void tell(const std::string& line) {
+  // As with a real broker, the line is lost if no client is connected.
+  void send_line(const std::string& line) {
     try {
       if (customer_) customer_->write_line(line);
     } catch (const SocketError&) {
@@ -142,7 +142,7 @@ class LineExchange {
   std::vector<std::string> busts_;
   std::uint64_t trade_count_ = 0;
   LineSocket* customer_ = nullptr;
-  LineServer server_;  // last: its threads use all the others
+  LineServer server_;  // declared last, because its threads use all other members
 };
 
 }  // namespace tally
