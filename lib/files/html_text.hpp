@@ -1,4 +1,4 @@
-// Text that means itself in HTML, in an attribute, too.
+// HTML escaping for element content and double-quoted attributes.
 #pragma once
 
 #include <string>

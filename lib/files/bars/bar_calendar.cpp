@@ -50,10 +50,10 @@ BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
   }
   if (times.size() < 2) return;
   std::vector<std::int64_t> steps(times.size() - 1);
-  for (std::size_t i = 1; i < times.size(); ++i)  // times can be further apart than 64 bits hold
+  for (std::size_t i = 1; i < times.size(); ++i)  // the difference may overflow 64 bits
     steps[i - 1] = static_cast<std::int64_t>(std::min<Int128>(Int128{times[i]} - times[i - 1], INT64_MAX / 2));
   median_step_ns_ = median_of_steps(steps);
-  const std::int64_t days = (median_step_ns_ + calendar_hour_ns) / ns_per_day;  // daylight saving takes an hour from some
+  const std::int64_t days = (median_step_ns_ + calendar_hour_ns) / ns_per_day;  // allow for a day shortened by daylight saving
   const bool regular = steps.size() >= 4;
   if (days >= 1 && days <= 4 && days_allowed) timeframe_ = "1d";
   if (days == 7 && regular) timeframe_ = "1w";
@@ -64,7 +64,8 @@ BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
   if (timeframe_.empty()) return;
   align_days(times);
   if (timeframe_ == "1w") align_weeks(times);
-  // Yahoo appends the latest quote as a row of its own. More rows that share a period show that the bars are something else.
+  // Yahoo appends the latest quote as an extra row, so a few rows may share a period. If many do, the inferred timeframe is
+  // wrong.
   if (timeframe_ == "1d" && std::ranges::min(steps) >= ns_per_day) return;
   for (std::int64_t& time : times) time = period_of(time).start;
   const std::size_t shared = std::ranges::unique(times).size();
@@ -77,7 +78,8 @@ void BarCalendar::align_intraday(const std::vector<std::int64_t>& times) {
   if (static_cast<std::size_t>(std::ranges::count(times, usual, phase)) * 5 >= times.size() * 4) phase_ns_ = usual;
 }
 
-// Sessions begin at a few times of day. Stamps that are only late are moved instead, unless several share an interval.
+// Finds bars that the start of a session cuts short. Real sessions start at only a few times of day. Irregular timestamps are
+// treated as merely late instead, unless several fall into the same interval.
 void BarCalendar::find_cut_bars(const std::vector<std::int64_t>& times) {
   constexpr std::size_t session_starts_max = 8;
   std::map<std::int64_t, std::int64_t> lengths;
@@ -103,7 +105,7 @@ std::int64_t BarCalendar::cut_length_ns(std::int64_t local_ns) const {
 
 std::int64_t BarCalendar::lateness_ns(std::int64_t local_ns) const {
   if (!phase_ns_) return 0;
-  constexpr std::int64_t minute_ns = 60 * ns_per_s;  // the step of most large files, and a constant needs no division
+  constexpr std::int64_t minute_ns = 60 * ns_per_s;  // fast path for most large files: a constant divisor is cheap
   if (median_step_ns_ == minute_ns && (local_ns - *phase_ns_) % minute_ns == 0) return 0;
   return floor_modulo(local_ns - *phase_ns_, median_step_ns_);
 }

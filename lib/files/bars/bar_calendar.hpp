@@ -16,11 +16,11 @@ namespace tally {
 class BarCalendar {
  public:
   BarCalendar() = default;
-  // `times` are the rows' times as the file shows them, in any order. `days_allowed`: whether to interpret daily and shorter
-  // bars.
+  // `times` are the rows' times as the file shows them, in any order. If `days_allowed` is false, daily and shorter bars are not
+  // aligned.
   BarCalendar(std::vector<std::int64_t> times, bool days_allowed);
 
-  // The median distance of the times. It is 0 if there are fewer than two.
+  // The median interval between the times, or 0 if there are fewer than two.
   std::int64_t median_step_ns() const { return median_step_ns_; }
   bool longer_than_months() const { return longer_than_months_; }
   // For regular bars of at most an hour: how long after the start of its interval a time is. Otherwise 0.
@@ -30,7 +30,7 @@ class BarCalendar {
   bool has_cut_bars() const { return !cut_lengths_.empty(); }
   // "1d", "1w" or "1mo". It is empty if the bars are none of these.
   std::string_view timeframe() const { return timeframe_; }
-  // Needs a timeframe.
+  // The calendar period of the bar with this timestamp. timeframe() must not be empty.
   bars::Bucket period_of(std::int64_t local_ns) const;
   // The assumption that was made, for the reader's note. It is empty if there was none.
   std::string note() const;
@@ -44,10 +44,10 @@ class BarCalendar {
 
   std::string_view timeframe_;
   std::int64_t median_step_ns_ = 0;
-  std::int64_t shift_ns_ = 0;       // moves a usual stamp to noon of its trading day
-  std::int64_t first_weekday_ = 0;  // of a week; 0 is Monday
+  std::int64_t shift_ns_ = 0;       // moves a typical timestamp to noon of its trading day
+  std::int64_t first_weekday_ = 0;  // the first day of a weekly bar; 0 is Monday
   bool at_midnight_ = true, longer_than_months_ = false;
-  std::optional<std::int64_t> phase_ns_;  // of intraday bars: their usual time modulo their length
+  std::optional<std::int64_t> phase_ns_;  // intraday bars only: the typical timestamp modulo the bar length
   std::map<std::int64_t, std::int64_t> cut_lengths_;
 };
 

@@ -6,7 +6,7 @@
 namespace tally {
 namespace {
 
-constexpr Int128 units_per_price_unit = 1'000'000'000;  // of 1e-18 in 1e-9
+constexpr Int128 units_per_price_unit = 1'000'000'000;  // Money units (1e-18) per Price unit (1e-9)
 
 bool exceeds_nine_decimals(const WrittenDecimal& price) { return price.value.units() % units_per_price_unit != 0; }
 

@@ -1,4 +1,4 @@
-// Generated bars (bar_generator.hpp) one at a time: none is held, however many there are.
+// A streaming generator of synthetic bars (bar_generator.hpp), which uses constant memory.
 #pragma once
 
 #include <functional>
@@ -7,7 +7,7 @@
 
 namespace tally::job {
 
-// The same bars as generate_bars() has, one at each call; false after the last.
+// Returns a function that yields the same bars as generate_bars(), one per call, and returns false after the last.
 std::function<bool(BarObserved&)> bar_stream(const ProductDefined& product, std::uint64_t seed, std::size_t count,
                                              Time start = default_start, MarketTraits traits = {});
 

@@ -6,7 +6,7 @@ namespace tally {
 namespace {
 
 bool cells_identify_contract(TableFile& rows, std::size_t column, std::size_t time, bool named_like_an_id) {
-  std::map<std::string, std::string> value_at;  // the first one of each time
+  std::map<std::string, std::string> value_at;  // the first value seen at each timestamp
   std::set<std::string> values;
   std::string previous;
   std::size_t count = 0, runs = 0;

@@ -5,8 +5,9 @@
 
 namespace tally {
 
-// For a column between the time and the prices. A known name such as expiry_code decides. In a file of the standard format, any
-// other column qualifies if its first cells behave like identifiers, and not like a second time or a measurement.
+// Whether `column`, which lies between the time and the prices, identifies a contract. A known name such as expiry_code always
+// does. In a file of the standard format, any other column does if its first cells look like identifiers rather than times or
+// measurements.
 bool identifies_contract(TableFile& rows, std::size_t column);
 
 }  // namespace tally

@@ -9,9 +9,9 @@ namespace {
 constexpr std::int64_t regime_minutes = 180;
 constexpr std::uint64_t minutes_a_jump = 2'880;
 constexpr std::int64_t jump = 24;
-constexpr std::int64_t quarter = std::int64_t{1} << 38;  // of the price, in units of 2^-40
-constexpr std::int64_t one = std::int64_t{1} << 32;      // of logarithms
-constexpr std::int64_t calm = -one * 3 / 4;              // so that v_base is the usual volatility, bursts included
+constexpr std::int64_t quarter = std::int64_t{1} << 38;  // 25 % of the price, in units of 2^-40
+constexpr std::int64_t one = std::int64_t{1} << 32;      // 1.0 in the fixed-point format of logarithms
+constexpr std::int64_t calm = -one * 3 / 4;              // offsets the bursts, so that v_base is the typical volatility
 
 std::uint64_t hash_of(std::string_view text) {  // FNV-1a
   std::uint64_t hash = 0xCBF29CE484222325ull;
@@ -19,7 +19,7 @@ std::uint64_t hash_of(std::string_view text) {  // FNV-1a
   return hash;
 }
 
-// z x 65536 / sqrt(3).
+// A nearly normal draw z, scaled by 65536 / sqrt(3).
 std::int64_t draw(SplitMix64& random) {
   const std::uint64_t bits = random();
   return static_cast<std::int64_t>((bits & 0xFFFF) + (bits >> 16 & 0xFFFF) + (bits >> 32 & 0xFFFF) + (bits >> 48)) - 2 * 0xFFFF;
@@ -34,7 +34,8 @@ std::int64_t power_of_two(std::int64_t log) {
   return whole < 0 ? power >> -whole : power << whole;
 }
 
-// sqrt(2 / W) in units of 2^-16. With z of the scale of draw() it is 2^32 x sqrt(2 / 3) / sqrt(sum of their squares).
+// The fat-tail factor sqrt(2 / W), in units of 2^-16. In the scale of draw(), it equals 2^32 x sqrt(2 / 3) / sqrt(sum of the
+// squared draws).
 std::int64_t tail(SplitMix64& random) {
   std::int64_t sum = 0;
   for (int i = 0; i < 4; ++i) {
@@ -53,7 +54,7 @@ std::int64_t shape_at(const Character& character, std::int64_t minute_of_day) {
 }  // namespace
 
 CommonMoves::CommonMoves(std::uint64_t seed) : random_(seed) {
-  days_ = draw(random_) * 35'000;  // as if it had gone on for long
+  days_ = draw(random_) * 35'000;  // start from the stationary distribution
 }
 
 void CommonMoves::new_minute() {
@@ -86,7 +87,7 @@ void RandomWalk::new_minute(std::int64_t minute, std::int64_t minute_of_day) {
 void RandomWalk::step() {
   const std::int64_t own = 7 - character_.common;
   const std::int64_t z = (character_.common * common_.step() + own * draw(random_)) / 5 + drift_;
-  // 40132 / 65536 is sqrt(3 / 8): what draw() is short of, over eight steps.
+  // 40132 / 65536 is sqrt(3 / 8). It cancels the 1 / sqrt(3) of draw() and spreads the variance over eight steps.
   const __int128 share = static_cast<__int128>(size_) * (z * 40'132 >> 16) >> 16;  // in units of 2^-40
   const __int128 bounded = std::clamp<__int128>(share, -quarter, quarter);         // so that one reflection is enough
   price_ += static_cast<std::int64_t>((price_ * bounded + (std::int64_t{1} << 39)) >> 40);

@@ -1,4 +1,4 @@
-// 64 random bits from a counter (Steele, Lea, Flood: Fast splittable pseudorandom number generators, 2014).
+// The SplitMix64 pseudorandom number generator (Steele, Lea, Flood: Fast splittable pseudorandom number generators, 2014).
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ class SplitMix64 {
     z = (z ^ (z >> 27)) * 0x94D049BB133111EBull;
     return z ^ (z >> 31);
   }
-  // In [0, bound).
+  // Returns a number in [0, bound).
   std::uint64_t below(std::uint64_t bound) {
     return static_cast<std::uint64_t>((static_cast<unsigned __int128>((*this)()) * bound) >> 64);
   }

@@ -8,7 +8,7 @@ namespace {
 constexpr std::int64_t minute = 60 * ns_per_s;
 constexpr std::int64_t whole_day = 24 * 60;
 
-// In minutes of the local day; none where both are equal.
+// A day's trading session, in minutes since local midnight. Equal values mean that the market is closed all day.
 struct Span {
   std::int64_t opens = 0;
   std::int64_t closes = 0;

@@ -1,5 +1,5 @@
-// When the products of generated bars trade, by the clocks of New York: SPY from 9:30 to 16:00 from Monday to Friday, EUR-USD
-// from Sunday 17:00 to Friday 17:00, all others always. Holidays are trading days.
+// The trading hours of synthetic products, in New York time. SPY trades from 9:30 to 16:00, Monday to Friday. EUR-USD trades from
+// Sunday 17:00 to Friday 17:00. All other products trade around the clock. Holidays are ignored.
 #pragma once
 
 #include <string_view>
@@ -13,7 +13,7 @@ class TradingHours {
  public:
   explicit TradingHours(std::string_view product);
 
-  // Asked in order of time.
+  // Calls must be in chronological order.
   bool open_at(Time at);
 
  private:
@@ -21,8 +21,8 @@ class TradingHours {
 
   Kind kind_;
   Zone zone_;
-  Time day_end_;         // of the local day last asked about
-  Time opens_, closes_;  // on it
+  Time day_end_;         // the end of the local day of the last call
+  Time opens_, closes_;  // that day's session
 };
 
 }  // namespace tally::job

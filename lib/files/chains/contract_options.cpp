@@ -46,7 +46,7 @@ class WordList {
     if (!value.empty()) text_ += (text_.empty() ? "" : " ") + std::string(name) + '=' + value;
     return *this;
   }
-  std::string of_both(const ContractOptions& words) {
+  std::string with_common_settings(const ContractOptions& words) {
     add("min-open-interest", words.open_interest_min).add("min-volume", words.volume_min).add("ties", words.ties);
     return text_;
   }
@@ -62,7 +62,7 @@ OptionRule option_rule_of(const ContractOptions& words, bool universe) {
   rule.right = words.right == "put" ? Right::put : Right::call;
   rule.expiry = read("expiry", [&] { return expiry_rule_of(words.expiry); });
   rule.choice = choice_of(words);
-  // Two deltas that are equal say that they are too coarse to choose by.
+  // By default a tie between deltas is rejected, because it shows that they are too coarse to choose a contract.
   rule.ties = words.ties.empty() && !words.delta.empty() ? Ties::reject : ties_of(words.ties);
   rule.liquidity.two_sided = !universe && !words.one_sided;
   rule.liquidity.spread_max = decimal<Ratio>("max-spread", words.spread_max);
@@ -102,7 +102,7 @@ std::string option_text(const ContractOptions& words) {
       .add("max-distance", words.distance_max)
       .add("expiry", words.expiry)
       .add("max-spread", words.spread_max)
-      .of_both(words);
+      .with_common_settings(words);
 }
 
 std::string future_text(const ContractOptions& words) {
@@ -110,7 +110,7 @@ std::string future_text(const ContractOptions& words) {
       .add("roll", words.roll)
       .add("held", words.held)
       .add("behind", words.behind > 0 ? std::to_string(words.behind) : "")
-      .of_both(words);
+      .with_common_settings(words);
 }
 
 }  // namespace tally

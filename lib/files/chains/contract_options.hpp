@@ -28,7 +28,7 @@ struct ContractOptions {
   std::string ties, open_interest_min, volume_min;
   std::size_t contracts = 1;
 };
-using ContractWords = ContractOptions;  // released name
+using ContractWords = ContractOptions;  // alias for compatibility with earlier releases
 
 // Invalid setting. `word` is its command-line name, such as "max-spread".
 struct ContractWordError : std::runtime_error {
@@ -36,7 +36,8 @@ struct ContractWordError : std::runtime_error {
   std::string word;
 };
 
-// Both throw ContractWordError. An option needs one of rank, strike and delta. `universe`: the chain has greeks but no quotes.
+// Both throw ContractWordError. An option needs one of rank, strike and delta. Set `universe` if the chain has greeks but no
+// quotes.
 instruments::OptionRule option_rule_of(const ContractOptions& words, bool universe);
 instruments::FutureRule future_rule_of(const ContractOptions& words);
 

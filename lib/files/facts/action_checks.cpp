@@ -9,8 +9,8 @@ namespace {
 
 // The dividend that a step of the adjusted close implies.
 struct ImpliedDividend {
-  double amount = 0;      // as a fraction of the previous close, which is Yahoo's method
-  double reinvested = 0;  // at the close of the ex-date, which is the method of CRSP
+  double amount = 0;      // if the vendor adjusts by dividend / previous close, as Yahoo does
+  double reinvested = 0;  // if the vendor reinvests at the ex-date's close, as CRSP does
   double rounding = 0;
 
   bool is_step() const { return std::abs(amount) > rounding; }
@@ -20,7 +20,7 @@ struct ImpliedDividend {
   }
 };
 
-// Nothing at a spin-off, which vendors value in different ways.
+// Returns nullopt on the date of a spin-off, because vendors value spin-offs in different ways.
 std::optional<ImpliedDividend> implied_dividend(const ExDates& dates, std::size_t row) {
   std::optional<double> growth = dates.factor_growth(row);
   if (!growth) return std::nullopt;
@@ -43,8 +43,8 @@ bool adjusted_close_confirms(const ExDates& dates, std::size_t row, double amoun
   return false;
 }
 
-// Vendors confuse pence and pounds in either column, so the prices decide between two figures that differ a hundredfold.
-// Removes the rows that this settles. `scale` leads from the listed dividend to that of the adjusted close.
+// Vendors confuse pence and pounds in either column. If the two figures differ by a factor of 100, the actual price drop decides
+// which is right. Resolved rows are removed from `differing`. `scale` is the implied dividend divided by the listed one.
 void settle_pence(ExDates& dates, std::vector<std::size_t>& differing, double scale) {
   constexpr double unmissable_yield = 0.08;
   std::vector<std::size_t> rows;
@@ -138,7 +138,8 @@ void check_unlisted_steps(ExDates& dates) {
   }
 }
 
-// The adjusted close may share this error, and a fall by chance cannot be ruled out.
+// Warns if the price drops by about 100 times the dividend, which suggests mixed pounds and pence. The adjusted close may have
+// the same error. This is only a note, because the drop could be a coincidence.
 void note_hundredfold_fall(const ExDates& dates, std::size_t row, double dividend) {
   const double fall = dates.price_before(row) - dates.price_after(row);
   if (fall < std::max(4 * dates.noise(), 0.01) * dates.price_before(row) || std::abs(fall / dividend - 100) > 40) return;

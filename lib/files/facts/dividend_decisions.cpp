@@ -1,5 +1,6 @@
-// Whether the prices include each dividend, if no adjusted close shows it. Raw prices fall by the dividend on its ex-date, and
-// they lie on the exchange's tick grid. Adjusted prices do neither.
+// Heuristics that decide whether prices are already adjusted for each dividend, for files without a usable adjusted close. Raw
+// prices fall by the dividend on its ex-date, and are multiples of the exchange's tick size (the tick grid). Adjusted prices show
+// neither pattern.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -51,7 +52,7 @@ bool leaves_grid_before(const ExDates& dates, std::size_t last) {
   return moves && std::ranges::any_of(std::array{0.01, 0.05, 1.0, 10.0}, changes);
 }
 
-// Undoing the vendor's adjustment for the last dividend puts the closes back on the grid, which chance does not do.
+// Whether undoing the adjustment for the last dividend puts the closes back on the tick grid. That does not happen by chance.
 bool unadjusts_to_grid(const ExDates& dates, const std::vector<std::size_t>& ex_rows) {
   constexpr std::size_t window = 30, prices_min = 5;
   const std::size_t last = ex_rows.back();
@@ -81,7 +82,7 @@ struct DividendEvidence {
 };
 
 DividendEvidence dividend_evidence(const ExDates& dates) {
-  constexpr double score_max = 4;  // of one ex-date, which may coincide with news
+  constexpr double score_max = 4;  // cap per ex-date, because one may coincide with news
   DividendEvidence evidence;
   for (const auto& [row, date] : dates.by_row) {
     if (date.dividends.empty()) continue;
@@ -132,7 +133,7 @@ bool includes_most_dividends(ExDates& dates, const DividendEvidence& evidence, b
 }  // namespace
 
 void decide_dividends(ExDates& dates, std::span<SourcedFact> facts) {
-  constexpr double unmistakable = 18;  // a dividend of six standard deviations, with a move that matches it or none
+  constexpr double unmistakable = 18;  // the score of a six-sigma dividend if the price drops by all or none of it
   const DividendEvidence evidence = dividend_evidence(dates);
   if (evidence.rows.empty()) return;
   const auto is_raw_split = [&](const SourcedFact& one) {

@@ -11,7 +11,8 @@
 namespace tally {
 namespace {
 
-// Without moves above 30 % and the largest 2 % of the others, which may be errors or unlisted actions.
+// The standard deviation of returns, given their squares. It excludes moves above 30 % and the largest 2 % of the rest, which may
+// be errors or unlisted actions.
 double trimmed_deviation(std::vector<double> squares) {
   std::erase_if(squares, [](double square) { return square > 0.3 * 0.3; });
   if (squares.empty()) return 0;

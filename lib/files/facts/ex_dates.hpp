@@ -11,14 +11,14 @@ struct ExDate {
   std::vector<SourcedFact*> splits{}, dividends{};
   std::vector<SourcedFact*> distributions{};  // spin-offs and returns of capital
 
-  double booked_ratio() const;  // of the splits that the prices do not include
+  double booked_ratio() const;  // the combined ratio of the splits that the prices do not include
   double dividend() const;      // per share after those splits
-  double distributed() const;   // the same
+  double distributed() const;   // the value of the distributions per share after those splits
 };
 
 class ExDates {
  public:
-  // Points into all three arguments. Facts at or before the first bar and after the last have no ex-date.
+  // All three arguments must outlive this object. Actions at or before the first bar, or after the last, get no ex-date.
   ExDates(std::span<SourcedFact> facts, const PriceHistory& prices, const AdjustmentSettings& options);
 
   const PriceHistory& history;
@@ -42,7 +42,8 @@ class ExDates {
   std::string move_text(std::size_t row) const;  // "the price goes from 6 to 5.8"
   bool is_in_period(std::size_t row) const;
   void note(const std::string& text) const;
-  // Records a problem, unless the settings override it. Then only the first few are noted.
+  // Records a problem for finish(). If the user declared the adjustment (--adjusted), the first few problems become notes
+  // instead.
   void mismatch(std::size_t row, const std::string& problem, const std::string& remedy);
   // Whether a wrong dividend of this size hardly changes the result. If so, it is noted.
   bool tolerates(std::size_t row, double amount, const std::string& problem);
@@ -55,7 +56,7 @@ class ExDates {
   bool has_gaps_ = true;
   double noise_ = 0;
   int mismatches_ = 0;
-  std::map<std::size_t, std::string> problems_;  // the first of each row
+  std::map<std::size_t, std::string> problems_;  // the first problem of each row
   std::vector<std::string> tolerated_;
   double tolerated_yield_ = 0;
 };
@@ -73,8 +74,8 @@ std::string approximate_text(double value);  // six significant digits
 void decide_splits(ExDates& dates, std::span<SourcedFact> facts);     // split_decisions.cpp
 void decide_dividends(ExDates& dates, std::span<SourcedFact> facts);  // dividend_decisions.cpp
 
-// action_checks.cpp. The first returns false if the file has no adjusted close that reflects dividends. It also corrects
-// dividends that are evidently in the wrong one of pence and pounds.
+// Both are defined in action_checks.cpp. check_against_adjusted_close returns false if the file has no adjusted close that
+// reflects dividends. It also corrects dividends that clearly confuse pence and pounds.
 bool check_against_adjusted_close(ExDates& dates);
 void check_against_prices(ExDates& dates);
 

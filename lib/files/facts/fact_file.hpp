@@ -24,8 +24,8 @@ inline constexpr std::size_t fact_rows_max = 500'000;
 struct FactRow {
   AccountFact fact;
   std::size_t line = 0;
-  std::optional<std::int64_t> day{};  // since 1970, if the row has a date without a time of day
-  bool split_adjusted = false;        // a dividend per share of today, as Yahoo lists it
+  std::optional<std::int64_t> day{};  // days since 1970, if the row has a date without a time of day
+  bool split_adjusted = false;        // the dividend is adjusted for later splits, as Yahoo lists it
 };
 
 // The time zone of a product's exchange. The product is empty for interest and account charges.

@@ -53,7 +53,7 @@ const TableKind fact_table{"facts", fact_columns, fact_needs, false, "date ex_da
 const char* date_name_of(const FactRows& rows) { return rows.has("ex_date") ? "ex_date" : "date"; }
 const char* amount_name_of(const FactRows& rows) { return rows.has("dividend") ? "dividend" : "amount"; }
 
-// Exchanges stamp funding with the time of its calculation.
+// Rounds a funding time down to the hour if it is a few seconds late. Exchanges stamp funding with the time of its calculation.
 Time funding_hour_of(Time stamp) {
   constexpr std::int64_t hour_ns = 3'600 * ns_per_s, delay_max_ns = 5 * ns_per_s;
   const std::int64_t delay = stamp.ns % hour_ns;

@@ -1,4 +1,5 @@
-// The rows of a facts file in the standard form or in a vendor's, with cells that are found by their standard names.
+// A row reader for a facts file (corporate actions and non-trade payments), in our standard format or a vendor's. Cells are
+// looked up by their standard column names.
 #pragma once
 
 #include "files/facts/fact_file.hpp"
@@ -28,7 +29,7 @@ class FactRows {
     const auto exact = decimal(name, D::scale);
     return exact ? std::optional(D::parse(exact->text())) : std::nullopt;
   }
-  std::optional<SplitRatio> ratio() const;  // of the column `ratio`, or of `new` and `old`
+  std::optional<SplitRatio> ratio() const;  // read from the column `ratio`, or from `new` and `old`
   // The row's product, currency and dates. `whole_days` drops the time that a vendor has added to an ex-date.
   FactRow start_fact(FactKind kind, bool whole_days = false) const;
 

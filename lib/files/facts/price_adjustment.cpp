@@ -49,13 +49,14 @@ void restate_per_share(SourcedFact& one, std::int64_t times, std::int64_t over) 
   if (fact.per_unit) fact.per_unit = Money::from_units((units / over + nine_decimals / 2) / nine_decimals * nine_decimals);
 }
 
-// A facts file has amounts as they were paid, and prices that include a later split are per new share. Yahoo's dividends on raw
-// prices are the opposite case.
+// Restates per-share amounts in the share units of the price file. A facts file has amounts as they were paid, while
+// split-adjusted prices are per post-split share. Yahoo's split-adjusted dividends with raw prices need the opposite conversion.
 void restate_for_splits(std::vector<SourcedFact>& facts, const PriceHistory* history) {
   for (const SourcedFact& split : facts) {
     if (split.fact.kind != FactKind::split) continue;
     const Time at = split.fact.effective_at;
-    // Prices that end before a split cannot show it. Those of the same vendor include it like its dividends.
+    // Prices that end before a split cannot reveal whether they include it. Assume that they are adjusted like the dividends, as
+    // they are if both come from one vendor.
     const bool unseen = history && ex_row_of(*history, at) == history->rows().size() &&
                         std::ranges::none_of(facts, [&](const SourcedFact& other) {
                           const std::size_t row = ex_row_of(*history, other.fact.effective_at);

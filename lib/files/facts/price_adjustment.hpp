@@ -14,9 +14,9 @@ struct SourcedFact {
   AccountFact fact;
   std::string origin{};               // file and line, for a message
   bool from_prices = false;           // read from the price file
-  bool split_adjusted = false;        // as in FactRow
-  std::optional<std::int64_t> day{};  // as in FactRow
-  bool included = false;              // in the prices
+  bool split_adjusted = false;        // see FactRow
+  std::optional<std::int64_t> day{};  // see FactRow
+  bool included = false;              // the prices are already adjusted for this action
 };
 
 // An action contradicts the prices, the adjusted close or a total, or the prices do not show whether to book it.
@@ -26,7 +26,7 @@ struct ActionMismatch : TextFileError {
 
 struct AdjustmentSettings {
   std::string file{};                         // the name of the price file
-  std::optional<PriceAdjustment> declared{};  // replaces the decisions, and turns a mismatch into a note
+  std::optional<PriceAdjustment> declared{};  // the user's --adjusted; overrides detection and turns mismatches into notes
   std::function<void(const std::string&)> say{};
   Time from{INT64_MIN}, until{INT64_MAX};  // a mismatch outside this period is ignored
 };

@@ -14,7 +14,7 @@ constexpr std::string_view adjusted_close_names = "adjclose adjustedclose closea
 constexpr std::string_view dividend_names = "dividends dividend exdividend divcash dividendamount 7dividendamount";
 constexpr std::string_view split_names = "stocksplits splitratio splitfactor splitcoefficient 8splitcoefficient splits split";
 constexpr double vendor_noise = 2e-6;    // relative; Yahoo computes adjusted closes in single precision
-constexpr double evident_split = 1.19;   // a smaller ratio cannot be told from a price move or a dividend
+constexpr double evident_split = 1.19;   // a smaller ratio looks like a price move or a dividend
 constexpr double same_day_yield = 0.05;  // the largest dividend that is recognized on the day of a split
 
 std::optional<std::size_t> action_column(const TableFile& table, std::string_view names) {
@@ -45,12 +45,12 @@ Money dividend_in(const TableFile& table, std::size_t column) {
   return amount.decimals <= 9 ? amount.value : shortest_amount(value, value * 1e-7);
 }
 
-// The run itself reports an invalid row, if it gets that far.
+// Stops at an invalid row. The backtest reports that row itself, if it gets that far.
 bool next_valid_row(BarRows& rows, BarRow& row) try { return rows.next(row); } catch (const TextFileError&) {
   return false;
 }
 
-// A fund's dividend at Yahoo may include its capital gain. The fall of the price decides.
+// Yahoo's dividend for a fund may or may not include its capital gain. The size of the price drop shows which.
 void add_capital_gain(PriceHistory::Row& row, Money gain, double previous_close) {
   const bool included =
       row.dividend >= gain && previous_close - row.close < approximate_value(row.dividend) + approximate_value(gain) / 2;
@@ -58,7 +58,8 @@ void add_capital_gain(PriceHistory::Row& row, Money gain, double previous_close)
   if (!included) row.dividend += gain;
 }
 
-// Prices in won or yen are written without decimals. A smaller price has only lost its trailing zeros.
+// The rounding error assumes at least two decimals for prices below 1,000, which may have lost trailing zeros. Larger prices,
+// such as those in won or yen, may really have none.
 void read_adjusted_close(PriceHistory::Row& row, const Written<Money>& written, double unit) {
   const double value = approximate_value(written.value);
   if (value <= 0 || row.close <= 0) return;

@@ -23,11 +23,11 @@ class PriceHistory {
     Time opened_at;
     double open = 0, close = 0;
     double factor = 0;  // adjusted close / close; 0 if unknown
-    double error = 0;   // of `factor`, relative, from the rounding of the adjusted close
+    double error = 0;   // the relative error of `factor`, from the rounding of the adjusted close
     Money dividend{};
     std::optional<SplitRatio> split{};
     std::size_t line = 0;
-    double other_dividend = 0;  // of a fund: the amount with its capital gain if `dividend` is without it, and vice versa
+    double other_dividend = 0;  // funds only: the alternative reading of `dividend`, with or without the capital gain
   };
 
   // Whether the file has a column of adjusted closes, dividends or splits.
@@ -56,7 +56,7 @@ class PriceHistory {
   bool has_column_of(FactKind kind) const { return kind == FactKind::split ? has_splits_ : has_dividends_; }
   bool from_yfinance() const { return from_yfinance_; }
 
-  // Released form: a summary of the decisions that adjust_to_prices() makes for each fact.
+  // Summarizes the decisions that adjust_to_prices() makes for each action. Kept for compatibility with earlier releases.
   PriceAdjustment adjustment(std::span<const AccountFact> facts) const;
 
  private:

@@ -1,4 +1,4 @@
-// Whether the prices include each split. A split that they do not include shows as a jump by its ratio.
+// Heuristics that decide whether prices are already adjusted for each split. Unadjusted prices jump by the split's ratio.
 #include <algorithm>
 #include <cmath>
 
