@@ -76,7 +76,7 @@ bool BrokerBasis::price(Restatement& book, const std::vector<TradeMatch>& matche
     present += match.cost;
   }
   if (sign(present + missing) == -sign(open) && abs(present + missing) > basis_rounding) return false;
-  // Shares that cost nothing beside others that were paid for suggest a wrong quantity.
+  // A zero cost for only some of the matched shares suggests a wrong quantity.
   if (least_known == LotCost::unknown && abs(present + missing) <= basis_rounding && open != matched_quantity(matches))
     return false;
   for (std::size_t i = 0; i < matches.size(); ++i) {
@@ -89,7 +89,7 @@ bool BrokerBasis::price(Restatement& book, const std::vector<TradeMatch>& matche
     Lot rest = book.lots[i];
     Money rest_cost = cost_basis(rest, book.multiplier) - match.cost;
     rest.quantity -= match.quantity;
-    // An estimate is off for the whole lot. An unknown position may consist of many purchases.
+    // An estimated cost is corrected for the whole lot. An unknown cost is not, because the lot may consist of many purchases.
     const Money rest_added =
         origin.cost == LotCost::estimated ? to_eight_decimals(prorated(added, rest.quantity, match.quantity)) : Money{};
     rest_cost += costs.known && origin.source != 0 ? -added : rest_added;

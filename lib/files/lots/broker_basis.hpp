@@ -1,5 +1,5 @@
-// One book's lots as the broker values them. The broker's cost basis includes commissions, and it knows the cost of lots that the
-// statement does not show being bought. This class prices such lots, and compares the P&L of all others.
+// The broker's cost basis for the lots of one position. It includes commissions, and also covers lots whose purchase is not in
+// the statement. BrokerBasis assigns that cost to such lots, and checks our realized P&L against the broker's for all others.
 #pragma once
 
 #include <set>
@@ -10,22 +10,22 @@ namespace tally {
 
 enum class LotCost : std::uint8_t {
   paid,
-  other_method,  // paid, but the broker adjusts it
-  estimated,     // the broker's figure replaces it
-  unknown,       // the same, and the result is wrong without that figure
+  other_method,  // the purchase is known, but the broker uses another cost method
+  estimated,     // an estimate, which the broker's figure replaces
+  unknown,       // the P&L is wrong unless the broker's figure is available
 };
 
 struct LotOrigin {
   LotCost cost = LotCost::paid;
-  Quantity quantity{};  // that bears the fee
+  Quantity quantity{};  // the quantity on which `fee` was paid
   Money fee{};
-  std::size_t source = 0;  // identifies an opening position, a transfer or a spin-off; 0: a trade
+  std::size_t source = 0;  // identifies an opening position, a transfer or a spin-off; 0 for a trade
 };
 
-// The corrections to each source's cost.
+// Cost corrections, by LotOrigin::source.
 struct SourceCosts {
   std::map<std::size_t, Money> added{};
-  std::set<std::size_t> unpriced{};  // their cost was needed, and the statement does not show it
+  std::set<std::size_t> unpriced{};  // sources whose cost was needed but is not in the statement
   bool known = false;                // `added` is from an earlier pass, and is already in the lots
 };
 
@@ -33,7 +33,7 @@ class BrokerBasis {
  public:
   void open(const ExecutionId& lot, const LotOrigin& origin) { origins_[lot] = origin; }
   void mark_estimated(const Lots& lots, Time opened_before = Time{INT64_MAX});
-  // For lots of `from` that become `after` shares per `before`.
+  // Copies the origins of `lots` from `from`, after a corporate action that turns `before` shares into `after`.
   void inherit(const BrokerBasis& from, const Lots& lots, Quantity after, Quantity before);
 
   bool needs_price(const std::vector<TradeMatch>& matches) const;
@@ -42,9 +42,11 @@ class BrokerBasis {
   bool price(Restatement& book, const std::vector<TradeMatch>& matches, Money basis, SourceCosts& costs) const;
   void note_unpriced(const std::vector<TradeMatch>& matches, SourceCosts& costs) const;
 
-  // Takes a trade before it is booked. `flat`: it leaves none of the earlier lots.
+  // Compares a trade's realized P&L with the broker's. Call it before booking the trade. `flat` means that the trade closes all
+  // earlier lots.
   void compare(const ImportedTrade& imported, const std::vector<TradeMatch>& matches, bool flat, BrokerStatement& findings);
-  // Rows may differ while their sum agrees, because a statement combines the fills of overlapping orders.
+  // Reports mismatches only if the totals differ. Single rows may differ, because a statement combines the fills of overlapping
+  // orders.
   void report(BrokerStatement& findings);
 
  private:
@@ -60,7 +62,7 @@ class BrokerBasis {
   };
   std::map<ExecutionId, LotOrigin> origins_;
   Comparison pending_;
-  bool other_method_ = false;  // until the position is flat
+  bool other_method_ = false;  // the broker uses another cost method; reset when the position is flat
 };
 
 // The cost basis that the broker closed with this trade, signed like `closed`.

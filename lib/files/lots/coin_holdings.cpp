@@ -53,7 +53,7 @@ class CoinHoldings {
     return found == holdings_.end() ? nullptr : &found->second;
   }
 
-  // For a coin that arrives without a price. An empty `currency` is any.
+  // The holding that receives a coin that arrives without a price. An empty `currency` matches any currency.
   Holding& receiver(const Trade& trade, const std::string& coin, const std::string& currency) {
     const auto pair = first_pairs_.find(key_of(trade, coin));
     const bool fits =
@@ -62,7 +62,7 @@ class CoinHoldings {
         .first->second;
   }
 
-  // From the file's nearest trade between the two currencies.
+  // The exchange rate of the file's nearest trade between the two currencies, within a week.
   std::optional<Rate> rate_for(const Trade& trade, const std::string& currency) {
     const std::map<Time, Rate>& known = rates_[{pegged_currency(trade.currency), pegged_currency(currency)}];
     if (known.empty()) return std::nullopt;
@@ -99,7 +99,7 @@ class CoinHoldings {
     const Quantity quote = abs(nearest_written_quantity({one.paid() + trade.fee.value}).value);
     if (pegged_currency(received.currency) != pegged_currency(given->currency))
       lacks_rate(one, given->currency, received.currency);
-    // An action precedes the trades of its own instant.
+    // Add 1 ns, because an action is applied before trades with the same timestamp.
     ImportedAction action{FactKind::share_exchange,
                           trade.at + 1,
                           one.line,
@@ -163,7 +163,7 @@ class CoinHoldings {
   BrokerStatement& statement_;
   std::map<BookKey, Holding> holdings_, first_pairs_;  // by coin
   std::map<std::pair<std::string, std::string>, std::map<Time, Rate>> rates_;
-  Time earliest_{INT64_MIN};  // keeps the order of an exchange and the trades of the same second
+  Time earliest_{INT64_MIN};  // keeps trades of the same second after a preceding coin-to-coin trade
 };
 
 }  // namespace

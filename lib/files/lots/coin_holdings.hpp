@@ -1,4 +1,5 @@
-// One book per coin, whatever the coin was bought or sold for. The book has the name and the currency of the coin's first trade.
+// Merging of a statement's crypto trades into one position (book) per coin, regardless of the quote currency. The book takes its
+// name and currency from the coin's first trade.
 #pragma once
 
 #include "files/statements/broker_statement.hpp"

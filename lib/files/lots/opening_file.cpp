@@ -66,7 +66,7 @@ class OpeningReader {
       if (!name.empty() && std::ranges::count(opening_columns, name, &KnownColumn::name) == 0) ignore_column(name);
     RowProblems problems;
     problems.read_rows([this] { return take_row(); });
-    std::string products;  // the account would deny them, but will not see a table with invalid rows
+    std::string products;  // reported here, because an invalid table never reaches the account's own check
     for (const auto& [name, line] : unknown_products_)
       products += RowProblems::line_text(line, "the account has no product '" + name + "'. Add it to the profile");
     problems.throw_if_any(products);
@@ -106,7 +106,7 @@ class OpeningReader {
 
   void question(const std::string& doubt) { result_.questions.push_back("line " + std::to_string(table_.line()) + ": " + doubt); }
 
-  // As in "Cash (EUR)".
+  // The currency in a column's header, such as "Cash (EUR)", or an empty string.
   std::string header_currency(std::string_view name) const {
     const auto column = table_.column(name);
     const std::string key = column ? boost::to_upper_copy(name_key(table_.written()[*column])) : "";
@@ -126,7 +126,8 @@ class OpeningReader {
                       (name == "cash" ? "Name its currency in the column `currency`" : "Give it in that currency"));
   }
 
-  // Prices and quantities often have three decimals, and amounts of money do not.
+  // Detects numbers such as 1.500, whose separator is ambiguous. That is an error only for money, because prices and quantities
+  // often have three decimals.
   void check_thousands(const std::string& name, const std::string& number, bool is_money) {
     const std::string cell = text(name);
     if (cell.find(table_.decimal()) == std::string::npos || decimal_sign_in(cell) ||
@@ -152,7 +153,7 @@ class OpeningReader {
     return Written<D>::parse(written.text).value;
   }
 
-  // "n/a" may stand for an amount that is still to be looked up.
+  // A cell such as "n/a" is not silently read as zero, because it may be a placeholder for an unknown amount.
   std::optional<Money> balance(const std::string& name, const std::string& currency, bool needed) {
     const std::string cell = text(name);
     if (says_nothing(cell) && cell.find_first_not_of('-') != std::string::npos) {
@@ -231,7 +232,7 @@ class OpeningReader {
   const OpeningAccount& account_;
   Zone zone_;
   OpeningFile result_;
-  std::map<std::string, std::size_t> unknown_products_;  // with their first lines
+  std::map<std::string, std::size_t> unknown_products_;  // the first line on which each appears
 };
 
 }  // namespace

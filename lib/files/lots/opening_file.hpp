@@ -1,4 +1,4 @@
-// The table of opening balances (docs/investors.md#opening-balances).
+// A reader for the table of investors' opening balances (docs/investors.md#opening-balances).
 #pragma once
 
 #include <filesystem>
@@ -12,16 +12,17 @@
 namespace tally {
 
 struct OpeningAccount {
-  Zone zone;  // a date without a time is the start of that day there, unless the options name another
+  Zone zone;  // a date without a time means midnight in this zone, unless TableOptions names another
   std::string currency{};
   std::map<ProductId, ProductDefined> products{};
-  std::function<InvestorId(const std::string&)> investor_named{};  // throws NameError. Without it, a name must be an id
+  // Maps a name to an investor id, or throws NameError. If it is unset, names must be valid ids.
+  std::function<InvestorId(const std::string&)> investor_named{};
 };
 
 struct OpeningFile {
   std::vector<OpeningRow> rows{};
-  std::map<InvestorId, std::string> names{};  // those that are not ids
-  std::vector<std::string> questions{};       // signs of a typing error
+  std::map<InvestorId, std::string> names{};  // the names as written, if they differ from the id
+  std::vector<std::string> questions{};       // warnings about possible typos
 };
 
 // Throws InputError.

@@ -12,7 +12,7 @@ enum class RowStatus {
   unfilled,
   cancelled,  // or rejected
   pending,    // an unfilled order, or an unsettled trade
-  completed,  // a trade, which is no sign that the table lists orders
+  completed,  // executed; unlike `filled`, it does not imply that the table lists orders
   open,       // an unfilled order, or a position in a trading journal
   busted,
   unknown

@@ -23,7 +23,8 @@ bool is_currency_conversion(const PositionRow& row) {
          (is_pair && type_mentions(row.type, {"conver", "exchange", "fx"}));
 }
 
-// Without a simple ratio, the file lacks earlier shares, or its quantity is not the change of the position.
+// Infers a simple split ratio from the positions. If none fits, the file lacks earlier shares, or the row's quantity is not the
+// change in position.
 bool find_split_ratio(ImportedAction& split) {
   if (sign(split.before) * sign(split.after) <= 0) return false;
   const Int128 more = std::max(abs(split.before), abs(split.after)).units(),

@@ -113,7 +113,8 @@ RowCash::Row RowCash::converted(const Trade& trade, Money cash) const {
   return best;
 }
 
-// Options have 100, and bonds 0.01. Any other factor must be exact, because it could be an exchange rate.
+// Infers the contract multiplier from the cash amount. Options have 100, and bonds 0.01. Any other factor must match exactly,
+// because it could be an exchange rate.
 Multiplier RowCash::inferred_multiplier(Trade trade, Money cash) const {
   const Money once = abs(notional(trade.price.value, trade.quantity.value));
   if (converted(trade, cash).is_small || place_among("GBX GBp ZAC ZAc ILA", trade.currency) != std::string_view::npos)
@@ -132,7 +133,8 @@ Multiplier RowCash::inferred_multiplier(Trade trade, Money cash) const {
   return known;
 }
 
-// Zero is right for a reinvestment, for a future, and for a sale whose proceeds all go to its fee.
+// Handles a row whose cash amount is zero or blank. Zero is valid for a reinvestment, a future, or a sale whose proceeds all go
+// to its fee.
 void RowCash::take_without_cash(const Trade& trade, bool reinvested) {
   const Money gross = abs(notional(trade.price.value, trade.quantity.value, trade.multiplier));
   const bool may_be_future = rows_.column("multiplier") && trade.multiplier != Multiplier(1);
@@ -157,8 +159,8 @@ void RowCash::take(Trade& trade, bool infers, bool reinvested) {
   if (const auto declared = rows_.column("multiplier"); declared && !rows_.blank(*declared)) return;
   Factor& factor = factors_.try_emplace(trade.key.symbol, Factor{trade.multiplier, trade.price.value}).first->second;
   if (factor.multiplier == Multiplier(1)) return;
-  // A misplaced decimal point is far more common than these multipliers. The signs of a real one are a column of
-  // proceeds and the name of a contract.
+  // A misplaced decimal point is far more common than a multiplier of 10 or 0.1, so these need both kinds of evidence: a proceeds
+  // column and a contract name.
   const bool is_shifted = factor.multiplier == Multiplier(10) || factor.multiplier == Multiplier::of(Ratio::parse("0.1"));
   const bool is_repeated = row.is_small && trade.multiplier == factor.multiplier && trade.price.value != factor.first_price;
   const int signs = int{!infers} + int{names_a_contract(rows_, trade.key.symbol)};
@@ -169,7 +171,8 @@ void RowCash::take(Trade& trade, bool infers, bool reinvested) {
   factor.plain.emplace(row.line, converted(plain, abs(*cash))).first->second.sign = row.sign;
 }
 
-// The cash of their trades is in the account's currency: all rows differ, and by a similar factor.
+// The currencies whose cash amounts seem to be converted to the account's currency, because all of their rows are off by a
+// similar factor.
 std::vector<std::string> RowCash::converted_currencies() const {
   std::map<std::string, std::vector<double>> factors;
   for (const Row& row : seen_)

@@ -1,4 +1,4 @@
-// The proof of each trade in a table of fills by the cash that its row states.
+// A cross-check of each trade in a table of fills: price times quantity must match the cash amount in its row.
 #pragma once
 
 #include "files/statements/broker_statement.hpp"
@@ -12,10 +12,11 @@ class RowCash {
 
   std::optional<std::size_t> column() const { return amount_; }
 
-  // Takes the trade of the table's current row. If `infers`, the cash decides its multiplier.
+  // Checks the trade of the table's current row. If `infers` is set, the trade's multiplier is inferred from the cash amount.
   void take(Trade& trade, bool infers, bool reinvested);
 
-  // Lists large differences as mismatches, and small ones as a note. Takes back a multiplier that may be a mistyped price.
+  // Reports large differences as mismatches, and small ones as a note. Resets an inferred multiplier to 1 if it could be a
+  // mistyped price.
   void report(BrokerStatement& statement) const;
 
  private:
@@ -23,18 +24,18 @@ class RowCash {
     std::size_t line = 0;
     std::string symbol, currency;
     Side side = Side::buy;
-    int sign = 0;  // of the cash
+    int sign = 0;  // the sign of the cash amount
     Money stated{}, computed{};
-    Money difference{};  // zero if it is rounding
+    Money difference{};  // zero if within rounding
     bool is_small = true;
   };
 
-  // A multiplier that only the cash shows.
+  // A contract multiplier that was inferred from the cash amount.
   struct Factor {
     Multiplier multiplier = 1;
     Price first_price{};
-    bool is_proven = false;              // by the kind of product, or by a trade at another price
-    std::map<std::size_t, Row> plain{};  // its rows without it, by line
+    bool is_proven = false;              // confirmed by the kind of product, or by a trade at another price
+    std::map<std::size_t, Row> plain{};  // the same rows checked with a multiplier of 1, by line
   };
 
   void take_without_cash(const Trade& trade, bool reinvested);

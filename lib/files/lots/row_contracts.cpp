@@ -16,14 +16,14 @@ bool is_term_among(std::string_view word, std::string_view names) { return place
 
 void append_term(std::string& text, const std::string& term) { text += text.empty() || term.empty() ? term : ' ' + term; }
 
-// "15MAR24" gives "99AAA99".
+// The pattern of digits and letters in a text. For example, "15MAR24" gives "99AAA99".
 std::string term_shape(std::string_view text) {
   std::string shape;
   for (const char c : text) shape += c >= '0' && c <= '9' ? '9' : c >= 'A' && c <= 'Z' ? 'A' : c;
   return shape;
 }
 
-// In upper case. A strike with its right, such as "470C", becomes two words.
+// Splits a text into upper-case words. A strike with a call or put suffix, such as "470C", becomes two words.
 TermWords term_words(std::string_view text) {
   TermWords pieces(1), words;
   for (const char c : text) {
@@ -45,7 +45,7 @@ TermWords term_words(std::string_view text) {
   return words;
 }
 
-// Without a sign or trailing zeros. Empty for zero, and for a text that is no number.
+// Normalizes a number by removing its sign and trailing zeros. Returns an empty string for zero or for non-numeric text.
 std::string term_number(std::string_view text, char decimal) {
   const auto number = number_text(text, decimal);
   if (!number || !number->unit.empty() || number->text.find_first_of("123456789") == std::string::npos) return {};
@@ -61,7 +61,7 @@ bool is_month_term(std::string_view word) {
                        "SEPTEMBER OCTOBER NOVEMBER DECEMBER");
 }
 
-// With two digits for days and months, and three letters for a month's name.
+// Normalizes an expiry to two digits for days and months, and three letters for a month's name.
 std::string expiry_term(const std::string& word) {
   if (is_month_term(word)) return word.substr(0, 3);
   const std::string shape = ' ' + term_shape(word) + ' ';
@@ -205,7 +205,7 @@ bool are_distinct_contracts(const RowContracts::Terms& a, const RowContracts::Te
 // The contracts under one symbol, added in order of time.
 struct SymbolContracts {
   std::set<std::string> names;
-  std::map<bool, std::string> expiry_shapes;  // of futures, and of options
+  std::map<bool, std::string> expiry_shapes;  // the expiry format: key true for futures, false for options
   double last_strike = 0;
   bool has_futures = false, has_shares = false, is_clear = true;
 
@@ -291,7 +291,7 @@ RowContracts::Terms RowContracts::column_terms(const Cell& cell) const {
     return terms;
   }
   if (is_option && terms.right.empty()) terms.right = "option";
-  // A day alone may be the order's expiry.
+  // A date without other contract terms may be the order's expiry rather than the contract's.
   terms.is_complete = !terms.expiry.empty() && terms.text() == terms.expiry &&
                       (contracts_expire_ || is_contract_month(terms.expiry) || (is_future && !lists_orders_));
   return terms;

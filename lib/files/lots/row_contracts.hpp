@@ -1,5 +1,6 @@
-// The options and futures in a table of fills whose symbol is only the underlying. Contracts get separate books if their terms
-// are complete and written alike. Otherwise a trade is refused if its book clearly holds another contract, and noted if it may.
+// Detection of options and futures in a table of fills whose symbol column has only the underlying. Each contract gets its own
+// position (book) if the terms are complete and consistently formatted. Otherwise a trade is an error if its book clearly holds a
+// different contract, and produces a note if that is only possible.
 #pragma once
 
 #include <set>
@@ -24,7 +25,7 @@ class RowContracts {
   struct Terms {
     std::string expiry, strike, right;
     bool is_complete = false;
-    bool needs_multiplier = false;  // the same words could describe shares
+    bool needs_multiplier = false;  // the text could also describe shares, so the terms count only if the multiplier is not 1
 
     std::string text() const;
   };
@@ -32,7 +33,7 @@ class RowContracts {
  private:
   struct Holding {
     Terms terms;
-    std::string option;  // as the columns state it, without descriptions
+    std::string option;  // the option terms from the dedicated columns, ignoring descriptions
     std::size_t line = 0;
     Quantity position{};
     FillMemory seen;

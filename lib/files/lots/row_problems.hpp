@@ -1,4 +1,4 @@
-// The invalid rows of a table, so that one run reports them all. The error has the kind and the line of the first.
+// A collector of a table's row errors, so that one run reports them all. The combined error has the kind and line of the first.
 #pragma once
 
 #include <vector>

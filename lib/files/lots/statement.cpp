@@ -11,15 +11,16 @@
 namespace tally {
 namespace {
 
-// What prices are told in, where a symbol ends with it: the longer one of two that end alike comes first.
+// Quote currencies that a pair's symbol may end with. If one is a suffix of another, the longer comes first.
 constexpr std::array<std::string_view, 22> quote_currencies = {"FDUSD", "USDT", "USDC", "TUSD", "BUSD", "USD", "EUR", "GBP",
                                                                "JPY",   "CHF",  "CAD",  "AUD",  "TRY",  "BRL", "DAI", "BTC",
                                                                "ETH",   "BNB",  "NOK",  "SEK",  "DKK",  "PLN"};
 
 bool is_one_of(std::string_view word, std::string_view names) { return place_among(names, word) != std::string_view::npos; }
 
-// By the whole word, and one that is no name of a product or a kind of them: "BTC", "Stock" and "Best Buy" say no side.
-bool says_only_a_side(std::string_view word) {
+// Whether the whole word unambiguously means buy or sell. Words that may name a product or its type, such as "BTC", "Stock" and
+// "Best Buy", do not count.
+bool is_unambiguous_side(std::string_view word) {
   return is_one_of(name_key(word),
                    "buy sell bought sold buytoopen buytoclose buytocover selltoopen selltoclose sellshort kauf verkauf "
                    "achat vente kjp salg kp slj compra venta acquisto vendita");
@@ -84,7 +85,7 @@ Statement::Statement(TableFile& rows)
     if (key == "currencyresult") realized_currency_ = i;
   }
   if (!multiplier_ && !proceeds_ && !cash_.column()) rows.also_say("multiplier 1 assumed");
-  // Of orders and their executions, closed lots and sums, the finest that the file has are the trades.
+  // A file may list the same trade at several levels of detail, such as order and execution. Only the finest level is read.
   constexpr std::string_view details = "execution trade fill order";
   std::size_t finest = std::string_view::npos, below = 0, above = 0;
   rows.look_ahead([&](const RowCells& cells) {
@@ -98,14 +99,15 @@ Statement::Statement(TableFile& rows)
     rows.also_say("no fees found");
     return;
   }
-  // Interactive Brokers' commissions are amounts of the account, where a cost is below zero and a rebate above.
+  // Interactive Brokers reports commissions as cash flows, so a cost is negative and a rebate is positive.
   const std::string name = name_key(rows.written()[*fee_]);
   costs_below_zero_ =
       name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") || (below > 0 && above == 0);
   if (costs_below_zero_) rows.also_say("negative fees treated as costs");
 }
 
-// In a trading journal, "open" and "expired" describe a position. A list of orders has further signs.
+// Detects whether the table lists orders rather than trades. The statuses "open" and "expired" are not enough, because a trading
+// journal uses them for positions.
 void Statement::find_order_columns() {
   std::optional<std::size_t> average;
   status_ = status_column(rows_);
@@ -171,7 +173,7 @@ void Statement::finish(BrokerStatement& all) const {
   cash_.report(all);
 }
 
-// Where no quantity has a sign, a column of nothing but "buy" and "sell" says it, whatever it is called.
+// If no quantity is negative, a column that holds only words for buy and sell gives the side, whatever its header is.
 void Statement::find_side() {
   struct Words {
     bool all = true, plain = false, buys = false, sells = false;
@@ -187,7 +189,7 @@ void Statement::find_side() {
     for (std::size_t i = 0; i < columns.size(); ++i) {
       const auto side = side_named(cells[i]);
       columns[i].all &= side.has_value();
-      columns[i].plain |= says_only_a_side(cells[i]);
+      columns[i].plain |= is_unambiguous_side(cells[i]);
       (side == Side::buy ? columns[i].buys : columns[i].sells) = true;
     }
   });
@@ -254,9 +256,9 @@ bool Statement::read(Trade& trade) {
     return false;
   }
   const NumberText quantity = rows_.amount(quantity_);
-  const auto said = side(quantity.text.starts_with('-'));
-  if (!said) return false;
-  trade.side = *said;
+  const auto row_side = side(quantity.text.starts_with('-'));
+  if (!row_side) return false;
+  trade.side = *row_side;
   base_ = quantity.unit;
   try {
     trade.quantity = Written<Quantity>::parse(quantity.text);
@@ -294,10 +296,10 @@ std::string Statement::currency_of(std::string_view symbol) const {
   if (total_ && !rows_.blank(*total_))
     if (const NumberText total = rows_.amount(*total_); !total.unit.empty()) return std::string(total.unit);
   const std::string quote = quote_currency_of(symbol);
-  return quote.empty() ? "USD" : quote;  // shares of brokers who have no other
+  return quote.empty() ? "USD" : quote;  // stock brokers that trade only in USD omit the currency
 }
 
-// Where the statement does not say it, of what was paid; 1 where that is not said either.
+// Uses the multiplier column if there is one. Otherwise derives the multiplier from the proceeds, or assumes 1.
 Multiplier Statement::multiplier_of(const Trade& trade) const {
   if (multiplier_ && !rows_.blank(*multiplier_)) {
     const Ratio value = rows_.number<Ratio>(*multiplier_).value;

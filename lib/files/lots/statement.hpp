@@ -1,5 +1,6 @@
-// What brokers' statements say otherwise than a list of fills of ours: which sign a cost has, amounts with their coin, the side
-// by the quantity's sign, rows that are no trades. One for each file; rows are read by FillFile.
+// An interpreter for the ways in which broker statements differ from our own fills format: the sign of fees, amounts with a
+// currency suffix, sides given by the quantity's sign, and rows that are not trades. There is one instance per file, and FillFile
+// iterates over the rows.
 #pragma once
 
 #include <optional>
@@ -14,10 +15,11 @@ namespace tally {
 
 class Statement {
  public:
-  // Looks at the file's first rows, which are all that it has once they are sorted by time.
+  // Detects the file's conventions from the look-ahead rows. If the file was sorted by time, these are all of its rows.
   explicit Statement(TableFile& rows);
 
-  // The row's trade but for what every list of fills says alike: symbol, account, time. False where the row is none.
+  // Reads the current row into `trade`, except for the symbol, account and time, which the caller reads. Returns false if the row
+  // is not a trade.
   bool read(Trade& trade);
   // Adds the broker's P&L and the coin of the row that was just read.
   void add_details(ImportedTrade& imported) const;
@@ -51,22 +53,22 @@ class Statement {
   bool keeps_position_rows_ = false;
   std::string wanted_detail_;
   bool costs_below_zero_ = false;
-  std::string base_;  // the coin that the row's quantity is of
+  std::string base_;  // the unit (base asset) of the current row's quantity
   RowCash cash_;
-  std::optional<std::size_t> status_, filled_;  // of a list of orders
+  std::optional<std::size_t> status_, filled_;  // columns that a list of orders has
   bool lists_orders_ = false, marks_fills_ = false;
   std::size_t unfilled_ = 0;
 };
 
-// "buy", "SELL", "Sell short", "Kauf" ... Nothing where it is neither.
+// Parses a side such as "buy", "SELL", "Sell short" or "Kauf". Returns nullopt for any other word.
 std::optional<Side> side_named(std::string_view word);
 
 // The quote currency at the end of a pair such as "BTCUSDT", or an empty text.
 std::string quote_currency_of(std::string_view pair);
-// Of two assets, the one with the lower rank is the quote currency of their pair.
+// Ranks quote currencies. In a pair, the asset with the lower rank is the quote currency.
 std::size_t quote_currency_rank(std::string_view asset);
 
-// An id of ours from one that may be longer: its end, which is what differs.
+// Converts a broker's id to an ExecutionId. An id that is too long keeps its end, which is the distinguishing part.
 ExecutionId execution_id(std::string_view text);
 
 }  // namespace tally

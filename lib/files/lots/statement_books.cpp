@@ -168,7 +168,8 @@ class StatementPass {
     findings_.check(line_, "the quantity of " + action.into + " from the corporate action", stated, computed, below_one_share);
   }
 
-  // The value of the new shares moves from the parent's cost basis, until the broker's own division shows.
+  // Moves the value of the new shares out of the parent's cost basis. This is an estimate until the statement shows the broker's
+  // own allocation.
   void spin_off(const ImportedAction& action, const BookKey& from, const BookKey& into) {
     const Quantity held = position(from);
     const std::size_t earlier = findings_.mismatches.size();
@@ -202,7 +203,7 @@ class StatementPass {
     const Quantity after = action.derived ? held + action.after - action.before : prorated(action.after, given, action.before);
     Restatement book = book_of(from);
     Lots moved = remove_lots(book.lots, given, book.multiplier);
-    // Cash that the broker does not realize changes the cost basis. A subscription price always does.
+    // Cash that the broker does not report as realized adjusts the cost basis. The price paid in a rights issue always does.
     book.realized = action.realized.value_or(sign(action.cash) == sign(given) ? action.cash : Money{});
     spread_cost(moved, book.realized - action.cash, book.multiplier);
     if (after == Quantity{}) book.realized -= cost_basis(std::exchange(moved, {}), book.multiplier);
@@ -247,7 +248,7 @@ class StatementPass {
   BrokerStatement findings_;
   std::map<BookKey, BrokerBasis> bases_;
   std::map<BookKey, std::deque<Time>> returns_;
-  std::vector<StatementMismatch> sources_;  // reported if their cost is needed and never shown
+  std::vector<StatementMismatch> sources_;  // one per lot without a purchase; reported if its cost is needed but missing
   std::size_t line_ = 0;
 };
 
@@ -266,7 +267,8 @@ void take_mismatches(const BrokerStatement& findings, BrokerStatement& statement
 
 }  // namespace
 
-// The cost of an earlier lot shows only when it is sold, or at the end. A trial pass finds it, so that the lot has it throughout.
+// The statement reveals the cost of a pre-existing lot only when it is sold, or in the closing positions. A trial pass finds
+// these costs, so that the real pass has them from the start.
 void book_statement(BrokerStatement& statement, const std::string& file, TradeBooks& books,
                     const std::function<void(const Trade&)>& book_trade) try {
   merge_coin_holdings(statement);

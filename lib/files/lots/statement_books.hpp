@@ -7,16 +7,16 @@
 
 namespace tally {
 
-// Calls `book_trade` for each trade, which must book it in `books`. Other changes are applied to `books` directly, and the
-// assumptions that they need are added to the statement's notes. Figures of the statement that the lots do not give
-// are added to its mismatches. Throws InputError for `file`.
+// Calls `book_trade` for each trade, which must book it in `books`. Other changes are applied to `books` directly, and their
+// assumptions are added to the statement's notes. Statement figures that disagree with the computed lots are added to its
+// mismatches. Throws InputError for `file`.
 void book_statement(BrokerStatement& statement, const std::string& file, TradeBooks& books,
                     const std::function<void(const Trade&)>& book_trade);
 
-// Adds only the mismatches that matter to an account, which knows its own lots.
+// Checks the statement without booking it. Mismatches that concern only lots are dropped, because an account tracks its own lots.
 void check_statement(BrokerStatement& statement, const std::string& file);
 
-// It has no mismatch, and every row that changes a position was read.
+// True if the statement has no mismatch and every row that changes a position was read.
 bool is_consistent(const BrokerStatement& statement);
 
 inline constexpr const char* inconsistent_statement_text =
