@@ -84,7 +84,7 @@ bool has_event_of(const EntryPtr& entry) {
   return std::ranges::any_of(entry->events, [](const Event& event) { return std::holds_alternative<Body>(event.body); });
 }
 
-// Returns why nothing was booked, or an empty text.
+// Returns the reason why the row was not booked, or an empty string on success.
 std::string submit_statement_row(const CommandLine& line, NodeAccess& node, const Message& command) try {
   const auto answer = node.submit(command, line.producer());
   require_booked(answer, command);
@@ -98,7 +98,8 @@ std::string submit_statement_row(const CommandLine& line, NodeAccess& node, cons
   return refused.what();
 }
 
-// Later facts of a product may depend on one that was denied, such as a dividend per share after a split.
+// Books the missing facts. If a corporate action or a reversal is denied, the product's later facts are skipped, because they may
+// depend on it. For example, a dividend per share depends on an earlier split.
 StatementBooking book_compared_facts(const CommandLine& line, NodeAccess& node, const StatementComparison& comparison) {
   StatementBooking booking;
   std::set<ProductId> blocked;

@@ -1,4 +1,5 @@
-// `tally reconcile --statement FILE`: compares an account with a broker's statement, and books the facts that the account lacks.
+// `tally reconcile --statement FILE`: compares an account with a broker's statement, and books missing facts (corporate actions,
+// and payments that are not trades).
 #pragma once
 
 #include <memory>
@@ -19,7 +20,7 @@ struct StatementReconciliationOptions {
   bool requested() const { return !file.empty() || book || ignore_mismatches || !symbols.empty() || !broker_account.empty(); }
 };
 
-// Adds the options to `reconcile`. They have their values once the command runs.
+// Adds the options to `reconcile`. The returned struct is filled in when the command line is parsed.
 std::shared_ptr<const StatementReconciliationOptions> add_statement_reconciliation(Command reconcile);
 
 // Throws CommandFailed with exit_differs if differences remain, and with exit_denied if a fact was denied.

@@ -19,7 +19,7 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t status_rows_max = 5;  // of one heading or one problem code
+constexpr std::size_t status_rows_max = 5;  // per heading or problem code
 
 void print_status_rows(const char* heading, const std::vector<std::string>& rows, std::size_t rows_max = status_rows_max) {
   constexpr int heading_width = 12;
@@ -94,7 +94,7 @@ void print_account_summary(const NodeHealth& health, const AccountHealth& accoun
   print_protection_status(hosted);
 }
 
-// A text may end with a traceback.
+// Indents the continuation lines of a problem's text, which may end with a traceback.
 std::string indented_problem_text(std::string text) {
   for (std::size_t at = text.find('\n'); at != std::string::npos; at = text.find('\n', at + 1)) text.insert(at + 1, "      ");
   return text;
@@ -112,7 +112,7 @@ void print_with_remedies(const char* heading, const std::vector<HealthProblem>& 
   }
 }
 
-// A missed entry is also a task, which need not be printed beside its problem.
+// Returns the operator's tasks, without those that repeat a problem. A missed entry is reported as both.
 std::vector<HealthProblem> tasks_beside_problems(const HostedHealth& hosted) {
   std::vector<HealthProblem> tasks = hosted.tasks;
   for (const HealthProblem& problem : hosted.problems)

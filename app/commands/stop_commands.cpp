@@ -27,7 +27,7 @@ json::object scope_json(const TradingScope& scope) {
   return {{"kind", boost::describe::enum_to_string(scope.kind, "?")}, {"name", scope.name.text()}};
 }
 
-std::chrono::milliseconds patience(const StopOptions& asked) { return std::chrono::seconds(asked.wait_s); }
+std::chrono::milliseconds stop_command_timeout(const StopOptions& options) { return std::chrono::seconds(options.wait_s); }
 
 json::array remarks_json(const std::vector<std::string>& remarks) { return json::array(remarks.begin(), remarks.end()); }
 
@@ -35,11 +35,11 @@ void print_remarks(const std::vector<std::string>& remarks) {
   for (const std::string& remark : remarks) std::cout << remark << '\n';
 }
 
-// What becomes of the rest, now that the command ends.
-std::string who_goes_on(const CommandLine& line, const char* doing, bool waits) {
+// Returns a sentence that explains how the unfinished work continues after this command exits.
+std::string unfinished_work_hint(const CommandLine& line, const char* activity, bool waits) {
   if (!LineSocket::connect(data_directory(line.where).socket()))
-    return std::string("No node is running. Start tallyd to continue ") + doing + '.';
-  return std::string("The node will continue ") + doing +
+    return std::string("No node is running. Start tallyd to continue ") + activity + '.';
+  return std::string("The node will continue ") + activity +
          (waits ? " after you resume the stopped entity (see `tally tree`)." : ".");
 }
 
@@ -81,14 +81,15 @@ void print_orders(const CommandLine& line, const HaltTrading& halt, const Stoppe
             << " --reason TEXT\n";
 }
 
-void stop(const CommandLine& line, const StopOptions& asked) {
-  const HaltTrading halt{key_or_fresh(asked.key), parsed<OperatorId>(line.by, "--by"), asked.reason, scope_of(*asked.scope)};
+void stop(const CommandLine& line, const StopOptions& options) {
+  const HaltTrading halt{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), options.reason,
+                         scope_of(*options.scope)};
   const auto node = open_account(line.where);
-  const Stopped stopped = stop_trading(*node, halt, line.producer(), patience(asked));
+  const Stopped stopped = stop_trading(*node, halt, line.producer(), stop_command_timeout(options));
   print_orders(line, halt, stopped);
   if (!stopped.all)
     throw CommandFailed(exit_failed, "new entries are halted, but some entry orders are still open. " +
-                                         who_goes_on(line, "cancelling them", stopped.waits) +
+                                         unfinished_work_hint(line, "cancelling them", stopped.waits) +
                                          " Check with `tally order list --open`.");
 }
 
@@ -128,38 +129,39 @@ bool confirmed(const TradingScope& scope, const ClosedPositions& positions) {
   return answer == "yes";
 }
 
-void flatten(const CommandLine& line, const StopOptions& asked) {
-  const FlattenPositions command{key_or_fresh(asked.key), parsed<OperatorId>(line.by, "--by"), asked.reason,
-                                 scope_of(*asked.scope)};
-  if (!asked.yes && ::isatty(STDIN_FILENO) == 0)
+void flatten(const CommandLine& line, const StopOptions& options) {
+  const FlattenPositions command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), options.reason,
+                                 scope_of(*options.scope)};
+  if (!options.yes && ::isatty(STDIN_FILENO) == 0)
     throw CommandFailed(exit_usage,
                         "cannot ask for confirmation: stdin is not a terminal. Pass --yes to close the positions at market.");
   auto node = open_account(line.where);
   const ClosedPositions held = positions_held(*node, command.scope);
-  if (!asked.yes) {
-    node.reset();  // a question can stand for long, and a node may want to start
+  if (!options.yes) {
+    node.reset();  // release the data directory, so that a node can start while the prompt waits
     if (!confirmed(command.scope, held)) throw CommandFailed(exit_failed, "not confirmed. No positions were closed.");
     node = open_account(line.where);
   }
-  const Flattened flattened = flatten_positions(*node, command, held, line.producer(), patience(asked));
+  const Flattened flattened = flatten_positions(*node, command, held, line.producer(), stop_command_timeout(options));
   print_positions(line, command, flattened);
   if (!flattened.all)
-    throw CommandFailed(exit_failed, "some positions are still open. " + who_goes_on(line, "closing them", flattened.waits) +
+    throw CommandFailed(exit_failed, "some positions are still open. " +
+                                         unfinished_work_hint(line, "closing them", flattened.waits) +
                                          " Check with `tally statement`.");
 }
 
 std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, const char* reason) {
-  auto asked = std::make_shared<StopOptions>();
-  asked->scope = add_scope(command);
-  asked->reason = reason;
-  command.add_option("--reason", asked->reason, "Reason to record in the journal").shows_default();
+  auto options = std::make_shared<StopOptions>();
+  options->scope = add_scope(command);
+  options->reason = reason;
+  command.add_option("--reason", options->reason, "Reason to record in the journal").shows_default();
   command
-      .add_option("--timeout,--wait", asked->wait_s,
+      .add_option("--timeout,--wait", options->wait_s,
                   "Seconds to wait for the venue before reporting the orders or positions that remain open")
       .within(0, 86'400)
       .shows_default();
-  add_key(command, line, asked->key);
-  return asked;
+  add_key(command, line, options->key);
+  return options;
 }
 
 }  // namespace

@@ -7,25 +7,27 @@
 
 namespace tally {
 
-void add_table_options(Command command, TableOptions& words) {
-  Command of = command.add_option_group("Input file options");
-  of.add_option("--columns", words.columns,
-                "Column mapping, e.g. close=Last,time=Date+Time. For a file without a header, list the columns in order: "
-                "time,open,high,low,close");
-  of.add_option("--time", words.time, "Whether the day or the month comes first in dates such as 02/01/2024")
+void add_table_options(Command command, TableOptions& options) {
+  Command group = command.add_option_group("Input file options");
+  group.add_option("--columns", options.columns,
+                   "Column mapping, e.g. close=Last,time=Date+Time. For a file without a header, list the columns in order: "
+                   "time,open,high,low,close");
+  group.add_option("--time", options.time, "Whether the day or the month comes first in dates such as 02/01/2024")
       .one_of({"day-first", "month-first"});
-  of.add_option("--file-zone", words.file_zone, "Time zone of timestamps that have none, e.g. America/New_York (default: UTC)");
-  of.add_option("--symbol", words.symbol, "Symbol to read from a file that contains several");
-  of.add_option("--bad-bars", words.bad_bars,
-                "Skip invalid bars, or repair those whose high or low does not cover the other prices (default: stop with an "
-                "error)")
+  group.add_option("--file-zone", options.file_zone,
+                   "Time zone of timestamps that have none, e.g. America/New_York (default: UTC)");
+  group.add_option("--symbol", options.symbol, "Symbol to read from a file that contains several");
+  group
+      .add_option("--bad-bars", options.bad_bars,
+                  "Skip invalid bars, or repair those whose high or low does not cover the other prices (default: stop with an "
+                  "error)")
       .one_of({"skip", "repair"});
-  // Once, however often the file is read: a sweep does so on several threads.
-  const auto said = std::make_shared<std::set<std::string>>();
+  // Print each note only once. A sweep reads the same file many times, on several threads.
+  const auto printed = std::make_shared<std::set<std::string>>();
   const auto guard = std::make_shared<std::mutex>();
-  words.say = [said, guard](const std::string& taken) {
+  options.say = [printed, guard](const std::string& note) {
     const std::lock_guard lock(*guard);
-    if (said->insert(taken).second) std::cerr << "tally: " << taken << '\n';
+    if (printed->insert(note).second) std::cerr << "tally: " << note << '\n';
   };
 }
 

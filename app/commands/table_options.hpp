@@ -1,4 +1,4 @@
-// The options that settle what a file leaves open, for every command that reads a table (docs/reference/csv.md).
+// The options that resolve ambiguities in an input file, shared by all commands that read a table (docs/reference/csv.md).
 #pragma once
 
 #include "app/commands/command.hpp"
@@ -6,7 +6,7 @@
 
 namespace tally {
 
-// What was taken for what goes to standard error.
-void add_table_options(Command command, TableOptions& words);
+// Assumptions that are made while the file is read are printed to standard error.
+void add_table_options(Command command, TableOptions& options);
 
 }  // namespace tally

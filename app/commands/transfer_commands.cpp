@@ -31,7 +31,7 @@ TransfersState transfers_of(const Journal& journal, Symbol account) {
   return ShardReading(journal, account).state<Transfers>(account);
 }
 
-// What an approver must see beside the kind, the investor and the amount.
+// Returns the details that an approver needs in addition to the kind, the investor and the amount.
 std::string transfer_details(const Transfer& transfer) {
   const GuardedCommand& command = transfer.command;
   std::string text;
@@ -84,7 +84,8 @@ void write_supplement(const CommandLine& line, NodeAccess& node, const TransferO
   if (!line.json) std::cout << "Supplement to the final statement: " << files << ".html, .txt and .csv\n";
 }
 
-// The account itself responds to the confirmation of an unknown or finished transfer.
+// Implements --keep-cash. An unknown or finished transfer is skipped here, because the account handles that case when it receives
+// the confirmation.
 void keep_transfer_as_cash(const CommandLine& line, NodeAccess& node, std::uint64_t number) {
   const TransfersState state = transfers_of(*node.journal(), node.account());
   const Transfer* transfer = state.find(number);

@@ -31,7 +31,7 @@ NodeHealth health_or_standalone(ControlClient& node, const std::string& account)
   }
 }
 
-// An election is worth waiting for, but a lost quorum is not.
+// Whether the account has had no leader for too long. The command waits for an election, but not for a lost quorum.
 bool is_long_outage(const AccountHealth* account) {
   return account && account->leader_lost_at != 0 && (wall_time().ns - account->leader_lost_at) / ns_per_ms > current_age_ms_max;
 }

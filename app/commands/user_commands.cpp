@@ -61,7 +61,7 @@ std::string login_account_text(Role role, const std::string& account) {
   return account.empty() ? "not assigned" : account;
 }
 
-// Read from the files, because the node may be stopped. Empty before its first start.
+// Returns the node's accounts. They are read from disk, because the node may be stopped. Empty before the node's first start.
 std::vector<Symbol> accounts_for_logins(const CommandLine& line) {
   const DataDirectory data = data_directory(line.where);
   std::vector<Symbol> accounts = accounts_kept(data);
@@ -76,7 +76,8 @@ std::string chosen_login_account(const CommandLine& line) {
   return std::string(chosen_account(accounts, line.where.account).text());
 }
 
-// If it is empty for an investor or provider, the console looks for the account in which the name exists.
+// Returns the account to which the login is bound. If the result is empty for an investor or a provider, the console looks for
+// the account in which that name exists.
 std::string account_for_role(const CommandLine& line, const UserOptions& options) {
   if (line.where.account) return chosen_login_account(line);
   if (options.role.empty() || !is_account_bound(tally::role_named(options.role))) return {};
@@ -87,7 +88,7 @@ std::string account_for_role(const CommandLine& line, const UserOptions& options
   return accounts.size() == 1 ? std::string(accounts.front().text()) : "";
 }
 
-// It is no error, because a login may precede the first deposit.
+// This is only a warning, because a login may be created before the investor's first deposit.
 void warn_of_unknown_investor(const CommandLine& line, const UserOptions& options) try {
   if (options.role != "investor" || line.json || !data_directory(line.where).has_journal()) return;
   const OpenedJournal opened = open_journal(line.where);
@@ -152,7 +153,7 @@ void list_tokens(const CommandLine& line, const Users::User& user) {
   print(line, user_json(user).at("tokens"), table);
 }
 
-// The secret is all there is on standard output, so that a script can keep it.
+// Prints only the secret to standard output, so that a script can capture it.
 void make_token(const CommandLine& line, Users& users, const UserOptions& options) {
   Users::TokenRequest token_request{options.what, options.days, {}, options.of};
   if (!options.role.empty()) token_request.role = role_of(options.role);
@@ -256,11 +257,11 @@ void second_factor_policy(const CommandLine& line, Users& users, const UserOptio
   std::cout << "A second factor is " << (is_required(account) ? "required" : "optional") << " for account " << account << ".\n";
 }
 
-using Does = void (*)(const CommandLine&, Users&, const UserOptions&);
+using UserSubcommandAction = void (*)(const CommandLine&, Users&, const UserOptions&);
 
-// A command about the users of a data directory, whether or not a console runs there.
+// Adds a subcommand that works on the data directory's users, whether or not a console is running.
 Command add_user_subcommand(Command group, const char* name, const char* what, CommandLine& line,
-                            const std::shared_ptr<UserOptions>& options, Does action) {
+                            const std::shared_ptr<UserOptions>& options, UserSubcommandAction action) {
   Command command = add_command(group, name, what, line);
   command.callback([options, action, &line] {
     Users users(data_directory(line.where));
@@ -271,7 +272,7 @@ Command add_user_subcommand(Command group, const char* name, const char* what, C
 
 void name_option(Command command, UserOptions& options) { command.add_option("NAME", options.name, "User name").required(); }
 
-// The first of them, since some commands need it.
+// Adds --account, --of and --role. Returns --role, so that the caller can make it required.
 Option scope_options(Command command, CommandLine& line, UserOptions& options, const char* role, const char* of) {
   command.add_option("--account", line.where.account, "Account of that investor or signal source, if the node hosts several");
   command.add_option("--of", options.of, of);

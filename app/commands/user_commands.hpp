@@ -1,4 +1,4 @@
-// `tally user`: who gets into the console.
+// `tally user`: manages the console's users, roles and API tokens.
 #pragma once
 
 #include "app/commands/command_line.hpp"
