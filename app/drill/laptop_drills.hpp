@@ -1,4 +1,4 @@
-// The drills that lose a whole machine. python/tallystick/drills implements them on the rehearsal's mock broker.
+// The drills that simulate the loss of a whole machine. python/tallystick/drills implements them against a mock broker.
 #pragma once
 
 #include <cstdint>

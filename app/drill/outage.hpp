@@ -10,8 +10,8 @@ namespace tally::drill {
 
 inline constexpr Ms end_of_drill = std::numeric_limits<Ms>::max();
 
-// The longest time between `from` and `until` without an acknowledgement. The first acknowledgement after a fault says little,
-// because it may have been in flight already. Returns -1 if nothing was acknowledged after `from`.
+// The longest time between `from` and `until` without an acknowledgement. The first acknowledgement after a fault does not prove
+// recovery, because it may already have been in flight. Returns -1 if nothing was acknowledged after `from`.
 Ms longest_outage(const Evidence& evidence, Ms from, Ms until = end_of_drill);
 
 // The time of the fault that follows fault number `index`, or end_of_drill.

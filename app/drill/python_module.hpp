@@ -1,4 +1,4 @@
-// The start of a drill that the bundled Python package implements.
+// Launches the drills that are implemented in the bundled Python package.
 #pragma once
 
 #include <filesystem>
@@ -7,7 +7,7 @@
 
 namespace tally::drill {
 
-// Throws NotFound, with `purpose` as the subject of its message.
+// Returns the path of python3. If it is missing, throws NotFound with a message that starts with `purpose`.
 std::filesystem::path required_python(const std::string& purpose);
 
 // Replaces this process with the interpreter, which is the first word of `command`. Throws std::system_error.

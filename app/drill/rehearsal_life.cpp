@@ -47,9 +47,10 @@ std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& conf
     set.terms.push_back({FactKind::performance_fee, Ratio::parse("0.2"), manager, guest});
     return set;
   };
-  add(3, fees(Ratio::parse("0.02")));  // only now, because accrued fees reduce what can be allotted
+  add(3, fees(Ratio::parse("0.02")));  // set after the allotments, because accrued fees reduce what can be allotted
   add(6, ChargeFees{{}, by, guest});
-  add(6, fees({}));  // a backtest books the last fill at its bar's close, and would charge for one more day
+  // Stop the management fee: a backtest books the last fill at its bar's close, and would charge for one more day.
+  add(6, fees({}));
   add(7, CloseInvestor{{}, by, guest});
   return commands;
 }

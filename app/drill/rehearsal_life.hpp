@@ -1,4 +1,4 @@
-// The life of an account during a rehearsal: a guest joins, deposits more, is charged fees and leaves.
+// Scripted investor activity for a rehearsal (--life): a guest investor joins, deposits more, is charged fees and leaves.
 #pragma once
 
 #include <utility>
@@ -8,7 +8,8 @@
 
 namespace tally::drill {
 
-// The guest copies the subscriptions of one investor. The commands are spread over `closes`, which ascend. Throws CommandFailed.
+// The guest copies the subscriptions of one investor. The commands are spread over `closes`, which are bar close times in
+// ascending order. Throws CommandFailed.
 std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& config, const std::vector<Time>& closes);
 
 }  // namespace tally::drill

@@ -137,8 +137,8 @@ boost::json::array rehearsed_settings(const backtest::Config& config) {
   return commands;
 }
 
-// The closes with no trade in the bars around them. At another close, a live order may fill before a command, which the
-// backtest's cannot. The last bars are left out, so that a command's own orders can fill.
+// Returns the bar closes with no trade in the adjacent bars. At any other close, a live order could fill before a scheduled
+// command, which cannot happen in the backtest. The last bars are left out, so that a command's own orders can fill.
 std::vector<Time> quiet_closes(const std::vector<BarObserved>& bars, Time from, const std::filesystem::path& trades_file) {
   std::set<Time> trades;
   std::ifstream rows(trades_file);
@@ -157,7 +157,7 @@ std::vector<Time> quiet_closes(const std::vector<BarObserved>& bars, Time from, 
 void run_backtest_into(const std::filesystem::path& directory, backtest::Asked options) {
   options.out = directory;
   options.json = true;
-  options.words.say = [](const std::string&) {};  // the readers' notes have been printed
+  options.words.say = [](const std::string&) {};  // the notes on the input files have already been printed
   if (backtest::run_backtest(options) != exit_done) throw CommandFailed(exit_interrupted, "the backtest was interrupted");
 }
 

@@ -1,4 +1,5 @@
-// The input of a rehearsal (python/tallystick/rehearsal): a backtest's results, and everything that the backtest has read.
+// Prepares a rehearsal, which replays a backtest's bars through a live node and a mock broker (python/tallystick/rehearsal). Its
+// input is the backtest's results and all data that the backtest has read.
 #pragma once
 
 #include <filesystem>
