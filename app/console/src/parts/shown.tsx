@@ -1,4 +1,4 @@
-// What a screen says while it has nothing to show: loading, refused, cut off, empty. One look for all of them.
+// The shared placeholders of a screen without data: loading, error, disconnected and empty.
 import type { ReactNode } from 'react';
 import { capitalized } from '../rules';
 import type { Watch } from '../watch';
@@ -13,7 +13,7 @@ export function Shown<Row>({
   children,
 }: {
   watch: Watch<Row>;
-  empty: ReactNode; // what it means, and what to do next
+  empty: ReactNode; // shown if there are no rows. It should explain why, and what to do next.
   children: (watch: Watch<Row>) => ReactNode;
 }): JSX.Element {
   if (watch.problem) return <Refused problem={watch.problem} />;
@@ -23,8 +23,8 @@ export function Shown<Row>({
   return <Empty>{empty}</Empty>;
 }
 
-/** The same for what is asked for again and again (useFetched): what was known last stays while nobody answers. */
-export function Asked<Answer>({
+/** Like Shown, for a polled resource (useFetched). The last response stays visible while the server does not respond. */
+export function Polled<Answer>({
   of: { answer, problem },
   children,
 }: {

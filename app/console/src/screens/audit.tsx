@@ -3,7 +3,7 @@ import type { AuditEvent, AuditPage, AuditRow } from '../api';
 import { useFetched } from '../request';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { all_pages, PageButtons, useCursor } from '../parts/paged';
-import { Asked, Empty } from '../parts/shown';
+import { Polled, Empty } from '../parts/shown';
 import { Table, type Column } from '../parts/table';
 import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
@@ -78,7 +78,7 @@ function UserEvents(): JSX.Element {
       <p className="lead muted">Logins and changes to users and API tokens, on all nodes.</p>
       {filters.form}
       <div>
-        <Asked of={page}>
+        <Polled of={page}>
           {({ rows }) =>
             rows.length ? (
               <Table label="Audit log" rows={rows} all={() => all_pages<AuditRow>(list)} id={(row) => row.id} columns={columns} />
@@ -86,7 +86,7 @@ function UserEvents(): JSX.Element {
               <Empty>{filters.active ? no_match : 'Nothing has been recorded yet.'}</Empty>
             )
           }
-        </Asked>
+        </Polled>
         <PageButtons of={pager(page.answer?.next)} />
       </div>
     </>

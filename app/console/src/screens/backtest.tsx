@@ -1,4 +1,4 @@
-// One backtest: what it earned and cost, how it went, and where it differs from another one.
+// The page of one backtest: its returns, costs and equity curve, and a comparison with another backtest.
 import { useEffect, useState } from 'react';
 import type { RunDetail } from '../api';
 import { useFetched } from '../request';
@@ -10,11 +10,11 @@ import { PlainTable, Table } from '../parts/table';
 import { go, here, useRoute, write } from '../route';
 import { capitalized, sentence } from '../rules';
 import { month_names, utc_day } from '../time';
-import { Files, Progress, RunHead, Said, Whole, file_of, over, useRuns, plainly } from './run_parts';
+import { Files, Progress, RunHead, RunOutput, RunLoader, file_of, over, useRuns, without_paths } from './run_parts';
 
-export const Backtest = ({ id }: { id: string }): JSX.Element => <Whole id={id}>{(detail) => <One of={detail} />}</Whole>;
+export const Backtest = ({ id }: { id: string }): JSX.Element => <RunLoader id={id}>{(detail) => <One of={detail} />}</RunLoader>;
 
-/** The strategy's editor, or else a copy of the run's configuration. */
+/** The URL for editing and repeating a run: the strategy's editor, or else a copy of the run's configuration. */
 const again = ({ run, tested }: RunDetail): string =>
   write(
     tested
@@ -63,7 +63,7 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
       {run.state === 'stopped' && result !== undefined && <p className="lead">{run.outcome}.</p>}
       <BacktestNotes of={detail} />
       {is_result(result) && (other ? <Against here={detail} other={other} /> : <Earned of={detail} result={result} />)}
-      {!is_result(result) && is_trials(result) && <Tried of={result} />}
+      {!is_result(result) && is_trials(result) && <TrialTable of={result} />}
       {over(run) && (
         <section className="run-rest">
           <details>
@@ -71,7 +71,7 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
             <pre tabIndex={0}>{inputs_of(detail)}</pre>
           </details>
           <Files of={run} files={files} />
-          <Said lines={said} />
+          <RunOutput lines={said} />
         </section>
       )}
     </>
@@ -80,11 +80,11 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
 
 export const Failed = ({ of: { run } }: { of: RunDetail }): JSX.Element => (
   <div className="refused" role="alert">
-    {plainly(run.outcome)}
+    {without_paths(run.outcome)}
   </div>
 );
 
-/** The line of time, out of the report. */
+/** Loads the equity curve from the backtest's report. */
 function useCurve(detail: RunDetail | undefined): Curve | undefined {
   const [curve, set_curve] = useState<Curve>();
   const { run, result, files } = detail ?? {};
@@ -312,7 +312,7 @@ const Figures = ({ rows, heads }: FiguresOf): JSX.Element => (
   </PlainTable>
 );
 
-/** Each change with a line around it. */
+/** A diff with one line of context around each change. */
 export function Changed({ lines }: { lines: ReturnType<typeof compared> }): JSX.Element | null {
   const near = (index: number): boolean => [-1, 0, 1].some((step) => lines[index + step]?.only !== undefined);
   const shown = lines.map((line, index) => ({ ...line, index })).filter(({ index }) => near(index));
@@ -330,8 +330,8 @@ export function Changed({ lines }: { lines: ReturnType<typeof compared> }): JSX.
   );
 }
 
-/** Of a sweep or a walk forward: a row a try. */
-function Tried({ of: { note, rows } }: { of: Trials }): JSX.Element {
+/** The results of a sweep or a walk-forward test, one row per trial. */
+function TrialTable({ of: { note, rows } }: { of: Trials }): JSX.Element {
   const columns = Object.keys(rows[0] ?? {}).filter((name) => name !== 'complete');
   const short = (text: string): string =>
     /^-?\d+\.\d+$/.test(text) ? String(Number(Number(text).toPrecision(5))).replace('-', '−') : text;

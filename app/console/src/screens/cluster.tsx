@@ -1,14 +1,14 @@
-// The nodes that carry the accounts: who leads what, how they hear each other, and another one to lead.
+// The Cluster screen: the nodes, their connectivity, each account's leader, and leadership transfer.
 import { useState, type FormEvent } from 'react';
 import { request, useRequest, useFetched } from '../request';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
-import { Asked, Empty, Refused } from '../parts/shown';
+import { Polled, Empty, Refused } from '../parts/shown';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { span } from '../time';
 
-/** As `tally cluster status --json` says it, of the node that serves this page. */
+/** A node in the format of `tally cluster status --json`, as seen by the node that serves this page. */
 type Node = {
   name: string;
   id: string;
@@ -24,10 +24,10 @@ type Node = {
 };
 type Group = {
   shard: string;
-  leader: string; // empty: nobody
+  leader: string; // empty if there is no leader
   commit: number;
   end: number;
-  parked: string; // why no node hosts it
+  parked: string; // the reason, if no node hosts the account
   members: { id: string; name: string; duty: string; match: number; suspect: boolean }[];
 };
 type Alone = { alone: true; accounts: string[]; pid: number };
@@ -46,7 +46,7 @@ export function Cluster(): JSX.Element {
   const cluster = useFetched<Alone | Together>('/cluster', 2000);
   return (
     <>
-      <Asked of={cluster}>
+      <Polled of={cluster}>
         {(answer) =>
           answer.alone ? (
             <>
@@ -61,7 +61,7 @@ export function Cluster(): JSX.Element {
             <Nodes of={answer} again={cluster.again} />
           )
         }
-      </Asked>
+      </Polled>
       {at && <p className="muted">The Cluster screen always shows the present state, even if an earlier time is selected.</p>}
     </>
   );
@@ -69,7 +69,7 @@ export function Cluster(): JSX.Element {
 
 function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX.Element {
   const me = useMe();
-  const [open, set_open] = useState<string | null>(); // an account; null: all of them
+  const [open, set_open] = useState<string | null>(); // the account whose leadership is being transferred, or null for all
   const nodes = by_name(cluster.nodes.filter(({ gone }) => !gone));
   const away = nodes.filter(({ reachable }) => !reachable);
   const voters = nodes.filter(({ duty }) => duty === 'voter' || duty === 'witness');
@@ -120,7 +120,7 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
             { head: 'Account', cell: ({ shard }) => own_logs[shard] ?? shard },
             { head: 'Leader', cell: ({ leader }) => leader || <span className="loss">none</span> },
             { head: 'Committed entries', cell: ({ commit }) => commit, figure: true, wide: true },
-            { head: 'Replicas', cell: (group) => <Keepers of={group} />, wide: true, grow: true },
+            { head: 'Replicas', cell: (group) => <ReplicaList of={group} />, wide: true, grow: true },
             {
               head: '',
               cell: ({ shard }) =>
@@ -152,7 +152,7 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
                 </>
               ),
             },
-            { head: 'Reachable', cell: (node) => <Heard of={node} /> },
+            { head: 'Reachable', cell: (node) => <Reachability of={node} /> },
             {
               head: 'Round trip',
               cell: ({ self, reachable, round_trip_us }) =>
@@ -192,7 +192,7 @@ const duties: { [duty: string]: string } = {
   learner: 'learner (catching up)',
 };
 
-const Heard = ({ of: { self, reachable, heard_ago_ms } }: { of: Node }): JSX.Element =>
+const Reachability = ({ of: { self, reachable, heard_ago_ms } }: { of: Node }): JSX.Element =>
   self ? (
     <span className="faint">this node</span>
   ) : reachable ? (
@@ -201,8 +201,8 @@ const Heard = ({ of: { self, reachable, heard_ago_ms } }: { of: Node }): JSX.Ele
     <span className="loss">no{!!heard_ago_ms && `, for ${span(heard_ago_ms)}`}</span>
   );
 
-/** How far the others are is known to the leader alone. */
-const Keepers = ({ of: { members, commit, parked } }: { of: Group }): JSX.Element =>
+/** The replicas of an account. Only the leader knows the replication progress of the others. */
+const ReplicaList = ({ of: { members, commit, parked } }: { of: Group }): JSX.Element =>
   parked ? (
     <span className="loss">{parked}</span>
   ) : (
@@ -234,7 +234,7 @@ function HandOver({
   const leader = groups.find(({ shard }) => shard === account)?.leader;
   const able = nodes.filter(({ name, duty, reachable }) => duty === 'voter' && reachable && name !== leader);
   const [to, set_to] = useState(able[0]?.name ?? '');
-  const hand = useRequest((_key, wish: object) => request<object>('POST', '/cluster/leader', wish));
+  const hand = useRequest((_key, payload: object) => request<object>('POST', '/cluster/leader', payload));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (await hand.run({ to, ...(account !== null && { account }) })) again();

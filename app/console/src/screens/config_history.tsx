@@ -1,7 +1,7 @@
 // The versions of the account's configuration, and who changed what.
 import type { BundleChange, ConfigHistory, ConfigVersion } from '../api';
 import { of_account } from '../configuration';
-import { Asked, Empty } from '../parts/shown';
+import { Polled, Empty } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { useFetched } from '../request';
@@ -21,7 +21,7 @@ export function ConfigVersions(): JSX.Element {
   const history = useFetched<ConfigHistory>(of_account('/config/history'));
   return (
     <section className="wrapping">
-      <Asked of={history}>
+      <Polled of={history}>
         {({ rows }) =>
           rows.length === 0 ? (
             <Empty>No version has been recorded yet.</Empty>
@@ -55,7 +55,7 @@ export function ConfigVersions(): JSX.Element {
             </PlainTable>
           )
         }
-      </Asked>
+      </Polled>
     </section>
   );
 }

@@ -11,7 +11,7 @@ import { below, useRequest } from '../request';
 import { go, to, useRoute } from '../route';
 import { sentence } from '../rules';
 import { BacktestNotes, Comparison, Earned, Failed } from './backtest';
-import { over, Progress, Whole } from './run_parts';
+import { over, Progress, RunLoader } from './run_parts';
 
 async function start_backtests(key: string, body: DraftBacktestRequest): Promise<DraftBacktests> {
   const runs = await below<DraftBacktests>('/drafts/backtest', body, key);
@@ -19,7 +19,7 @@ async function start_backtests(key: string, body: DraftBacktestRequest): Promise
   return runs;
 }
 
-/** There is no `draft` while it has errors. */
+/** `draft` is undefined while the strategy has errors. */
 export function DraftBacktestForm({ draft, products }: { draft?: StrategyDraft; products: ConfiguredProduct[] }): JSX.Element {
   const [chosen, choose] = useState<string>();
   const [from, set_from] = useState('');
@@ -94,15 +94,15 @@ export function DraftResults({ text }: { text: string }): JSX.Element | null {
   const [id, other] = [query.get('run'), query.get('with')];
   if (!id) return null;
   return (
-    <Whole key={id} id={id}>
+    <RunLoader key={id} id={id}>
       {(draft) =>
         other ? (
-          <Whole id={other}>{(running) => <Results text={text} draft={draft} running={running} />}</Whole>
+          <RunLoader id={other}>{(running) => <Results text={text} draft={draft} running={running} />}</RunLoader>
         ) : (
           <Results text={text} draft={draft} />
         )
       }
-    </Whole>
+    </RunLoader>
   );
 }
 

@@ -1,10 +1,10 @@
-// One drill: what happens while it is held, and then the verdict on each promise.
+// The page of one failure drill: its progress while it runs, and then the verdict on each guarantee.
 import type { RunDetail } from '../api';
 import { operates, useMe } from '../me';
 import { Figures } from '../parts/figures';
 import { drill_title } from './drill_title';
 import { DrillTree, seconds } from './drill_tree';
-import { Files, Progress, RunHead, Said, Whole, over, useStart } from './run_parts';
+import { Files, Progress, RunHead, RunOutput, RunLoader, over, useStart } from './run_parts';
 
 type Verdict = { invariant: string; claim: string; finding: 'held' | 'broken' | 'not_judged'; why: string };
 type Report = {
@@ -18,7 +18,7 @@ type Report = {
 };
 const is_report = (of: unknown): of is Report => typeof of === 'object' && of !== null && 'verdicts' in of;
 
-export const Drill = ({ id }: { id: string }): JSX.Element => <Whole id={id}>{(detail) => <One of={detail} />}</Whole>;
+export const Drill = ({ id }: { id: string }): JSX.Element => <RunLoader id={id}>{(detail) => <One of={detail} />}</RunLoader>;
 
 function One({ of: { run, asked, result, said, files } }: { of: RunDetail }): JSX.Element {
   const me = useMe();
@@ -36,10 +36,10 @@ function One({ of: { run, asked, result, said, files } }: { of: RunDetail }): JS
       {over(run) && <p className={`verdict ${run.state}`}>{run.outcome}</p>}
       <DrillTree of={run} />
       {!over(run) && <Happening lines={said} />}
-      {is_report(result) && <Judged of={result} />}
+      {is_report(result) && <DrillReport of={result} />}
       {over(run) && (
         <section className="run-rest">
-          <Said lines={said} open={!is_report(result)} />
+          <RunOutput lines={said} open={!is_report(result)} />
           <Files of={run} files={files} />
         </section>
       )}
@@ -59,7 +59,7 @@ const marks = { held: '✓', broken: '✕', not_judged: '–' };
 const words = { held: 'Passed', broken: 'Failed', not_judged: 'Not checked' };
 const order = { broken: 0, held: 1, not_judged: 2 };
 
-function Judged({ of: { faults, timings, counts, nodes, verdicts } }: { of: Report }): JSX.Element {
+function DrillReport({ of: { faults, timings, counts, nodes, verdicts } }: { of: Report }): JSX.Element {
   return (
     <>
       <ol className="happening">

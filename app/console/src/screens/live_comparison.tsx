@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import type { LiveComparison, LivePeriod } from '../api';
 import { of_account } from '../configuration';
 import { Gain, Money } from '../parts/figures';
-import { Asked } from '../parts/shown';
+import { Polled } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { useFetched } from '../request';
@@ -19,7 +19,7 @@ export function LiveAndBacktest({ strategy }: { strategy: string }): JSX.Element
   return (
     <section className="live-comparison" aria-label="Live and backtest">
       <h2>The running version, live and in a backtest</h2>
-      <Asked of={{ answer, problem: is_busy && answer ? undefined : problem }}>
+      <Polled of={{ answer, problem: is_busy && answer ? undefined : problem }}>
         {(comparison) => (
           <>
             {comparison.period && <Results of={comparison} period={comparison.period} />}
@@ -27,7 +27,7 @@ export function LiveAndBacktest({ strategy }: { strategy: string }): JSX.Element
             {comparison.updating && <p className="muted">A backtest of the live period is running.</p>}
           </>
         )}
-      </Asked>
+      </Polled>
     </section>
   );
 }

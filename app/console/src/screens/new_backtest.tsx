@@ -1,4 +1,4 @@
-// Writing a backtest's configuration: from an example or an earlier run, with the files that may be read at hand.
+// The editor of a backtest's configuration. It starts from an example or an earlier run, and lists the available input files.
 import { useEffect, useMemo, useState } from 'react';
 import type { RunChoices, RunDetail } from '../api';
 import { request, useFetched } from '../request';
@@ -7,7 +7,7 @@ import { CodeEditor, type LineError } from '../parts/code_editor';
 import { Empty, Loading, Refused } from '../parts/shown';
 import { go, to, useRoute } from '../route';
 import type { Problem } from '../wire';
-import { plainly, useStart } from './run_parts';
+import { without_paths, useStart } from './run_parts';
 
 export function NewBacktest(): JSX.Element {
   const me = useMe();
@@ -16,7 +16,7 @@ export function NewBacktest(): JSX.Element {
   const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 'once');
   const [config, set_config] = useState<string>();
   const [refused, refuse] = useState<Problem>();
-  const [earlier, set_earlier] = useState(''); // why the run that this one begins with failed
+  const [earlier, set_earlier] = useState(''); // the error of the run from which this one was copied
   const start = useStart('backtests');
   const errors = useMemo(() => errors_in(start.problem?.detail ?? earlier), [start.problem, earlier]);
   const example = choices?.configs.find(({ text }) => text === config);
@@ -25,7 +25,7 @@ export function NewBacktest(): JSX.Element {
     if (like)
       request<RunDetail>('GET', `/runs/${encodeURIComponent(like)}`).then(({ run, asked }) => {
         set_config(asked.config ?? '');
-        if (run.state === 'failed') set_earlier(plainly(run.outcome));
+        if (run.state === 'failed') set_earlier(without_paths(run.outcome));
       }, refuse);
   }, [like]);
   useEffect(() => {

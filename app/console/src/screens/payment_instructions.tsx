@@ -1,9 +1,9 @@
-// The manager's note on how to pay in. It is always shown as plain text.
+// The manager's instructions for making a deposit. They are always shown as plain text.
 import { useState } from 'react';
 import type { ConfigResult, PaymentInstructions } from '../api';
 import { base_version, of_account } from '../configuration';
 import { CommandDialog } from '../parts/command_dialog';
-import { Asked } from '../parts/shown';
+import { Polled } from '../parts/shown';
 import { below, useFetched, useRequest } from '../request';
 
 const useInstructions = () => useFetched<PaymentInstructions>(of_account('/payment-instructions'), 'once');
@@ -36,14 +36,14 @@ export function EditPaymentInstructions({ close }: { close: () => void }): JSX.E
       send={() => void set.run(text ?? '')}
       close={close}
     >
-      <Asked of={present}>
+      <Polled of={present}>
         {(saved) => (
           <label>
             Bank details and reference for deposits
             <textarea rows={6} value={typed ?? saved.text} onChange={(event) => set_typed(event.target.value)} />
           </label>
         )}
-      </Asked>
+      </Polled>
     </CommandDialog>
   );
 }

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { ConfiguredProduct } from '../api';
 import { useProducts } from '../configuration';
 import { operates, useMe } from '../me';
-import { Asked } from '../parts/shown';
+import { Polled } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { AddProduct } from './add_product';
@@ -26,7 +26,7 @@ function ProductList(): JSX.Element {
         {changes && has_prices && setup.answer?.plays_files && <button onClick={() => open('play')}>Play prices…</button>}
         {changes && setup.answer && <button onClick={() => open('add')}>Add product…</button>}
       </header>
-      <Asked of={setup}>
+      <Polled of={setup}>
         {(answer) => (
           <section className="product-list">
             <p className="lead muted">
@@ -66,7 +66,7 @@ function ProductList(): JSX.Element {
             )}
           </section>
         )}
-      </Asked>
+      </Polled>
     </>
   );
 }

@@ -4,7 +4,7 @@ import { operates, useMe } from '../me';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
-import { RunHead, Progress, Said, Standing, Whole, over, useRuns, useStart } from './run_parts';
+import { RunHead, Progress, RunOutput, Standing, RunLoader, over, useRuns, useStart } from './run_parts';
 
 const checks: { kind: RunKind & ('replay' | 'journal'); title: string; what: string; button: string }[] = [
   {
@@ -85,23 +85,23 @@ type Shard = {
   sound?: boolean;
 };
 
-/** Both checks answer a list of shards, one of them inside an object. */
+/** One check returns a bare list of shards, and the other wraps the list in an object. */
 const shards_of = (result: unknown): Shard[] => {
   const list = Array.isArray(result) ? result : (result as { shards?: unknown } | undefined)?.shards;
   return Array.isArray(list) ? (list as Shard[]) : [];
 };
 
 const Check = ({ id }: { id: string }): JSX.Element => (
-  <Whole id={id}>
+  <RunLoader id={id}>
     {({ run, result, said }) => (
       <>
         <RunHead of={{ ...run, title: checks.find(({ kind }) => kind === run.kind)?.title ?? run.title }} back="replay" />
         {over(run) ? <p className={`verdict ${run.state}`}>{run.outcome}</p> : <Progress of={run} />}
         {shards_of(result).length > 0 && <Shards of={shards_of(result)} />}
-        {over(run) && <Said lines={said} open={run.state !== 'done'} />}
+        {over(run) && <RunOutput lines={said} open={run.state !== 'done'} />}
       </>
     )}
-  </Whole>
+  </RunLoader>
 );
 
 const count = (of: number | undefined): string => of?.toLocaleString('en-US') ?? '–';

@@ -1,5 +1,5 @@
-// What backtests, drills and checks have in common: they are run aside by the server, one after the other, and go on while nobody
-// looks.
+// Shared components for runs (backtests, drills and journal checks). The server executes runs in the background, one at a time,
+// and they continue after the page is closed.
 import { useEffect, useState, type ReactNode } from 'react';
 import type { Run, RunAsked, RunDetail, RunFile, RunKind, RunList, RunState } from '../api';
 import { request, useRequest, useFetched } from '../request';
@@ -12,7 +12,7 @@ import './runs.css';
 
 export const over = ({ state }: Run): boolean => state !== 'waiting' && state !== 'running';
 
-/** Looked at often while something moves, and now and then otherwise. */
+/** Polls the list of runs: every second while a run is active, and otherwise every five seconds. */
 export function useRuns(...kinds: RunKind[]): { runs: Run[] | undefined; problem: JSX.Element | undefined; again: () => void } {
   const [moves, set_moves] = useState(true);
   const { answer, problem, again } = useFetched<RunList>('/runs', moves ? 1000 : 5000);
@@ -23,7 +23,7 @@ export function useRuns(...kinds: RunKind[]): { runs: Run[] | undefined; problem
   return { runs, problem: runs || !problem ? undefined : <Refused problem={problem} />, again };
 }
 
-/** Starts one, and goes to it. */
+/** A request that starts a run and navigates to it. */
 export function useStart(screen: string): ReturnType<typeof useRequest<Run, [RunAsked]>> {
   return useRequest(async (key, asked: RunAsked) => {
     const run = await request<Run>('POST', '/runs', asked, key);
@@ -49,8 +49,8 @@ export const Standing = ({ of: run }: { of: Run }): JSX.Element => (
   </span>
 );
 
-/** What is wrong with a configuration, by its line and without the place where the server keeps it. */
-export const plainly = (outcome: string): string =>
+/** Removes the server's file paths from a configuration error, and keeps the line number. */
+export const without_paths = (outcome: string): string =>
   outcome.replace(/^.*\/backtest\.yaml:(\d+):\d+:/, 'Line $1:').replace(/\S*\/runs\/\d+\/inputs\//g, '');
 
 const took = ({ began_at, ended_at }: Run): string | undefined =>
@@ -58,7 +58,7 @@ const took = ({ began_at, ended_at }: Run): string | undefined =>
   ended_at &&
   (ms_of(ended_at) - ms_of(began_at) < 1000 ? 'less than a second' : span(ms_of(ended_at) - ms_of(began_at)));
 
-/** The top of one run: what it is, how it stands, and what can be done with it. */
+/** The header of a run's page: its title, status and actions. */
 export function RunHead({ of: run, back, children }: { of: Run; back: string; children?: ReactNode }): JSX.Element {
   const me = useMe();
   const stop = useRequest(() => request('POST', `/runs/${run.id}/stop`));
@@ -95,7 +95,7 @@ export function RunHead({ of: run, back, children }: { of: Run; back: string; ch
   );
 }
 
-/** While it runs: how far it is. */
+/** The progress bar of an unfinished run. */
 export const Progress = ({ of: run }: { of: Run }): JSX.Element => (
   <div className="run-progress">
     <progress max={100} value={run.state === 'waiting' ? 0 : run.percent} aria-label="Progress" />
@@ -109,7 +109,7 @@ export const Progress = ({ of: run }: { of: Run }): JSX.Element => (
   </div>
 );
 
-export const Said = ({ lines, open = false }: { lines: string[]; open?: boolean }): JSX.Element | null =>
+export const RunOutput = ({ lines, open = false }: { lines: string[]; open?: boolean }): JSX.Element | null =>
   lines.length === 0 ? null : (
     <details open={open} className="said-lines">
       <summary>Output</summary>
@@ -143,8 +143,8 @@ export const Files = ({ of: run, files }: { of: Run; files: RunFile[] }): JSX.El
     </details>
   );
 
-/** One run with all of it, looked at often until it has ended: then it changes no more. */
-export function Whole({ id, children }: { id: string; children: (detail: RunDetail) => ReactNode }): JSX.Element {
+/** Loads a run's details, and polls them until the run has ended. */
+export function RunLoader({ id, children }: { id: string; children: (detail: RunDetail) => ReactNode }): JSX.Element {
   const [ended, set_ended] = useState(false);
   const { answer, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(id)}`, ended ? 'once' : 500);
   useEffect(() => {

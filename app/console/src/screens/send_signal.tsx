@@ -1,4 +1,4 @@
-// An operator's signal in the name of a source, such as an exit that its provider could not deliver.
+// The dialog in which an operator sends a signal on behalf of a source, such as an exit that its provider could not deliver.
 import { useState } from 'react';
 import type { CommandTold } from '../api';
 import { ChoiceField, CommandDialog } from '../parts/command_dialog';
@@ -6,7 +6,7 @@ import { SourceField } from '../parts/name_fields';
 import { NumberField, usePercentage } from '../parts/number_field';
 import { below, useRequest } from '../request';
 import { useWatch } from '../watch';
-import { says } from './signal_parts';
+import { direction_text } from './signal_parts';
 
 export function SendSignalButton({ source = '' }: { source?: string }): JSX.Element {
   const [open, set_open] = useState(false);
@@ -32,7 +32,7 @@ function SendSignal({ preset, close }: { preset: string; close: () => void }): J
   const send = useRequest((key, signal: object) => below<CommandTold>('/signals', signal, key));
   const enters = direction !== 0;
   const summary =
-    `Send ${says(direction)} in ${product} as ${source}${enters ? `, with a stop ratio of ${stop.text} %` : ''}. ` +
+    `Send ${direction_text(direction)} in ${product} as ${source}${enters ? `, with a stop ratio of ${stop.text} %` : ''}. ` +
     `${followers === 1 ? 'One subscription follows' : `${followers} subscriptions follow`} it. The source is not notified.`;
   return (
     <CommandDialog

@@ -6,7 +6,7 @@ import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { here, write } from '../route';
 
-export const says = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
+export const direction_text = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
 
 /** A key is unique only within a product. `at` is at or soon after the signal, and locates it in the history. */
 export const signal_address = ({ source, product, at }: Pick<SignalRow, 'source' | 'product' | 'at'>, key: string): string =>
@@ -30,7 +30,7 @@ const Outcome = ({ of: { outcome, cause } }: { of: SignalRow }): JSX.Element => 
 
 type Props = { rows: SignalRow[]; all: () => Promise<SignalRow[]>; own?: boolean };
 
-/** `own` is the list of a provider, who has one source and cannot open a trace. */
+/** Set `own` for a provider's view. A provider has one source and cannot open a trace. */
 export const SignalTable = ({ rows, all, own }: Props): JSX.Element => (
   <Table
     label="Signals"
@@ -42,7 +42,7 @@ export const SignalTable = ({ rows, all, own }: Props): JSX.Element => (
       { head: 'Time', cell: (row) => <When at={row.at} date /> },
       { head: 'Source', cell: (row) => row.source, wide: own },
       { head: 'Product', cell: (row) => row.product },
-      { head: 'Direction', cell: (row) => says(row.direction) },
+      { head: 'Direction', cell: (row) => direction_text(row.direction) },
       { head: 'Price', cell: (row) => <Price of={sign(row.price) ? row.price : undefined} />, figure: true, wide: true },
       {
         head: 'Subscriptions',

@@ -1,4 +1,4 @@
-// One signal, and forward: who followed, what they wished for, what was traded and what it cost.
+// The trace of one signal: the subscriptions that followed it, their intents, the resulting trades and their costs.
 import { sign } from '../decimal';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { Price } from '../parts/figures';
@@ -8,7 +8,7 @@ import { to, useRoute } from '../route';
 import { ms_of } from '../time';
 import { just_after, range_covering } from '../time_range';
 import { useWatch } from '../watch';
-import { says } from './signal_parts';
+import { direction_text } from './signal_parts';
 import { IntentTable } from './intent_parts';
 
 export function SignalStory({ source, name }: { source: string; name: string }): JSX.Element {
@@ -19,7 +19,8 @@ export function SignalStory({ source, name }: { source: string; name: string }):
   const signal = signals.rows.find(({ key }) => key === name);
   const scope = { source, product: signal?.product, limit: '1000' };
   const immediate = useWatch(signal && 'intents', { ...scope, ...(signal && range_covering([signal.at])) });
-  const delayed = useWatch(signal && 'intents', { ...scope, from: signal && just_after(signal.at) }); // they waited for an exit
+  // Intents that waited for an exit.
+  const delayed = useWatch(signal && 'intents', { ...scope, from: signal && just_after(signal.at) });
   const rows = [...delayed.rows, ...immediate.rows].filter((row) => row.signal === name);
   return (
     <>
@@ -33,7 +34,7 @@ export function SignalStory({ source, name }: { source: string; name: string }):
         <p className="lead">
           <When at={signal.at} date entry={signal.offset} />: {source} signalled{' '}
           <strong>
-            {says(signal.direction)} {signal.product}
+            {direction_text(signal.direction)} {signal.product}
           </strong>
           {sign(signal.price) > 0 && (
             <>

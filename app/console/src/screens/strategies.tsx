@@ -1,4 +1,4 @@
-// The strategies and the signal providers, with their results. One of them in full: strategy.tsx.
+// The list of strategies and signal providers, with their P&L. strategy.tsx has the detail page.
 import { Sparkline } from '../parts/sparkline';
 import { OnPhone } from '../parts/trades';
 import { read_files_again, useStrategies } from '../request_strategy';
@@ -14,7 +14,7 @@ import { Models } from './models';
 import { SendSignalButton } from './send_signal';
 import { StrategyPage } from './strategy';
 import { StrategyEditor } from './strategy_editor';
-import { OfNow, Switched, wants } from './strategy_parts';
+import { OfNow, Switched, targets_text } from './strategy_parts';
 import { useProviders } from './webhook';
 
 export function Strategies(): JSX.Element {
@@ -31,7 +31,7 @@ function Sources(): JSX.Element {
   const providers = useProviders();
   const budgets = useBudgets();
   const names = new Set([...strategies.rows.map((row) => row.strategy), ...pnl.rows.map((row) => row.source), ...providers]);
-  names.delete('delivered'); // shares from an exercise, which follow nobody
+  names.delete('delivered'); // a pseudo-source for shares delivered by an option exercise
   const rows = [...names].sort().map((name) => ({
     name,
     strategy: strategies.rows.find(({ strategy }) => strategy === name),
@@ -61,7 +61,7 @@ function Sources(): JSX.Element {
               ),
             },
             { head: 'Status', cell: status, wide: true },
-            { head: 'Target direction', cell: ({ strategy }) => strategy && wants(strategy), wide: true },
+            { head: 'Target direction', cell: ({ strategy }) => strategy && targets_text(strategy), wide: true },
             { head: 'Exposure', cell: ({ name }) => <Money of={budgets?.open_of(name)} />, figure: true, wide: true },
             {
               head: 'P&L',

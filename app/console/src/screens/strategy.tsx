@@ -19,7 +19,7 @@ import { useWatch } from '../watch';
 import { Budget, useBudgets } from './budget';
 import { LiveAndBacktest } from './live_comparison';
 import { SendSignalButton } from './send_signal';
-import { held_back, OfNow, Switched, wants, WarmUp } from './strategy_parts';
+import { held_back, OfNow, Switched, targets_text, WarmUp } from './strategy_parts';
 import { StrategyVersions } from './strategy_versions';
 import { SourceFigures } from './track_record';
 import { Deliveries } from './webhook';
@@ -142,7 +142,7 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
         </div>
         <div>
           <dt>Target direction</dt>
-          <dd>{wants(row)}</dd>
+          <dd>{targets_text(row)}</dd>
         </div>
         <div>
           <dt>Exposure</dt>
@@ -250,7 +250,7 @@ function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
     </>
   );
 }
-/** Doubles of indicators, not money. */
+/** Shortens an indicator value. These are doubles and not money, so rounding is safe. */
 const short = (value: string): string => (/^-?\d+\.\d{5,}$/.test(value) ? Number(value).toPrecision(7) : value);
 
 function Around({ name, has_versions }: { name: string; has_versions: boolean }): JSX.Element {

@@ -1,4 +1,4 @@
-// What is said of a strategy wherever it stands: its switch, what it wants, what was held back.
+// Shared components for a strategy: its on/off switch, its target positions and its withheld signals.
 import type { Strategy } from '../request_strategy';
 import { useCondition } from '../status';
 
@@ -36,8 +36,8 @@ export function WarmUp({ of: { strategy } }: { of: Strategy }): JSX.Element {
 }
 
 const directions = ['short', 'flat', 'long'] as const;
-/** Of a large universe, only the first positions are listed. */
-export function wants({ roles }: Strategy): string {
+/** Describes the strategy's target positions. For a large universe, only the first few are listed. */
+export function targets_text({ roles }: Strategy): string {
   const listed = (roles.length > 4 ? roles.filter(({ direction }) => direction !== 0) : roles).slice(0, 8);
   const others = roles.length - listed.length;
   const text = listed.map(({ product, direction }) => `${directions[direction + 1]} ${product}`).join(', ');

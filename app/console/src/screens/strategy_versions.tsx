@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { ConfigHistory, ConfigVersion } from '../api';
 import { of_account, useDeployments } from '../configuration';
 import { operates, useMe } from '../me';
-import { Asked } from '../parts/shown';
+import { Polled } from '../parts/shown';
 import { When } from '../parts/when';
 import { useFetched } from '../request';
 import { go } from '../route';
@@ -27,7 +27,7 @@ export function StrategyVersions({ strategy }: { strategy: string }): JSX.Elemen
   return (
     <section className="deployments" aria-label="Deployments">
       <h2>Deployments</h2>
-      <Asked of={history}>
+      <Polled of={history}>
         {({ rows }) => (
           <ul className="plain">
             {rows
@@ -48,7 +48,7 @@ export function StrategyVersions({ strategy }: { strategy: string }): JSX.Elemen
               ))}
           </ul>
         )}
-      </Asked>
+      </Polled>
       {changes && file && (
         <button className="quiet" onClick={() => propose({ remove: strategy })}>
           Remove strategy…

@@ -4,7 +4,7 @@ import type { PeopleRow, PersonRow } from '../api';
 import { useFetched } from '../request';
 import { operates, sees_all, useMe } from '../me';
 import { useFilter } from '../parts/filter';
-import { Asked } from '../parts/shown';
+import { Polled } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { day } from '../time';
@@ -20,7 +20,7 @@ export function Users(): JSX.Element {
   const people = useFetched<PeopleRow>('/people');
   const name = sees_all(me) ? rest[0] : me.name;
   return (
-    <Asked of={people}>
+    <Polled of={people}>
       {({ rows }) =>
         name === undefined ? (
           <All people={rows} again={people.again} />
@@ -28,7 +28,7 @@ export function Users(): JSX.Element {
           <PersonPage key={name} name={name} person={rows.find((row) => row.name === name)} again={people.again} />
         )
       }
-    </Asked>
+    </Polled>
   );
 }
 

@@ -6,14 +6,14 @@ import { of_account } from '../configuration';
 import { ChoiceField } from '../parts/command_dialog';
 import { CopyButton, Secret } from '../parts/credentials';
 import { LocalOnly, usePublicOrigin } from '../parts/public_address';
-import { Asked, Empty } from '../parts/shown';
+import { Polled, Empty } from '../parts/shown';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { useFetched } from '../request';
 import { to, useRoute } from '../route';
 import { day } from '../time';
 import { useWatch } from '../watch';
-import { says } from './signal_parts';
+import { direction_text } from './signal_parts';
 
 const days_left = (token: TokenRow): number => (Date.parse(token.expires) - Date.now()) / 86_400_000;
 const ends_soon = (token: TokenRow): boolean => days_left(token) <= 14;
@@ -24,7 +24,7 @@ export const Expiry = ({ of: token }: { of: TokenRow }): JSX.Element => (
   </span>
 );
 
-/** For a provider, whose list of users has only themselves. */
+/** Warns a provider of a token that expires soon. For a provider, /people returns only their own user. */
 export function TokenNotice(): JSX.Element | null {
   const tokens = useFetched<PeopleRow>('/people', 'once').answer?.rows[0]?.tokens;
   const first = tokens?.find(ends_soon);
@@ -50,7 +50,7 @@ export function useProviders(): string[] {
   return users.flatMap((user) => sources_of(user, account));
 }
 
-/** An operator may also send signals, with a restricted token. */
+/** The sources for which a user may send signals. This includes an operator's tokens that are restricted to a source. */
 export function sources_of(user: PersonRow, account: string): string[] {
   const logins = [user, ...user.tokens].filter((login) => login.role === 'provider' && login.account === account);
   return [...new Set(logins.map(({ of }) => of))];
@@ -106,7 +106,7 @@ const is_lost = ({ outcome }: SignalDelivery): boolean => outcome === 'refused' 
 const Result = ({ of: row }: { of: SignalDelivery }): JSX.Element => (
   <>
     <span className={is_lost(row) ? 'loss' : ''}>{outcomes[row.outcome]}</span> {row.product}
-    {row.direction !== undefined && ` ${says(row.direction)}`}
+    {row.direction !== undefined && ` ${direction_text(row.direction)}`}
     {row.reason && <div className="muted">{row.reason.replace(/^(denied \w+: |\$\.)/, '')}</div>}
   </>
 );
@@ -117,7 +117,7 @@ export function Deliveries({ source }: { source: string }): JSX.Element {
   return (
     <section className="wrapping">
       <h2>Deliveries</h2>
-      <Asked of={deliveries}>
+      <Polled of={deliveries}>
         {({ rows }) =>
           rows.length === 0 ? (
             <Empty>Nothing has arrived yet. A message without a known token is not listed.</Empty>
@@ -137,7 +137,7 @@ export function Deliveries({ source }: { source: string }): JSX.Element {
             </>
           )
         }
-      </Asked>
+      </Polled>
     </section>
   );
 }
