@@ -1,4 +1,4 @@
-// Every alert of the account, below those that wait to be acknowledged.
+// The Alerts screen: unacknowledged alerts, followed by the account's full alert history.
 import { operates, useMe } from '../me';
 import { with_names } from '../names';
 import { Ended } from '../parts/alert_ended';

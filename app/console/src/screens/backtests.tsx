@@ -1,4 +1,4 @@
-// Strategies tried on past prices: what was tried, a new try, one of them, or two against each other.
+// The Backtests screen: the list of runs, the form for a new run, and the details or comparison of runs.
 import type { Run } from '../api';
 import { operates, useMe } from '../me';
 import { figure_text } from '../backtest_result';

@@ -1,4 +1,5 @@
-// The allocations of facts and the payments of fees: of one fact for all investors, or of all facts for one investor.
+// A table of fee payments and of allocated facts (dividends, splits and the like). It shows one fact for all investors, or all
+// facts for one investor.
 import type { BookingRow } from '../api';
 import { sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
@@ -42,7 +43,7 @@ export function Bookings({ of, empty }: { of: { fact: string } | { investor: str
             {
               head: 'Unpaid',
               title: 'The change of the amount that is due but not paid yet',
-              cell: (row) => amount(fee_kinds.includes(row.kind) ? '0' : row.unpaid, row.currency), // their accruals are not listed
+              cell: (row) => amount(fee_kinds.includes(row.kind) ? '0' : row.unpaid, row.currency), // fee accruals are not listed
               figure: true,
             },
             { head: 'Cash', cell: (row) => amount(row.cash, row.currency), figure: true },

@@ -36,7 +36,7 @@ export function useBudgets(): Budgets | undefined {
   };
 }
 
-/** "0.4 of 50,000,000", and for an operator how to change it. */
+/** Shows the budget as "0.4 of 50,000,000". An operator can also change it. */
 export function Budget({ source, budgets }: { source: string; budgets: Budgets }): JSX.Element {
   const me = useMe();
   const { at } = useRoute();

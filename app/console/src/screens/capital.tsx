@@ -103,7 +103,7 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   const all = [...new Set([...priced, ...configured].map((row) => row.product))];
   const followed = useStrategies().rows.find(({ strategy }) => strategy === source);
   const roles = followed?.roles ?? [];
-  // A role that rolls contracts is no product itself.
+  // A strategy role that rolls contracts is not bound to a single product.
   const traded = roles.length > 0 && roles.every((role) => all.includes(role.product));
   const products = all.filter((name) => !traded || roles.some((role) => role.product === name));
   const product = products.includes(chosen) ? chosen : (products[0] ?? '');

@@ -1,4 +1,4 @@
-// The dialog that closes an investor. It follows the closing while it is open, and the account finishes it in any case.
+// The dialog that closes an investor's account and shows the progress. The closing continues if the dialog is dismissed.
 import { useContext, useEffect, useState } from 'react';
 import type { InvestorClosingResult } from '../api';
 import { below, useRequest } from '../request';
@@ -50,7 +50,7 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
   const places = useContext(MoneyPlaces);
   const again = useRequest(() => close_investor(first.key, first.investor));
   const { investor, closed, pending, paid, remaining, transfer, period, unsent } = again.answer ?? first;
-  // Each query is a journal entry, so it waits for the payout instead of polling.
+  // Each status query adds a journal entry, so query only when a payout arrives instead of polling.
   const withdrawals = useWatch('investors').rows.find((row) => row.investor === investor)?.withdrawals;
   useEffect(() => {
     if (!first.closed && withdrawals !== undefined) void again.run();

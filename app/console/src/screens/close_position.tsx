@@ -1,4 +1,4 @@
-// Closing the position of one subscription at the market price.
+// The dialog that closes one subscription's position at the market price.
 import { useState } from 'react';
 import type { FlattenTold, SubscriptionStatement } from '../api';
 import { below, useRequest } from '../request';

@@ -1,4 +1,4 @@
-// The dialog that deploys, rolls back or removes a strategy. It applies exactly the change that it has shown and tried.
+// The dialog that deploys, rolls back or removes a strategy. It applies exactly the change that it has shown and validated.
 import { useEffect, useState } from 'react';
 import type { ConfigResult, DeploymentRequest, Deployments } from '../api';
 import { compared } from '../backtest_result';

@@ -20,7 +20,8 @@ export function Reconciliation(): JSX.Element {
   const differences = overview ? differences_of(overview, places) : [];
   const compare = useRequest((key) => below<ReconciliationReport>('/reconciliations', {}, key));
   const open = drifts.rows.filter((drift) => drift.open);
-  // A result is out of date once a break contradicts it, whichever console or reconciliation changed that break.
+  // Discard the displayed result once the list of breaks contradicts it, even if another console or reconciliation changed the
+  // list.
   const open_before = useRef(open.length);
   useEffect(() => {
     const change = open.length - open_before.current;

@@ -1,4 +1,4 @@
-// Faults on purpose, against a simulated account of their own: which there are, and what the last of each found.
+// The Drills screen: the available fault-injection drills, and the last result of each. A drill uses its own simulated account.
 import { useState } from 'react';
 import type { DrillOffered, Run, RunChoices } from '../api';
 import { useFetched } from '../request';

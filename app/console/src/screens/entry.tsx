@@ -1,4 +1,4 @@
-// One entry of the journal in full, between what caused it and what followed of it.
+// The page of one journal entry, with its causes and its effects.
 import type { EntryStory, EventRow } from '../api';
 import { in_short } from '../message_text';
 import { beside, ActorPanel } from '../parts/actor';

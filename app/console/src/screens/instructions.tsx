@@ -21,7 +21,7 @@ const stop_text = (source: string, multiple: string): string =>
 const close_out_text = (level: string): string =>
   `An investor’s short, leveraged and margined positions are closed if their equity falls below ${percent(level)} of the margin requirement.`;
 
-/** With an investor, it shows what concerns them, and nothing if there is no such instruction. */
+/** With `investor`, shows only the instructions that apply to that investor, and renders nothing if there are none. */
 export function StandingInstructions({ investor }: { investor?: string }): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();

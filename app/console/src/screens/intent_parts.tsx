@@ -1,4 +1,4 @@
-// What is said of a wish wherever it stands: its row, what became of it, how it traded.
+// Shared components for an intent (the trade that one subscription requests): its table row, its outcome and its fills.
 import type { FillRow, IntentRow } from '../api';
 import { sign, signed } from '../decimal';
 import { Quantity } from '../parts/figures';

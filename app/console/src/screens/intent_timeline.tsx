@@ -1,4 +1,5 @@
-// One wish from the signal to the ledger, in the order in which it happened. Every step names its entry of the journal.
+// The timeline of one intent (a subscription's requested trade), from the signal to the ledger. Each step shows its journal
+// entry.
 import type { FillRow, IntentRow, IntentTrace, TraceRecord, TraceStage } from '../api';
 import { minus, sign } from '../decimal';
 import { useMe } from '../me';
@@ -45,7 +46,7 @@ export function IntentTimeline({ intent, stopped_at }: { intent: string; stopped
   const trace = useWatch('intents/{subscription}/{number}', { subscription, number });
   const range = range_covering(trace.row?.stages.flatMap(({ records }) => records.map(({ at }) => at)) ?? []);
   const during = { subscription, limit: '1000', ...range };
-  const wish = useWatch(range && 'intents', during).rows.find((row) => row.intent === intent);
+  const intent_row = useWatch(range && 'intents', during).rows.find((row) => row.intent === intent);
   const fills = useWatch(range && 'fills', during).rows.filter((row) => row.intent === intent);
   return (
     <>
@@ -77,7 +78,7 @@ export function IntentTimeline({ intent, stopped_at }: { intent: string; stopped
         {({ row }) =>
           row && (
             <div className="story">
-              {wish && <Beginning wish={wish} trace={row} />}
+              {intent_row && <Beginning intent_row={intent_row} trace={row} />}
               {row.stages
                 .filter(({ records }) => records.length)
                 .map((stage) => (
@@ -103,35 +104,35 @@ const triggers: Record<IntentRow['reason'], string> = {
   rebalance: 'A rebalance',
 };
 
-function Beginning({ wish, trace }: { wish: IntentRow; trace: IntentTrace }): JSX.Element {
+function Beginning({ intent_row, trace }: { intent_row: IntentRow; trace: IntentTrace }): JSX.Element {
   const invests = investment_cause(trace.stages[0]?.records.map(({ text }) => text).join(' ') ?? '');
   const me = useMe();
   return (
     <section>
       <h2>Trigger</h2>
       <p>
-        <When at={wish.at} date entry={wish.offset} />{' '}
-        {wish.signal.startsWith('close-out:') ? (
+        <When at={intent_row.at} date entry={intent_row.offset} />{' '}
+        {intent_row.signal.startsWith('close-out:') ? (
           'A close-out'
-        ) : !invests && wish.signal && ['signal', 'forced_flat'].includes(wish.reason) ? (
+        ) : !invests && intent_row.signal && ['signal', 'forced_flat'].includes(intent_row.reason) ? (
           <>
             A signal from{' '}
             {me.role === 'investor' ? (
-              wish.source
+              intent_row.source
             ) : (
-              <a className="link" href={signal_address(wish, wish.signal)}>
-                {wish.source}
+              <a className="link" href={signal_address(intent_row, intent_row.signal)}>
+                {intent_row.source}
               </a>
             )}
           </>
         ) : (
-          (invests ?? triggers[wish.reason])
+          (invests ?? triggers[intent_row.reason])
         )}{' '}
-        changed the {wish.product} target position of{' '}
-        <a className="link" href={to('investors', wish.investor, wish.subscription)}>
-          <InvestorName of={wish.investor} />
+        changed the {intent_row.product} target position of{' '}
+        <a className="link" href={to('investors', intent_row.investor, intent_row.subscription)}>
+          <InvestorName of={intent_row.investor} />
         </a>{' '}
-        {turn(wish.target, minus(wish.target, wish.wanted))}. Status: {outcome(wish)}.
+        {turn(intent_row.target, minus(intent_row.target, intent_row.wanted))}. Status: {outcome(intent_row)}.
       </p>
     </section>
   );

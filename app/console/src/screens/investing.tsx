@@ -33,7 +33,7 @@ export function InvestedLine({ investor }: { investor: string }): JSX.Element | 
 
 type PlanFieldProps = { plans: PlanRow[]; value: string | undefined; set: (plan: string) => void };
 
-/** The empty name means no plan. Without a value, the user has still to choose. */
+/** An empty `value` means no plan. It is undefined until the user chooses. */
 export function PlanField({ plans, value, set }: PlanFieldProps): JSX.Element {
   const chosen = plans.find(({ name }) => name === value);
   const choices: [string, string][] = [...plans.map(({ name }): [string, string] => [name, name]), ['', 'No plan']];
@@ -109,7 +109,7 @@ export function Rebalance({ of: scope, close }: { of: RebalanceScope; close: () 
   );
 }
 
-/** The choice to leave a deposit uninvested. `send` must precede the command with that `key`, which books the deposit. */
+/** The option to leave a deposit uninvested. Call `send` with the deposit's idempotency key before the command that books it. */
 export function useKeepCash(investor: string) {
   const plan = useInvestor(investor)?.plan;
   const [keeps, set_keeps] = useState(false);

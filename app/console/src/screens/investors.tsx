@@ -1,4 +1,4 @@
-// Everybody who has money in the account; one of them opens as investor.tsx. An investor sees that page alone.
+// The list of investors. A row opens that investor's page (investor.tsx). A user with the investor role sees only their own page.
 import { useState } from 'react';
 import type { InvestorRow } from '../api';
 import { operates, useMe } from '../me';

@@ -1,4 +1,4 @@
-// Adding a user, who chooses a password through a link.
+// The dialog that invites a user, who then chooses a password through a link.
 import { useState } from 'react';
 import type { UserChange } from '../api';
 import { CheckField } from '../parts/command_dialog';

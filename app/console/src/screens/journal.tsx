@@ -1,4 +1,4 @@
-// The journal: everything that happened, newest first. Each entry leads to what caused it and what followed: entry.tsx.
+// The Journal screen: all entries, newest first. Each links to a page with its causes and effects (entry.tsx).
 import { in_short } from '../message_text';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';

@@ -26,7 +26,7 @@ export function Mismatches(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const [entering, set_entering] = useState<PositionMismatch>();
-  // Open orders have their own table, and the first missed signals are on the operator's list.
+  // Omit rows that are shown elsewhere: open orders have their own table, and the first missed signals are in the task list.
   const { tasks } = useCondition();
   const is_task = (name: string): boolean => tasks.some(({ code, subject }) => code === 'POSITIONS_DIFFER' && subject === name);
   const rows = useWatch('mismatches').rows.filter((row) => row.rule !== 'ORDER_OPEN' && (at || !is_task(row.subscription)));
@@ -59,7 +59,7 @@ export function Mismatches(): JSX.Element {
   );
 }
 
-/** The rows share a source and a product. */
+/** The late entry for subscriptions that missed a signal. All `rows` have the same source and product. */
 export function LateEntry({
   rows,
   accept,
@@ -70,7 +70,7 @@ export function LateEntry({
   close: () => void;
 }): JSX.Element | null {
   const request = useRequest(async (key) => {
-    const refusals: unknown[] = []; // one refusal must not keep the others from being served
+    const refusals: unknown[] = []; // continue with the other subscriptions after a refusal
     for (const [index, { subscription }] of rows.entries())
       await command({ message: 'EnterLate', subscription, ...(accept && { accept }) }, `${key}-${index}`).catch((refusal) =>
         refusals.push(refusal),

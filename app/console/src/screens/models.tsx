@@ -1,5 +1,5 @@
-// The models that advise strategies: what each says, what it withheld and what that saved or cost, whether it keeps its word, and
-// the market as it sees it.
+// The models that filter strategies' entries. For each model, it shows the predictions, the withheld entries and their effect on
+// P&L, the calibration, and the current feature values.
 import { switch_model, useModels, type Damped, type Feature, type Mode, type Model, type ModelProduct } from '../request_model';
 import { useRequest } from '../request';
 import { operates, useMe } from '../me';
@@ -109,7 +109,7 @@ function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element |
 
 const percent = (share: number): string => `${Math.abs(share * 100).toFixed(2)} %`;
 
-/** What it kept a strategy from, and what that was worth. While it is only looked at: what it would have. */
+/** The entries that the model withheld, and their price moves. In shadow mode, the entries that it would have withheld. */
 function Missed({ of, live }: { of: Damped; live: boolean }): JSX.Element {
   const [count, open, moved] = live
     ? [of.withheld, of.withheld_open, of.withheld_moved]
@@ -160,13 +160,13 @@ function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.E
       <section>
         <h4>Calibration</h4>
         <Calibration trained={model.trained?.reliability ?? []} live={product.reliability ?? []} />
-        <Word of={product} base_rate={model.trained?.base_rate} />
+        <ModelAccuracy of={product} base_rate={model.trained?.base_rate} />
       </section>
     </div>
   );
 }
 
-/** Where the value lies among those of its training: ten cells, the lowest first. */
+/** Shows a feature's decile in the training data as ten cells, lowest first. */
 const Seen = ({ of: { feature, value, tenth, psi, psi_limit = 0.25 } }: { of: Feature }): JSX.Element => (
   <li title={`${feature} is ${value.toPrecision(4)}, in decile ${tenth + 1} of the training data`}>
     <span>{feature}</span>
@@ -184,7 +184,7 @@ const Seen = ({ of: { feature, value, tenth, psi, psi_limit = 0.25 } }: { of: Fe
 
 const answers_wanted = 500;
 
-function Word({ of, base_rate }: { of: ModelProduct; base_rate: string | undefined }): JSX.Element | null {
+function ModelAccuracy({ of, base_rate }: { of: ModelProduct; base_rate: string | undefined }): JSX.Element | null {
   if (of.answers === undefined || of.loss === undefined || of.loss_of_base_rate === undefined) return null;
   if (of.answers < answers_wanted)
     return (

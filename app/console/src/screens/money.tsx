@@ -1,4 +1,4 @@
-// Money: the last check of the broker and everything that is pending, then the history of bookings, transfers and facts.
+// The Money screen: the last reconciliation and all pending items, then the history of bookings, transfers and corporate actions.
 import { useState } from 'react';
 import { operates, useMe } from '../me';
 import { usePaged } from '../parts/paged';

@@ -1,4 +1,4 @@
-// The account at a glance: does anything need somebody, and how do money, positions, orders and alerts stand?
+// The Overview screen: tasks for the operator, and a summary of equity, positions, orders and alerts.
 import { useContext } from 'react';
 import type { AlertRow, Overview } from '../api';
 import { sign } from '../decimal';
@@ -100,7 +100,7 @@ function obstacle_in(row: Overview, of_status: string | undefined): string | und
   return row.prices_at ? undefined : 'Every entry is denied until the account has prices';
 }
 
-/** Each check in one sentence: what is right, or what to do. */
+/** The health checks. Each gets one sentence, which confirms that it passed or explains what to do. */
 function Health({ of: row }: { of: Overview }): JSX.Element {
   const { at } = useRoute();
   const { current, broker, problems, tasks } = useCondition();
@@ -278,7 +278,7 @@ function Alerts(): JSX.Element {
       <Shown watch={alerts} empty="No alerts.">
         {({ rows }) => (
           <ol className="alerts">
-            {together(rows)
+            {group_alerts(rows)
               .slice(0, 5)
               .map(({ first, subjects }) => (
                 <li key={`${first.offset}/${first.number}`} className={first.severity}>
@@ -297,12 +297,12 @@ function Alerts(): JSX.Element {
   );
 }
 
-/** The same, said of several at once, is one line. */
-function together(rows: AlertRow[]): { first: AlertRow; subjects: string[] }[] {
+/** Groups consecutive alerts with the same time and text into one line. */
+function group_alerts(rows: AlertRow[]): { first: AlertRow; subjects: string[] }[] {
   const groups: { first: AlertRow; subjects: string[] }[] = [];
   for (const alert of rows) {
     const last = groups[groups.length - 1];
-    if (alert.rule === 'CONSOLE_LOGIN') continue; // on record, but nobody has to look
+    if (alert.rule === 'CONSOLE_LOGIN') continue; // recorded, but needs no attention
     if (last && last.first.at === alert.at && last.first.text === alert.text) last.subjects.push(alert.subject);
     else groups.push({ first: alert, subjects: [alert.subject] });
   }

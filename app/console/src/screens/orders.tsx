@@ -1,4 +1,4 @@
-// Orders at the market: those at work, and all there were. Everybody's wishes on a product go out as one.
+// The Orders screen: open orders and order history. The trades of all investors in a product are netted into one order.
 import type { OrderRow } from '../api';
 import { Money, Price, Quantity } from '../parts/figures';
 import { no_match, useHistoryFilters } from '../parts/history_filters';

@@ -14,7 +14,7 @@ import { useWatch } from '../watch';
 import { useKeepCash } from './investing';
 import { PaymentInstructionsText } from './payment_instructions';
 
-/** Nothing if the investor has announced none. */
+/** Renders nothing if the investor has announced no deposit. */
 function AnnouncedDeposits({ investor, children }: { investor: string; children: ReactNode }): JSX.Element {
   const { rows } = useWatch('transfers', { investor, open: 'true' });
   return (
@@ -170,7 +170,8 @@ export function Pay({
   children,
 }: {
   title: string;
-  summary: (amount: JSX.Element, value: string) => ReactNode; // the question of the second step; nothing while another field is incomplete
+  // The text of the confirmation step, or empty while another field is incomplete.
+  summary: (amount: JSX.Element, value: string) => ReactNode;
   confirm: string;
   done: string; // shown above the server's own description of the outcome
   pay: Doing<Outcome, [string]>;

@@ -142,7 +142,7 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
   const [role, set_role] = useState('');
   const [of, set_of] = useState('');
   const [password, set_password] = useState('');
-  const make = useRequest((_key, wish: object) => request<TokenMade>('POST', `${user_path(person.name)}/tokens`, wish));
+  const make = useRequest((_key, payload: object) => request<TokenMade>('POST', `${user_path(person.name)}/tokens`, payload));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (await make.run({ what, days: Number(days), password, ...(role && scope_of(role, of)) })) again();

@@ -13,7 +13,7 @@ export const price_range = ({ bars, timeframe, first, last }: PriceFileSummary):
 
 type Format = { time?: string; file_zone?: string; columns?: string; symbol?: string; bad_bars?: string };
 
-/** The labels name the command line's options, because the reader's errors do. */
+/** The labels include the command-line options, because the file parser's errors refer to them. */
 function FileFormat({ of: format, set }: { of: Format; set: (format: Format) => void }): JSX.Element {
   const field = (name: keyof Format) => ({
     value: format[name] ?? '',

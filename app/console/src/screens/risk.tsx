@@ -1,4 +1,4 @@
-// How much room is left under each limit, what is open, and who won and lost.
+// The Risk screen: the headroom under each risk limit, the exposure, and the P&L.
 import { useContext } from 'react';
 import type { RiskRow } from '../api';
 import { money, negative, percent } from '../decimal';
@@ -24,7 +24,7 @@ export function Risk(): JSX.Element {
               <h1>Risk and P&amp;L</h1>
               <ChangeLimits />
             </header>
-            <Room of={row} />
+            <LimitUsage of={row} />
             <section>
               <h2>Exposure by product</h2>
               <Open of={row} />
@@ -42,8 +42,8 @@ export function Risk(): JSX.Element {
 /** For drawing only. */
 const bar_length = (value: string, full: string): number | undefined => (Number(full) ? Number(value) / Number(full) : undefined);
 
-/** A limit that is not set denies: there is no "unlimited". */
-function Room({ of: row }: { of: RiskRow }): JSX.Element {
+/** The usage of each limit. A limit that is not set denies entries. It never means "unlimited". */
+function LimitUsage({ of: row }: { of: RiskRow }): JSX.Element {
   const places = useContext(MoneyPlaces);
   const lines: { name: string; now: string; limit: string | undefined; as: (value: string) => string; means: string }[] = [
     {

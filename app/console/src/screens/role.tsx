@@ -1,7 +1,7 @@
-// Roles of people, and choosing one.
+// Descriptions of the user roles, and the field that selects one.
 import { InvestorField, SourceField } from '../parts/name_fields';
 
-/** What a role means, in a few words. */
+/** A short description of each role's permissions. */
 export const reach: { [role: string]: string } = {
   operator: 'has full access',
   auditor: 'can read everything and change nothing',
@@ -12,7 +12,7 @@ export const reach: { [role: string]: string } = {
 export const role_text = (role: string, of: string): string => (of ? `${role} (for ${of})` : role);
 export const is_of = (role: string): boolean => role === 'investor' || role === 'provider';
 
-/** A role, and its investor or source in the account that is open. */
+/** Fields that select a role, and its investor or source in the current account. */
 export function Role({
   role,
   set_role,

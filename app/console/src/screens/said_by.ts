@@ -1,5 +1,5 @@
-// Who said what stands in the journal.
+// The author of a journal entry.
 import type { EventRow } from '../api';
 
-/** An actor decided it, or somebody handed it in. */
+/** Returns the actor that emitted the event, or else the external producer that submitted it. */
 export const said_by = ({ stream, producer }: EventRow): string => stream ?? producer;

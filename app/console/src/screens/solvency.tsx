@@ -15,7 +15,7 @@ import { SettleInvestor } from './settle_investor';
 
 type Props = { of: StatementRow };
 
-/** Everything that delays or reduces a withdrawal, and the warning before a close-out. Nothing is shown if there is no such thing. */
+/** Lists everything that delays or reduces a withdrawal, and warns of a close-out. Renders nothing if none of these applies. */
 export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
   const { investor, shortfall, pending_deposits, suspense, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
   const total = statement.held_for_costs; // it includes the deposits and the suspense

@@ -125,7 +125,7 @@ function Editor({ running, examples, products }: EditorProps): JSX.Element {
 
 type BindingProps = { bind: RoleProducts[]; names: string[]; set: (bind: RoleProducts[]) => void };
 
-/** A strategy with one role can trade several products, so that role has one more list than products. */
+/** Binds roles to products. A strategy with one role can trade several products, so it gets an extra drop-down for adding one. */
 function Bindings({ bind, names, set }: BindingProps): JSX.Element {
   const lists = bind.flatMap(({ role, products }) => {
     const has_room = products.length === 0 || (bind.length === 1 && products.length < names.length);

@@ -1,4 +1,4 @@
-// The list of `tally status`, with an action on each row: a dialog if one settles it, or else a link to the right screen.
+// The problems and tasks of `tally status`. Each row has a dialog that resolves it, or else a link to the relevant screen.
 import { useState } from 'react';
 import type { StatusProblem } from '../api';
 import { label_of } from '../condition';
@@ -34,7 +34,8 @@ export function TaskList(): JSX.Element {
   const row_of = (task: StatusProblem): JSX.Element => {
     const { code, subject = '', severity, is_alert } = task;
     const actions = operates(me) && !is_alert ? actions_of(task) : [];
-    // An action replaces the remedy, and a critical problem has it in its banner. Some remedies select the action.
+    // The remedy text is hidden if the row has an action, or if a critical problem's banner already shows it. Cash and plan tasks
+    // keep it beside their actions, because it explains which one to choose.
     const selects = is_cash_task(task) || is_plan_task(task);
     const explains = selects ? severity !== 'critical' : actions.length === 0 && !is_alert && severity === 'warning';
     const links = actions.length === 0 || code === 'DEPOSIT_IDLE';

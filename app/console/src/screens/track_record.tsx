@@ -16,9 +16,9 @@ const Figure = ({ name, title, children }: { name: ReactNode; title?: string; ch
   </div>
 );
 
-/** The figures have no amounts. `first` is an amount that precedes them. */
+/** A source's performance ratios and counts. `first` is an optional money figure to show before them. */
 export function SourceFigures({ source, first }: { source: string; first?: ReactNode }): JSX.Element {
-  const is_investor = useMe().role === 'investor'; // their page has their own daily change
+  const is_investor = useMe().role === 'investor'; // an investor's page already shows their daily change
   const { total, today } = useWatch('sources/{source}/performance', { source }).row ?? {};
   const { trades, win_rate, profit_factor, max_drawdown } = useWatch('sources/{source}/statistics', { source }).row ?? {};
   return (

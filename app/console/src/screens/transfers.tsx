@@ -1,4 +1,4 @@
-// Deposits, withdrawals and changes that wait for an operator, and the policy that decides which need a second one.
+// Deposits, withdrawals and changes that wait for an operator, and the policy on approval by a second operator.
 import { useState } from 'react';
 import type { TransferPolicy, TransferRow } from '../api';
 import { with_names } from '../names';
@@ -83,7 +83,7 @@ export const step_labels: Record<Step, string> = {
   cancel: 'Cancel',
 };
 
-/** Nothing unless the transfer is a later payout to a closed investor. */
+/** Renders nothing unless the transfer is a later payout to a closed investor. */
 function SupplementLink({ of: { investor, supplement_period } }: { of: TransferRow }): JSX.Element | null {
   const { account } = useRoute();
   const path = ['accounts', account, 'investors', investor, 'statements', supplement_period].map(encodeURIComponent).join('/');

@@ -56,7 +56,7 @@ function Reset({ user, close }: DialogProps): JSX.Element {
 
 function ChangeRole({ user, close }: DialogProps): JSX.Element {
   const [role, set_role] = useState(user.role);
-  const [of, set_of] = useState(''); // not the user's, because that name may be someone else's in this account
+  const [of, set_of] = useState(''); // not prefilled, because the same name may belong to someone else in this account
   const send = () => request<UserChange>('POST', `${user_path(user.name)}/role`, scope_of(role, of));
   return (
     <ChangeDialog title={`Change the role of ${user.name}`} action="Change role" send={send} close={close}>

@@ -25,7 +25,7 @@ type ChangeProps = {
   children: ReactNode;
 };
 
-/** It closes by itself if the response has nothing to show. */
+/** The dialog closes automatically if the response has nothing to show. */
 export function ChangeDialog({ title, action, send, close, children }: ChangeProps): JSX.Element {
   const change = useRequest(() => send());
   const submit = async (event: FormEvent): Promise<void> => {

@@ -1,4 +1,4 @@
-// Why did this happen? Each trade leads back to a wish, and the wish to a signal; each signal leads on to what became of it.
+// The Trade trace screen. It traces each fill back to its intent and signal, and each signal forward to its trades.
 import { useMe } from '../me';
 import { Money, Price, Quantity } from '../parts/figures';
 import { no_match, useHistoryFilters, type Filters } from '../parts/history_filters';
@@ -31,7 +31,8 @@ export function Why(): JSX.Element {
 
 function Begin(): JSX.Element {
   const me = useMe();
-  const [list, tabs] = useChoice<keyof typeof lists>('from', me.role === 'investor' ? own : lists); // a signal is its provider's
+  // Investors may not see a provider's signals.
+  const [list, tabs] = useChoice<keyof typeof lists>('from', me.role === 'investor' ? own : lists);
   const subscriptions = useWatch('subscriptions').rows;
   const names = list === 'signals' ? (['source', 'product'] as const) : filter_names.slice(me.role === 'investor' ? 1 : 0);
   const name_of = useNames();
@@ -56,7 +57,7 @@ function Begin(): JSX.Element {
       {list === 'trades' ? (
         <Trades filters={filters} />
       ) : list === 'wishes' ? (
-        <Wishes filters={filters} />
+        <IntentList filters={filters} />
       ) : (
         <Signals filters={filters} />
       )}
@@ -98,7 +99,7 @@ function Trades({ filters }: { filters: Filters }): JSX.Element {
   );
 }
 
-function Wishes({ filters }: { filters: Filters }): JSX.Element {
+function IntentList({ filters }: { filters: Filters }): JSX.Element {
   const intents = usePaged('intents', filters.named);
   const none = 'There are no intents (requested position changes) yet, because no trading signal has led to a trade.';
   return (
