@@ -1,5 +1,5 @@
-// One actor, beside the screen: its state now or at the moment the time bar shows, what it heard and said, what restarted it.
-// It is opened by ?actor=KIND/KEY in the address, on any screen.
+// The side panel for one actor: its state (live, or at the time bar's position), its inputs and events, and its restarts.
+// The URL parameter ?actor=KIND/KEY opens it on any screen.
 import { useEffect, useRef } from 'react';
 import { event_text } from '../event_text';
 import { go, here, useRoute, write } from '../route';
@@ -11,7 +11,7 @@ import { SteerActor } from './steer_actor';
 import { State } from './state';
 import { When } from './when';
 
-/** What each kind does, for people. */
+/** A description of each kind of actor, for display. */
 const duties: Record<string, string> = {
   signal: 'forwards trading signals to the investors who follow them',
   subscription: 'turns each trading signal into a position size for one investor',
@@ -25,7 +25,7 @@ const duties: Record<string, string> = {
 };
 export const duty_of = (entity: string): string => duties[entity.split('/')[0] ?? ''] ?? 'a component of the trading server';
 
-/** The address that opens an actor beside what is there now. */
+/** Returns the URL that opens an actor's panel on the current screen. */
 export function beside(entity: string): string {
   const route = here();
   const query = new URLSearchParams(route.query);
@@ -34,14 +34,14 @@ export function beside(entity: string): string {
 }
 
 export function close_actor(): void {
-  document.querySelector<HTMLElement>('main tr[aria-selected="true"]')?.focus(); // where it was opened
+  document.querySelector<HTMLElement>('main tr[aria-selected="true"]')?.focus(); // the row that opened the panel
   const query = new URLSearchParams(here().query);
   query.delete('actor');
   go({ query });
 }
 
 const lives: Record<string, string> = { running: 'running', passive: 'idle', 'at rest': '' };
-/** How it is, in a word; of a past moment only whether it had stopped is known. */
+/** The label of an actor's state. For a past moment, the server only knows whether the actor had stopped. */
 export const life_of = (state: string): string => lives[state] ?? state;
 
 export function ActorPanel(): JSX.Element | null {

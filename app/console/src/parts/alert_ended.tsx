@@ -3,7 +3,7 @@ import { useLatestStatus } from '../latest_status';
 import { useRoute } from '../route';
 import { has_ended, type RaisedAlert } from '../tasks';
 
-/** Several alerts that share a line must all have ended. */
+/** If a row groups several alerts, the label appears only when all of them have ended. */
 export function Ended({ of }: { of: RaisedAlert[] }): JSX.Element | null {
   const { account, at } = useRoute();
   const status = useLatestStatus()?.status.accounts.find((one) => one.account === account);

@@ -1,4 +1,4 @@
-// The result that a command would have, which the server computes on a copy of the account.
+// The preview of a command's result, which the server computes on a copy of the account.
 import type { BookingPreview, InvestorPreview, PlanPreview } from '../api';
 import { capitalized, sentence } from '../rules';
 import type { Problem } from '../wire';

@@ -6,7 +6,7 @@ export const AccountZone = createContext('UTC');
 
 export const AccountDay = ({ at }: { at: string }): JSX.Element => <>{day_in(useContext(AccountZone), at)}</>;
 
-/** Text from the server, which writes a date as the UTC time at which it begins. */
+/** Shows a server text with its dates formatted. The server writes a date as the UTC time at which that day begins. */
 export const DatedText = ({ of }: { of: string }): JSX.Element => <>{with_dates(useContext(AccountZone), of)}</>;
 
 /** The label of the account's latest day, which is not today at a past moment or while the account plays old prices. */

@@ -1,4 +1,5 @@
-// Whether confidences come true: of all that were said at about one height, how many were right. On the line: as often as said.
+// A calibration plot (reliability diagram): the observed hit rate for each tenth of the confidence range. Points on the diagonal
+// are perfectly calibrated.
 import type { Tenth } from '../request_model';
 
 const size = 160;

@@ -78,7 +78,7 @@ function level_series({ candles }: CandleChart, { name, price: level, since }: L
   const [label, ink, end] = [`${name} ${price(level)}`, colour(name === 'Entry' ? 'ink' : 'danger'), Math.max(candles.length, 20)];
   if (beyond) {
     const arrow = { pointStyle: 'triangle', pointRotation: beyond === 'below' ? 180 : 0, pointRadius: 7 } as const;
-    const hollow = { ...arrow, backgroundColor: colour('sheet'), clip: 10, order: 1, yAxisID: 'y' }; // a filled one is an entry
+    const hollow = { ...arrow, backgroundColor: colour('sheet'), clip: 10, order: 1, yAxisID: 'y' }; // filled arrows mark entries
     return line(`${label}, ${beyond} the chart`, ink, [{ x: end, y }], hollow);
   }
   const data = [Math.max(0, candle_index(candles, since)), end].map((x) => ({ x, y }));

@@ -36,7 +36,7 @@ export function CodeEditor({ label, text, change, errors }: Props): JSX.Element 
       viewportMargin: Infinity, // the page scrolls, not the editor
       inputStyle: 'textarea',
       screenReaderLabel: label,
-      extraKeys: { Tab: false, 'Shift-Tab': false }, // they move the focus; Ctrl-] and Ctrl-[ indent
+      extraKeys: { Tab: false, 'Shift-Tab': false }, // Tab moves the focus. Ctrl-] and Ctrl-[ indent.
     });
     created.on('change', (_, { origin }) => origin === 'setValue' || on_change.current(created.getValue()));
     editor.current = created;

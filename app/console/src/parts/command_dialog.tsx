@@ -26,11 +26,11 @@ export function CommandDialog({
   children,
 }: {
   title: string;
-  summary: ReactNode; // nothing while the fields are incomplete
+  summary: ReactNode; // empty while the fields are incomplete
   preview?: PreviewRequest;
   confirm: string;
   done?: string; // shown above the server's own description of the outcome
-  afterwards?: ReactNode; // shown below it
+  afterwards?: ReactNode; // shown below the server's description
   request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget' | 'mark_as_another'>;
   send: (preview?: Previewed) => void;
   close: () => void;
@@ -44,7 +44,7 @@ export function CommandDialog({
       {lines ? (
         <div className="fields" role="status">
           {(lines.length ? lines : ['Done'])
-            .filter((line) => !line.startsWith('Next step: ')) // a command for the command line
+            .filter((line) => !line.startsWith('Next step: ')) // this hint is meant for the command line
             .map((line) => (
               <p key={line}>
                 <DatedText of={sentence(with_names(with_plain_status(with_console_steps(line)), name_of))} />

@@ -13,7 +13,7 @@ export function ConfirmedForm({
   request,
   children,
 }: {
-  summary: ReactNode; // exactly what will be sent; nothing while the fields are incomplete
+  summary: ReactNode; // exactly what will be sent, or empty while the fields are incomplete
   preview?: PreviewRequest; // it must succeed before the user can confirm
   confirm: string; // the label of the second step's button
   send: (preview?: Previewed) => void;

@@ -1,4 +1,4 @@
-// An input for a calendar date. Its value is empty or such as 2024-01-02.
+// An input for a calendar date. Its value is an ISO date, such as 2024-01-02, or empty.
 type Props = { value: string; set: (value: string) => void; children: string };
 
 export const DateField = ({ value, set, children }: Props): JSX.Element => (

@@ -1,4 +1,4 @@
-// The browser's own dialog: it keeps the focus inside, Escape closes it, and the focus goes back where it was.
+// A native modal dialog. It traps the focus, closes on Escape, and then restores the focus.
 import { useEffect, useRef, type ReactNode } from 'react';
 
 export function Dialog({

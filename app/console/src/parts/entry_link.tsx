@@ -1,4 +1,4 @@
-// An entry of the journal by its number; it leads there for whoever may read the journal.
+// The number of a journal entry. It links to the entry if the user may read the journal.
 import type { ReactNode } from 'react';
 import { sees_all, useMe } from '../me';
 import { to } from '../route';

@@ -1,4 +1,5 @@
-// How amounts stand on the page: tabular, exact in `value` and on hover, gains and losses with a sign and a colour.
+// Components that display amounts in tabular digits. The exact amount is in the `value` attribute and the tooltip. Gains and
+// losses have a sign and a colour.
 import { createContext, useContext, type ReactNode } from 'react';
 import { fixed_percent, grouped, money, price, sign, signed } from '../decimal';
 
@@ -17,8 +18,10 @@ function usePlaces(of: string | undefined, currency: string | undefined): number
   return of !== undefined && /^-?0\.00/.test(of) ? 8 : 2;
 }
 
-/** An amount of money. With `way`, it has a sign but no colour, because a cash flow is not a gain. `currency` is a
- *  foreign one. */
+/**
+ * An amount of money. `way` adds a sign but no colour, because a cash flow is not a gain. Pass `currency` only for a foreign
+ * currency.
+ */
 export function Money({ of, way = false, currency }: Of & Foreign & { way?: boolean }): JSX.Element {
   const places = usePlaces(of, currency);
   if (of === undefined) return none;
@@ -59,7 +62,9 @@ export const Price = ({ of }: Of): JSX.Element =>
     </data>
   );
 
-/** Shares, coins, contracts; in a column they stand aligned at the point. With `way`, bought is + and sold is −. */
+/**
+ * A quantity of shares, coins or contracts, aligned at the decimal point in a column. `way` adds + for a buy and − for a sell.
+ */
 export function Quantity({ of, way = false }: Of & { way?: boolean }): JSX.Element {
   if (of === undefined) return none;
   const [whole, part] = (way ? signed(of) : grouped(of)).split('.');
@@ -71,7 +76,7 @@ export function Quantity({ of, way = false }: Of & { way?: boolean }): JSX.Eleme
   );
 }
 
-/** A return: "-0.0618" as −6.18 %. A `plain` share is no gain, and gets no plus sign. */
+/** A return: "-0.0618" is shown as −6.18 %. Set `plain` for a ratio that is not a gain, to omit the plus sign. */
 export const Share = ({ of, plain = false }: Of & { plain?: boolean }): JSX.Element =>
   of === undefined ? (
     none

@@ -2,8 +2,8 @@
 import { useMemo, useState } from 'react';
 
 export function useFilter<Row>(rows: Row[], text_of: (row: Row) => string): [Row[], JSX.Element | null] {
-  const [asked, ask] = useState('');
-  const words = asked.toLowerCase().split(/\s+/).filter(Boolean);
+  const [query, set_query] = useState('');
+  const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   const found = useMemo(
     () =>
       words.length
@@ -12,17 +12,17 @@ export function useFilter<Row>(rows: Row[], text_of: (row: Row) => string): [Row
             return words.every((word) => text.includes(word));
           })
         : rows,
-    [rows, asked],
+    [rows, query],
   );
   const box =
-    rows.length > 12 || asked ? (
+    rows.length > 12 || query ? (
       <span className="filter">
         <input
           type="search"
           placeholder="Filter…"
           aria-label="Filter rows"
-          value={asked}
-          onChange={(event) => ask(event.target.value)}
+          value={query}
+          onChange={(event) => set_query(event.target.value)}
         />
         <span className="muted figure" role="status">
           {words.length ? `${found.length} of ${rows.length}` : rows.length}

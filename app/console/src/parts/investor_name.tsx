@@ -1,4 +1,4 @@
-// Shows investors by their display names, from one watch for the whole screen.
+// Shows investors by their display names. The whole screen shares one stream subscription for the names.
 import { createContext, useContext, useMemo, type ReactNode } from 'react';
 import { useMe } from '../me';
 import { names_of } from '../names';

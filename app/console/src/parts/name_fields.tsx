@@ -1,4 +1,5 @@
-// Lists of the account's investors and signal sources. A name that is not listed takes a deliberate step, so a typo creates none.
+// Drop-downs of the account's investors and signal sources. Entering an unlisted name takes an extra step, so that a typo cannot
+// create one.
 import { useState, type ReactNode } from 'react';
 import { useStrategies } from '../request_strategy';
 import { useWatch } from '../watch';
@@ -37,7 +38,7 @@ function NameField({ value, set, children, none = 'Select…', other, known }: P
   );
 }
 
-/** `also` are ids that may have no money yet. */
+/** `also` adds the ids of investors who may have no deposit yet. */
 export function InvestorField({ also = [], ...props }: Props & { also?: string[] }): JSX.Element {
   const { rows } = useWatch('investors', {}, 'now');
   const known = new Map(also.map((id) => [id, id]));
@@ -47,7 +48,7 @@ export function InvestorField({ also = [], ...props }: Props & { also?: string[]
 
 export function SourceField(props: Props): JSX.Element {
   const strategies = useStrategies().rows.map(({ strategy }) => strategy);
-  const heard = [...useWatch('subscriptions', {}, 'now').rows, ...useWatch('signals', {}, 'now').rows];
-  const names = [...strategies, ...heard.map(({ source }) => source)].sort();
+  const with_source = [...useWatch('subscriptions', {}, 'now').rows, ...useWatch('signals', {}, 'now').rows];
+  const names = [...strategies, ...with_source.map(({ source }) => source)].sort();
   return <NameField other="Another source…" {...props} known={new Map(names.map((name) => [name, name]))} />;
 }

@@ -21,7 +21,7 @@ const too_many_rows: Problem = {
   detail: 'A download is limited to 500,000 rows. Select a shorter time range, or add a filter.',
 };
 
-/** Every row of a list. `path` is below /v1 and has no `limit` or `cursor`. */
+/** Fetches every page of a list. `path` is relative to /v1 and has no `limit` or `cursor`. */
 export async function all_pages<Row>(path: string): Promise<Row[]> {
   const rows: Row[] = [];
   const first = `${path}${path.includes('?') ? '&' : '?'}limit=${page_rows_max}`;
@@ -67,7 +67,7 @@ export function Paged<Row>({
 }: {
   of: Page<Row>;
   empty: ReactNode;
-  by_name?: boolean; // the rows are not in order of time
+  by_name?: boolean; // the rows are sorted by name, not by time
   children: (page: { rows: Row[]; all: () => Promise<Row[]> }) => ReactNode;
 }): JSX.Element {
   return (

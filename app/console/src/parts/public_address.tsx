@@ -3,7 +3,7 @@ import type { Me } from '../api';
 import { operates, useMe } from '../me';
 import { useFetched } from '../request';
 
-/** It asks the server again, because the address may have been set since the login. */
+/** Queries the server again, because the address may have been set since the login. */
 export function usePublicOrigin(): string {
   const at_login = useMe();
   return (useFetched<Me>('/me', 'once').answer ?? at_login).public_origin ?? location.origin;

@@ -1,4 +1,5 @@
-// Any JSON, readable: names as words, lists of like things as tables, moments as such. Nothing is left out.
+// A viewer for arbitrary JSON. It shows keys as words, lists of similar objects as tables, and timestamps as times. It omits
+// nothing.
 import { grouped, is_number } from '../decimal';
 import { field_title, is_nanoseconds } from '../message_text';
 import { moment } from '../time';
@@ -8,7 +9,7 @@ export type Json = null | boolean | number | string | Json[] | Fields;
 type Fields = { [name: string]: Json };
 const is_fields = (value: Json): value is Fields => value !== null && typeof value === 'object' && !Array.isArray(value);
 
-/** `of`: anything that came as JSON. */
+/** `of` is any parsed JSON value. */
 export const State = ({ of }: { of: unknown }): JSX.Element => <Any of={of as Json} />;
 
 function Any({ of }: { of: Json }): JSX.Element {

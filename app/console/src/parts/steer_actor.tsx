@@ -1,4 +1,4 @@
-// What an operator can do for an actor that stopped: let it go on, or set the entry that it fails on aside.
+// An operator's controls for a stopped actor: resume it, or skip the journal entry on which it fails.
 import { useState, type FormEvent } from 'react';
 import type { ActorState, CommandTold } from '../api';
 import { command, useRequest, type Doing } from '../request';
@@ -22,7 +22,7 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
   const poison = actor.waiting[0];
   return (
     <>
-      <Said by={[resume, aside]} />
+      <CommandResults by={[resume, aside]} />
       {actor.stopped && (
         <div className="refused">
           <strong>The component stopped</strong>
@@ -53,7 +53,7 @@ const waits = (count: number): string =>
     ? 'No messages are waiting for the stopped component.'
     : `${count} ${count === 1 ? 'message is' : 'messages are'} waiting for the stopped component.`;
 
-const Said = ({ by }: { by: { answer: CommandTold | undefined }[] }): JSX.Element => (
+const CommandResults = ({ by }: { by: { answer: CommandTold | undefined }[] }): JSX.Element => (
   <div role="status">
     {by
       .flatMap(({ answer }) => (answer ? [...answer.said, ...answer.remarks] : []))

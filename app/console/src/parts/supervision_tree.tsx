@@ -13,7 +13,7 @@ import './supervision_tree.css';
 const searchable = ({ name, entity, state, restarts }: SupervisionRow): string =>
   `${name} ${entity} ${state} ${life_of(state)} ${restarts === '0' ? '' : 'restarted'}`.toLowerCase();
 
-/** With `investor`, only that investor's actors. `search` keeps the rows that contain all of its words. */
+/** `investor` limits the tree to that investor's actors. `search` keeps the rows that contain all of its words. */
 export function SupervisionTree({ investor, search = '' }: { investor?: string; search?: string }): JSX.Element {
   const { at } = useRoute();
   const tree = useWatch('tree', { investor }, 'now');

@@ -1,5 +1,5 @@
-// A table of any length: only what is in sight is built. By keyboard: one Tab stop, then up and down (or j and k), Page Up and
-// Down, Home, End; Enter opens.
+// A virtualized table, which renders only the visible rows. The table is a single Tab stop. The arrow keys (or j and k), Page Up,
+// Page Down, Home and End move between rows, and Enter opens a row.
 import { memo, useEffect, useLayoutEffect, useRef, useState, type KeyboardEvent, type MouseEvent, type ReactNode } from 'react';
 import { download_csv, fields_of } from '../csv';
 import { CsvButton, CsvOfRows } from './csv_download';
@@ -9,9 +9,9 @@ export type Column<Row> = {
   head: ReactNode;
   cell: (row: Row) => ReactNode;
   figure?: boolean; // right-aligned
-  wide?: boolean; // left out on a telephone
-  grow?: boolean; // takes what room is left
-  title?: string; // explains the head
+  wide?: boolean; // hidden on a phone
+  grow?: boolean; // takes the remaining width
+  title?: string; // the heading's tooltip
 };
 
 type Props<Row> = {
@@ -19,12 +19,12 @@ type Props<Row> = {
   rows: Row[];
   columns: Column<Row>[];
   id: (row: Row) => string;
-  href?: (row: Row) => string | undefined; // where a row leads
+  href?: (row: Row) => string | undefined; // the row's link target
   chosen?: (row: Row) => boolean;
   all?: () => Promise<Row[]>; // every page, for the download; default: `rows`
 };
 
-const all_up_to = 120; // shorter tables are built whole
+const full_render_max = 120; // shorter tables are rendered in full
 const ahead = 12;
 
 export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Props<Row>): JSX.Element {
@@ -32,9 +32,9 @@ export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Prop
   const [height, set_height] = useState(33);
   const [current, set_current] = useState(0);
   const wanted = useRef<number>();
-  const [from, to] = useSight(body, rows.length, height);
+  const [from, to] = useVisibleRange(body, rows.length, height);
   const at = Math.min(current, Math.max(0, rows.length - 1));
-  const stop = at >= from && at < to ? at : Math.min(from + ahead, to - 1); // there is always one row that Tab reaches
+  const stop = at >= from && at < to ? at : Math.min(from + ahead, to - 1); // Tab must always reach a rendered row
 
   useLayoutEffect(() => {
     const measured = body.current?.querySelector<HTMLElement>('tr[data-row]')?.offsetHeight;
@@ -43,7 +43,7 @@ export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Prop
   useEffect(() => {
     if (wanted.current === undefined) return;
     const row = body.current?.querySelector<HTMLElement>(`tr[data-row="${wanted.current}"]`);
-    if (!row) return; // not built yet: the next render brings it
+    if (!row) return; // the row will exist after the next render
     wanted.current = undefined;
     row.focus({ preventScroll: true });
     row.scrollIntoView({ block: 'nearest' });
@@ -87,7 +87,7 @@ export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Prop
           <thead>
             <tr aria-rowindex={1}>
               {columns.map((column, index) => (
-                <th key={index} scope="col" className={look(column)} title={column.title}>
+                <th key={index} scope="col" className={cell_class(column)} title={column.title}>
                   {column.head === '' ? <span className="unseen">Details</span> : column.head}
                 </th>
               ))}
@@ -123,7 +123,7 @@ export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Prop
   );
 }
 
-/** A short table whose rows the caller writes. It has a download too. */
+/** A short table whose rows the caller renders. It also offers a CSV download. */
 export function PlainTable({
   label,
   className,
@@ -146,7 +146,7 @@ export function PlainTable({
   );
 }
 
-/** Scrolls sideways only if the table is too wide, because a scrolling box ends the sticky header. */
+/** Scrolls sideways only if the table is too wide, because a scroll container breaks the sticky header. */
 function Overflow({ label, children }: { label: string; children: ReactNode }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   const [scrolls, set_scrolls] = useState(false);
@@ -170,7 +170,7 @@ function Overflow({ label, children }: { label: string; children: ReactNode }): 
 const open = (where: string | undefined): void => {
   if (where !== undefined) location.hash = where;
 };
-const look = ({ figure, wide, grow }: Column<never>): string =>
+const cell_class = ({ figure, wide, grow }: Column<never>): string =>
   [figure && 'right', wide && 'wide', grow && 'grow'].filter(Boolean).join(' ');
 
 type LineProps<Row> = {
@@ -179,11 +179,11 @@ type LineProps<Row> = {
   columns: Column<Row>[];
   where: string | undefined;
   chosen: boolean | undefined;
-  stop: boolean; // where Tab comes to
+  stop: boolean; // whether this row is the table's Tab stop
   focused: (index: number) => void;
 };
 
-/** Built once: scrolling does not touch it. */
+/** One row. It is memoized, so that scrolling does not render it again. */
 const Line = memo(function Line<Row>({ row, index, columns, where, chosen, stop, focused }: LineProps<Row>): JSX.Element {
   const click = (event: MouseEvent): void => {
     if (!(event.target as Element).closest('a,button,input') && !getSelection()?.toString()) open(where);
@@ -198,7 +198,7 @@ const Line = memo(function Line<Row>({ row, index, columns, where, chosen, stop,
       onClick={click}
     >
       {columns.map((column, place) => (
-        <td key={place} className={look(column)}>
+        <td key={place} className={cell_class(column)}>
           {place === 0 && where !== undefined ? (
             <a href={where} tabIndex={-1}>
               {column.cell(row)}
@@ -212,24 +212,24 @@ const Line = memo(function Line<Row>({ row, index, columns, where, chosen, stop,
   );
 }) as <Row>(props: LineProps<Row>) => JSX.Element;
 
-/** The rows that are in sight of the window, and some around them. */
-function useSight(body: React.RefObject<HTMLElement>, count: number, height: number): [number, number] {
+/** Returns the range of rows in the viewport, plus a margin on both sides. */
+function useVisibleRange(body: React.RefObject<HTMLElement>, count: number, height: number): [number, number] {
   const [[from, to], set_range] = useState<[number, number]>([0, 60]);
   useLayoutEffect(() => {
-    if (count <= all_up_to) return undefined;
-    const look = (): void => {
+    if (count <= full_render_max) return undefined;
+    const update_range = (): void => {
       const above = -(body.current?.getBoundingClientRect().top ?? 0) / height;
       const first = Math.max(0, Math.min(count - 1, Math.floor(above / ahead) * ahead - ahead));
       const last = first + Math.ceil(innerHeight / height / ahead) * ahead + 3 * ahead;
       set_range((before) => (before[0] === first && before[1] === last ? before : [first, last]));
     };
-    look();
-    addEventListener('scroll', look, { passive: true });
-    addEventListener('resize', look);
+    update_range();
+    addEventListener('scroll', update_range, { passive: true });
+    addEventListener('resize', update_range);
     return () => {
-      removeEventListener('scroll', look);
-      removeEventListener('resize', look);
+      removeEventListener('scroll', update_range);
+      removeEventListener('resize', update_range);
     };
   }, [count, height, body]);
-  return count <= all_up_to ? [0, count] : [Math.min(from, count), Math.min(to, count)];
+  return count <= full_render_max ? [0, count] : [Math.min(from, count), Math.min(to, count)];
 }

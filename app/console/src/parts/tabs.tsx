@@ -1,4 +1,4 @@
-// A choice of a screen, kept in the address: ?NAME=CHOICE. The first one is where nothing is said.
+// Tabs whose selection is kept in the URL as ?NAME=CHOICE. The first tab is the default.
 import type { ReactNode } from 'react';
 import { here, useRoute, write } from '../route';
 

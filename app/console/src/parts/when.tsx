@@ -1,5 +1,5 @@
-// A moment: the clock, and the day where it matters. On hover, the full time with its zone, and in UTC.
-// With `entry` it leads there: every screen as it was after that entry of the journal.
+// A timestamp: the time of day, and the date if needed. The tooltip has the full time, both in the displayed zone and in UTC.
+// With `entry`, it links to the screen as of that journal entry.
 import { here, write } from '../route';
 import { clock, moment, ms_of, short_day, zone_name } from '../time';
 
@@ -7,7 +7,7 @@ type Props = { at: string | undefined; date?: boolean; seconds?: boolean; entry?
 
 export function When({ at, date = false, seconds = true, entry }: Props): JSX.Element {
   if (at === undefined) return <span className="faint">–</span>;
-  if (ms_of(at) === 0) return <span className="faint">at setup</span>; // a clock that follows prices starts with the first one
+  if (ms_of(at) === 0) return <span className="faint">at setup</span>; // a bar-driven clock is 0 until the first bar
   const time = (
     <time
       className="figure"
