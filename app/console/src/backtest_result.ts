@@ -1,4 +1,5 @@
-// What a backtest found, as the program tells it, and two of them against each other. Figures, not money: numbers will do.
+// Backtest results from the server, their formatting, and the comparison of two backtests. These are statistics for display, so
+// floating-point numbers are precise enough.
 export type Statistics = { [name: string]: number | string | null };
 export type Result = {
   backtest: string;
@@ -23,7 +24,7 @@ export const is_trials = (of: unknown): of is Trials => typeof of === 'object' &
 export type Way = 'return' | 'share' | 'money' | 'plain' | 'count' | 'time';
 export type Figure = { name: string; title: string; as: Way; better?: 'more' | 'less'; means?: string };
 
-/** In the order in which they matter. */
+/** The displayed statistics, most important first. */
 export const figures: Figure[] = [
   { name: 'total_return', title: 'Total return', as: 'return', better: 'more', means: 'Return after all costs' },
   { name: 'excess_return', title: 'Excess return over buy and hold', as: 'return', better: 'more' },
@@ -76,7 +77,9 @@ export function figure_text(value: number | string | null | undefined, as: Way):
 
 export type Difference = { figure: Figure; here: string; there: string; by: string; better: boolean | undefined };
 
-/** What differs, the greatest difference first, and then what is the same for those who look. */
+/**
+ * Compares two backtests. `differ` is sorted by relative difference, largest first. `same` has the statistics that display alike.
+ */
 export function differences(here: Statistics, there: Statistics): { differ: Difference[]; same: Difference[] } {
   const all = figures.map((figure) => {
     const [a, b] = [here[figure.name], there[figure.name]];
@@ -102,7 +105,7 @@ export function differences(here: Statistics, there: Statistics): { differ: Diff
 
 export type Line = { text: string; only?: 'here' | 'there' };
 
-/** The lines of two texts, those apart marked: by their longest common part. */
+/** A line diff by longest common subsequence. `only` marks a line that is in just one text. Empty if the texts are too long. */
 export function compared(here: string, there: string): Line[] {
   const [a, b] = [here.trimEnd().split('\n'), there.trimEnd().split('\n')];
   if (a.length * b.length > 4_000_000) return [];

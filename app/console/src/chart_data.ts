@@ -10,7 +10,7 @@ export type ChartData<Data> = { data?: Data; problem?: Problem; computing?: bool
 const refresh_ms = 3000;
 const retry_ms = 1000;
 
-/** `path` is below the account. Without one, nothing is requested. */
+/** `path` is relative to the account's URL. If it is false, nothing is requested. */
 export function useChartData<Data>(path: string | false, named: Named): ChartData<Data> {
   const { account } = useRoute();
   const full = path && full_path(account, path, named, undefined).replace(/^\/v1/, '');

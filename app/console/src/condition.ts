@@ -16,12 +16,12 @@ export type Condition = {
   broker: string;
   mode: string | undefined; // paper, real or dry_run
   problems: StatusProblem[]; // worst first
-  tasks: StatusProblem[]; // they wait for an operator, but do not prevent trading
+  tasks: StatusProblem[]; // items that wait for an operator but do not prevent trading
   strategies: StrategyCondition[];
   alternatives: ClusterNodeRow[]; // consoles to offer instead of this one
 };
 
-const reconnect_grace_ms = 1500; // a connection that returns at once is not worth a banner
+const reconnect_grace_ms = 1500; // a shorter disconnection shows no banner
 const status_timeout_ms = 6000; // the server sends its status every two seconds
 
 export const row_of = (code: string): ProblemRow => problem_rows[code] ?? unknown_problem;
@@ -86,6 +86,6 @@ const other_consoles = (nodes: ClusterNodeRow[]): ClusterNodeRow[] =>
     .filter((node) => !node.self && /^https?:\/\//.test(node.console))
     .sort((a, b) => Number(b.reachable) - Number(a.reachable) || a.name.localeCompare(b.name));
 
-/** A console whose node is down cannot list the other nodes, which is when the page needs them. */
+/** Keeps the previous list of nodes. A console whose node is down sends an empty list, just when the user needs another node. */
 export const with_known_nodes = (status: ConsoleStatus, previous: ConsoleStatus | undefined): ConsoleStatus =>
   status.nodes.length === 0 && previous ? { ...status, nodes: previous.nodes } : status;

@@ -8,7 +8,7 @@ export const of_account = (path: string): string => `/accounts/${encodeURICompon
 export const useProducts = () => useFetched<ProductSetup>(of_account('/products'));
 export const useDeployments = () => useFetched<Deployments>(of_account('/deployments'));
 
-/** The bounds of a date input's day in UTC, or nothing if the input is empty. */
+/** The start and the end of a date input's day in UTC, or undefined if the input is empty. */
 export const day_start = (date: string): string | undefined => (date ? `${date}T00:00:00Z` : undefined);
 export const day_end = (date: string): string | undefined =>
   date ? new Date(Date.parse(date) + 86_400_000).toISOString() : undefined;
@@ -17,7 +17,10 @@ export const reload_notice = 'The account reloads, so trading pauses for a few s
 
 let last_base: { key: string; version: string } | undefined;
 
-/** The version in force, for a change that does not depend on what the user saw. A retry keeps its version. */
+/**
+ * Returns the current configuration version, as the base of a change that does not depend on what the user saw. A retry with the
+ * same idempotency key gets the same version.
+ */
 export async function base_version(key: string): Promise<string> {
   if (last_base?.key !== key) last_base = { key, version: (await request<ConfigListing>('GET', of_account('/config'))).version };
   return last_base.version;

@@ -1,6 +1,6 @@
 // CSV for spreadsheets. Numbers are exact, times are ISO 8601 in UTC, and text never becomes a formula or a number.
 
-/** A string is text. */
+/** A plain string is exported as text, even if it looks like a number. */
 export type Field = string | { number: string };
 
 const formula = /^\s*[=+\-@]|^[\t\r]/;

@@ -1,4 +1,4 @@
-// Exact numbers as text. Sums are made of whole units (BigInt); no amount ever passes through a JavaScript number.
+// Exact decimal arithmetic and formatting on strings. It uses BigInt, so no amount ever passes through a JavaScript number.
 type Exact = { units: bigint; places: number };
 
 function exact(text: string): Exact {
@@ -8,7 +8,7 @@ function exact(text: string): Exact {
   return { units: BigInt(`${sign === '-' ? '-' : ''}${whole}${part}`), places: part.length };
 }
 
-function written({ units, places }: Exact): string {
+function to_text({ units, places }: Exact): string {
   const digits = (units < 0n ? -units : units).toString().padStart(places + 1, '0');
   const part = places ? digits.slice(-places).replace(/0+$/, '') : '';
   const whole = digits.slice(0, digits.length - places);
@@ -17,7 +17,7 @@ function written({ units, places }: Exact): string {
 
 const scaled = ({ units, places }: Exact, to: number): bigint => units * 10n ** BigInt(to - places);
 
-/** Away from zero at the half, as people round. */
+/** Integer division that rounds half away from zero. */
 function divided(units: bigint, by: bigint): bigint {
   const negative = units < 0n !== by < 0n;
   const [a, b] = [units < 0n ? -units : units, by < 0n ? -by : by];
@@ -32,13 +32,13 @@ export function sign(text: string): -1 | 0 | 1 {
   return units < 0n ? -1 : units > 0n ? 1 : 0;
 }
 
-export const negative = (text: string): string => written({ ...exact(text), units: -exact(text).units });
-export const size = (text: string): string => (sign(text) < 0 ? negative(text) : written(exact(text)));
+export const negative = (text: string): string => to_text({ ...exact(text), units: -exact(text).units });
+export const size = (text: string): string => (sign(text) < 0 ? negative(text) : to_text(exact(text)));
 
 export function sum(...texts: string[]): string {
   const all = texts.map(exact);
   const places = Math.max(0, ...all.map((one) => one.places));
-  return written({ units: all.reduce((total, one) => total + scaled(one, places), 0n), places });
+  return to_text({ units: all.reduce((total, one) => total + scaled(one, places), 0n), places });
 }
 
 export const minus = (a: string, b: string): string => sum(a, negative(b));
@@ -46,19 +46,19 @@ export const compare = (a: string, b: string): -1 | 0 | 1 => sign(minus(a, b));
 
 export function times(a: string, b: string): string {
   const [x, y] = [exact(a), exact(b)];
-  return written({ units: x.units * y.units, places: x.places + y.places });
+  return to_text({ units: x.units * y.units, places: x.places + y.places });
 }
 
-/** a / b with so many places, or nothing where b is 0. */
+/** Returns a / b rounded to `places` decimal places, or undefined if b is 0. */
 export function ratio(a: string, b: string, places: number): string | undefined {
   const [x, y] = [exact(a), exact(b)];
   if (y.units === 0n) return undefined;
   const more = places + y.places - x.places;
   const [over, under] = more >= 0 ? [x.units * 10n ** BigInt(more), y.units] : [x.units, y.units * 10n ** BigInt(-more)];
-  return written({ units: divided(over, under), places });
+  return to_text({ units: divided(over, under), places });
 }
 
-/** With exactly so many places. */
+/** Rounds or pads to exactly `places` decimal places. */
 export function rounded(text: string, places: number): string {
   const one = exact(text);
   const units = one.places <= places ? scaled(one, places) : divided(one.units, 10n ** BigInt(one.places - places));
@@ -67,19 +67,19 @@ export function rounded(text: string, places: number): string {
   return `${units < 0n ? '-' : ''}${digits.slice(0, point)}${places ? `.${digits.slice(point)}` : ''}`;
 }
 
-/** For people: thousands set apart, a real minus. */
+/** Formats for display, with thousands separators and a typographic minus sign. */
 export function grouped(text: string): string {
   const [whole = '', part] = text.replace(/^[+-]/, '').split('.');
-  const apart = whole.replace(/\B(?=(\d{3})+$)/g, ',');
-  return `${text.startsWith('-') ? '−' : ''}${apart}${part === undefined ? '' : `.${part}`}`;
+  const separated = whole.replace(/\B(?=(\d{3})+$)/g, ',');
+  return `${text.startsWith('-') ? '−' : ''}${separated}${part === undefined ? '' : `.${part}`}`;
 }
 
 /** The decimal places of a currency's smallest unit: 2 for "0.01", 0 for "1". */
-export const places_of = (unit: string): number => exact(written(exact(unit))).places;
+export const places_of = (unit: string): number => exact(to_text(exact(unit))).places;
 
 export const money = (text: string, places = 2): string => grouped(rounded(text, places));
 
-/** Gains and losses never go without a sign. */
+/** Formats a gain or a loss with an explicit sign. Zero has no sign. */
 export function signed(text: string, places?: number): string {
   const shown = places === undefined ? text : rounded(text, places);
   return sign(shown) > 0
@@ -89,16 +89,16 @@ export function signed(text: string, places?: number): string {
       : grouped(size(shown) === '0' ? shown.replace('-', '') : shown);
 }
 
-/** Prices: cents at least, and not more than six digits that say something. */
+/** Formats a price with at least two decimal places. Further places are shown up to six digits in total. */
 export function price(text: string): string {
   const [whole = '', part = ''] = text.replace(/^[+-]/, '').split('.');
-  const room = Math.max(2, 6 - (whole === '0' ? 0 : whole.length));
-  return grouped(rounded(text, Math.min(room, Math.max(2, part.length))).replace(/(\.\d\d\d*?)0+$/, '$1'));
+  const places_max = Math.max(2, 6 - (whole === '0' ? 0 : whole.length));
+  return grouped(rounded(text, Math.min(places_max, Math.max(2, part.length))).replace(/(\.\d\d\d*?)0+$/, '$1'));
 }
 
-/** A share such as "0.01" as "1 %". */
-export const percent = (text: string, places = 1): string => `${grouped(written(exact(rounded(times(text, '100'), places))))} %`;
+/** Formats a ratio as a percentage: "0.01" becomes "1 %". */
+export const percent = (text: string, places = 1): string => `${grouped(to_text(exact(rounded(times(text, '100'), places))))} %`;
 
-/** A measured share, always with two places: "0.01" as "+1.00 %". */
+/** Formats a ratio as a percentage with exactly two decimal places: "0.01" becomes "+1.00 %". */
 export const fixed_percent = (text: string, with_sign: boolean): string =>
   `${(with_sign ? signed : money)(times(text, '100'), 2)} %`;

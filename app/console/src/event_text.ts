@@ -1,4 +1,5 @@
-// One line about a message: a sentence for each event of an investor's actors, and the plain fields of any other. Pure.
+// Describes a journal message in one line. Events of an investor's actors get a sentence, and other messages list their fields.
+// Pure.
 import type { FactKind } from './api';
 import { grouped, percent, sign, signed, size } from './decimal';
 import { kind_title } from './fact_forms';
@@ -8,7 +9,7 @@ import { at_ns, moment } from './time';
 
 type Fields = { [field: string]: string | undefined };
 
-/** The fields that are not text are named. */
+/** An event's body. Only the fields that are not strings are declared. */
 type Body = Fields & {
   terms: Fields & { active: boolean; stop_required: boolean };
   entry?: Fields;

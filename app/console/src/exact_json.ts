@@ -1,4 +1,5 @@
-// JSON whose whole numbers may have 64 bits, as an actor's state has them: those that JavaScript would round stay text.
+// A JSON parser for data with 64-bit integers, such as an actor's state. Integers of 16 or more digits are returned as strings,
+// because JavaScript could round them.
 const token = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
 export function parse_exactly(text: string): unknown {

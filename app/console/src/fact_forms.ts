@@ -1,4 +1,4 @@
-// The fields that each kind of fact takes, and the request that a filled-in form becomes. Pure.
+// The form for each kind of fact (a corporate action, or a payment that is not a trade), and its conversion to a request. Pure.
 import type { FactKind, FactToBook } from './api';
 import { negative, ratio } from './decimal';
 import { read_number, type NumberRules } from './typed_number';
@@ -121,7 +121,7 @@ const other_kinds: Partial<Record<FactKind, string>> = {
 };
 export const kind_title = (kind: FactKind): string => fact_forms[kind]?.title ?? other_kinds[kind] ?? kind;
 
-/** Nothing for a field that is not a number. */
+/** Validation rules of the numeric field types. */
 export const number_rules: Partial<Record<FieldType, NumberRules>> = {
   count: { places: 0 },
   positive: {},
@@ -143,7 +143,10 @@ function value_of({ type }: FactField, text: string): string | number | undefine
   return type === 'cost' ? negative(value) : value;
 }
 
-/** Nothing while a required field is empty or any field is invalid. `typed.date` is the effective date. */
+/**
+ * Builds the request, or returns undefined if a required field is empty or any field is invalid. `typed.date` is the effective
+ * date.
+ */
 export function fact_request(kind: FactKind, typed: Record<string, string>): FactToBook | undefined {
   const values: Record<string, string | number> = {};
   for (const field of [required('date', '', 'date'), ...(fact_forms[kind]?.fields ?? [])]) {

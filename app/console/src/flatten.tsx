@@ -1,4 +1,4 @@
-// Closing what is held, at the market: a decision of its own, never a part of Stop.
+// The dialog that closes positions at market. Flattening is a separate decision, and is never part of a halt.
 import { useState } from 'react';
 import type { FlattenTold } from './api';
 import { below, useRequest } from './request';

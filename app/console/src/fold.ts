@@ -1,14 +1,14 @@
-// What a watched path holds, folded from the stream's frames. Pure.
-// A change may come in pieces: nobody sees a part of one, and a new snapshot replaces the old one at once.
+// Folds the stream's frames into the current rows of a watched API path. Pure.
+// An update or a snapshot may span several frames. It becomes visible atomically, with its last frame.
 import type { Frame } from './wire';
 
 export type Held = {
   rows: ReadonlyMap<string, unknown>;
-  draft?: Map<string, unknown>; // the change on its way
-  reached: boolean; // rows are whole: something was said to the end
+  draft?: Map<string, unknown>; // the rows of an update that is still arriving
+  reached: boolean; // whether a complete snapshot has arrived
   offset?: string;
   at?: string;
-  place?: string; // where to go on after a cut
+  place?: string; // the position from which to resume after a reconnect
   next?: string; // the cursor of the next page, if there is one
 };
 
@@ -32,21 +32,21 @@ export function fold(held: Held, piece: Piece): Held {
   };
 }
 
-/** After a cut a half-told change is told again. */
+/** Discards a partial update after a disconnect. The server sends it again. */
 export const cut = ({ draft: _, ...held }: Held): Held => held;
 
-/** Rows in the order to show: newest first where they have a place in the journal, else by their key. */
+/** Returns the rows in display order: newest first if they have a journal offset, otherwise by key. */
 export function in_order<Row>(rows: ReadonlyMap<string, unknown>): Row[] {
   const list = [...rows.values()] as (Row & { offset?: unknown; number?: unknown })[];
   if (list.length < 2) return list;
   if (typeof list[0]?.offset !== 'string') {
     return [...rows.entries()].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, row]) => row as Row);
   }
-  return list.sort((a, b) => by_size(b.offset, a.offset) || Number(b.number ?? 0) - Number(a.number ?? 0));
+  return list.sort((a, b) => compare_integers(b.offset, a.offset) || Number(b.number ?? 0) - Number(a.number ?? 0));
 }
 
-/** Whole numbers as text, without a sign: the longer one is the larger one. */
-function by_size(a: unknown, b: unknown): number {
+/** Compares unsigned integers that are given as strings. The longer string is the larger number. */
+function compare_integers(a: unknown, b: unknown): number {
   const x = String(a),
     y = String(b);
   return x.length - y.length || (x < y ? -1 : x > y ? 1 : 0);

@@ -44,7 +44,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   );
 
   useEffect(() => {
-    if (route.screen === 'money') go({}, true); // replaces an old address
+    if (route.screen === 'money') go({}, true); // redirects an old URL
   }, [route]);
 
   const first = all[0]?.account;
@@ -55,7 +55,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
     document.title = [...route.rest.slice(0, 1), screen?.title, 'Tallystick'].filter(Boolean).join(' · ');
     close();
   }, [screen, route.rest[0]]);
-  // What is read aloud goes on at the new screen; the first one is where the reader is anyway.
+  // Move the focus after navigation, so that a screen reader continues at the new screen. The first screen needs no move.
   const first_screen = useRef(true);
   useEffect(() => {
     scrollTo(0, 0);

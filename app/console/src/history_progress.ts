@@ -1,4 +1,4 @@
-// The limit on pages of price history that barely advance, as in node/venue/history_progress.hpp.
+// Ends a download of price history whose pages barely advance in time. Mirrors node/venue/history_progress.hpp.
 const group_pages = 20;
 const intervals_min = 10;
 const empty_intervals_min = 100;

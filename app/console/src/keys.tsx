@@ -1,4 +1,4 @@
-// Keys that work everywhere, except while somebody types.
+// Global keyboard shortcuts. They are disabled while the user types in a field.
 import { useEffect, useRef } from 'react';
 import { Dialog } from './parts/dialog';
 import { close_actor } from './parts/actor';

@@ -1,4 +1,4 @@
-// Before somebody is known: log in, or found the first operator with the link that the first start printed.
+// The login form, and the form that creates the first operator from the link printed at the first start.
 import { useState, type FormEvent } from 'react';
 import type { Me } from './api';
 import { request, useRequest } from './request';
@@ -66,7 +66,7 @@ export function First({ token, entered }: { token: string; entered: (me: Me) => 
   );
 }
 
-// `known`: browsers offer the password that they keep; else they offer to make one.
+// If `known` is set, the browser offers its saved password. Otherwise it offers to generate a new one.
 const NameAndPassword = ({
   name,
   set_name,
@@ -117,7 +117,7 @@ export const LoginForm = ({
   </main>
 );
 
-/** Four notches and a stroke: five, as on a tally stick. */
+/** The logo: a tally mark for five. */
 export const Mark = (): JSX.Element => (
   <svg className="mark" viewBox="0 0 20 20" width="20" height="20" aria-hidden>
     <path d="M4 3v14M8 3v14M12 3v14M16 3v14M1.5 14.5l17-9" />

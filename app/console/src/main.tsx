@@ -1,4 +1,4 @@
-// The page begins here: who is it, and then the frame with its screens.
+// The console's entry point. It identifies the user, and then renders the frame with its screens.
 import './style.css'; // first, so that the styles of the components override it
 import { useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
@@ -14,7 +14,7 @@ import { useLink } from './watch';
 import type { Problem } from './wire';
 
 function Page(): JSX.Element {
-  const [me, set_me] = useState<Me | null>(); // null: nobody yet
+  const [me, set_me] = useState<Me | null>(); // null if not logged in
   const [problem, set_problem] = useState<Problem>();
   const [token, set_token] = useState(() => /^#first=(.+)/.exec(location.hash)?.[1]);
   const link = usePasswordLink();
@@ -22,22 +22,23 @@ function Page(): JSX.Element {
   useEffect(() => {
     if (me || token) return undefined;
     let timer = 0;
-    const look = (): void => {
+    const load_user = (): void => {
       request<Me>('GET', '/me').then(entered, (refused: Problem) => {
         const unknown = refused.status === 401;
         set_problem(unknown ? undefined : refused);
         if (unknown) set_me(null);
-        else timer = window.setTimeout(look, 2000); // it may only be starting
+        else timer = window.setTimeout(load_user, 2000); // the server may still be starting
       });
     };
-    look();
+    load_user();
     return () => clearTimeout(timer);
   }, []);
   useEffect(() => {
     if (me && is_complete(me)) stream.start();
     return () => stream.stop();
   }, [me]);
-  // A login ends while the page is open: the stream is cut, and the server says why when it is asked.
+  // If the session ends while the page is open, the stream just disconnects. Query the server to find out whether that is the
+  // cause.
   const { phase } = useLink();
   useEffect(() => {
     if (!me || phase !== 'cut') return;

@@ -1,4 +1,4 @@
-// Who looks at the page. What somebody may not do is not offered; the server decides all the same.
+// The logged-in user. The page hides actions that the user's role does not allow, but the server enforces the permissions.
 import { createContext, useContext } from 'react';
 import type { Me } from './api';
 

@@ -1,7 +1,9 @@
 // Investors' display names. Pure.
 export type NameOf = (investor: string) => string;
 
-/** An investor without a name keeps their id. Namesakes get theirs added, so that nobody pays the wrong one. */
+/**
+ * Falls back to the id if an investor has no name. Duplicate names get the id appended, so that nobody pays the wrong investor.
+ */
 export function names_of(investors: [id: string, name: string][]): NameOf {
   const names = new Map(investors);
   const uses = new Map<string, number>();
@@ -16,7 +18,9 @@ export function names_of(investors: [id: string, name: string][]): NameOf {
 export const id_of = (typed: string, ids: string[], name_of: NameOf): string =>
   ids.includes(typed) ? typed : (ids.find((id) => name_of(id).toLowerCase() === typed.toLowerCase()) ?? typed);
 
-/** Names the investor in the server's title of a payment, such as "deposit of 500.00 by ann", and in the tasks of plans. */
+/**
+ * Replaces investor ids with display names in server texts: payment titles, such as "deposit of 500.00 by ann", and plan tasks.
+ */
 export const with_names = (text: string, name_of: NameOf): string =>
   text
     .replace(/((?:^|deposit of |withdrawal of )[\d,.]+ by )([^\s,:)]*[^\s,:).])/gi, (_, start, id) => start + name_of(id))

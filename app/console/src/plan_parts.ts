@@ -1,4 +1,5 @@
-// The parts of a plan in words, and as the fields of its editor. Pure. The server validates the plan as a whole.
+// Converts the parts of an investment plan to text, and to and from the editor's fields. Pure. The server validates the whole
+// plan.
 import type { PlanPart, PlanRow } from './api';
 import { compare, percent, rounded, sign } from './decimal';
 import { percentage_to_edit, read_number, read_percentage } from './typed_number';
@@ -40,7 +41,7 @@ export const numbers_of = (draft: PartDraft) => ({
 
 export type EditedPart = Partial<PlanPart> & Pick<PlanPart, 'source' | 'products' | 'weight' | 'slots' | 'terms'>;
 
-/** Nothing while a field is incomplete. As in a plan file, a new risk fraction below 100 % requires a stop ratio. */
+/** Returns undefined while a field is incomplete. As in a plan file, a new risk fraction below 100 % requires a stop ratio. */
 export function part_of(draft: PartDraft): EditedPart | undefined {
   const { before, source } = draft;
   const { weight, risk, leverage, slots: typed_slots } = numbers_of(draft);

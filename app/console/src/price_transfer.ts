@@ -1,4 +1,4 @@
-// Moves a product's prices in pieces: from the broker to the page, and from the page into the configuration.
+// Chunked transfers of a product's price history: the download from the broker, and the upload into the configuration.
 import type { BrokerPricePage, PriceUpload, StoredPrices } from './api';
 import { of_account } from './configuration';
 import { progress_check } from './history_progress';

@@ -1,4 +1,4 @@
-// Asking the server to do something. A change has a key: sent again with the same one, it happens once.
+// HTTP requests to the server. A change carries an idempotency key, so a retry with the same key is applied only once.
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { CommandTold } from './api';
 import { here } from './route';
@@ -10,7 +10,7 @@ export function new_key(): string {
   return [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-const unheard: Problem = {
+const no_response: Problem = {
   title: 'No response',
   status: 504,
   detail:
@@ -18,9 +18,9 @@ const unheard: Problem = {
   kind: 'unknown',
 };
 
-const unread: Problem = { ...unheard, detail: 'The server did not respond.' }; // a read changes nothing
+const no_read_response: Problem = { ...no_response, detail: 'The server did not respond.' }; // a read changes nothing
 
-/** One request. What was refused is thrown as the server's Problem. */
+/** Sends one request. A failure is thrown as a Problem. */
 export async function request<Result>(
   method: 'GET' | 'POST' | 'DELETE',
   path: string,
@@ -32,12 +32,12 @@ export async function request<Result>(
   if (key) headers['Idempotency-Key'] = key;
   const sent = method === 'GET' ? undefined : JSON.stringify(body ?? {});
   const answer = await fetch(`/v1${path}`, { method, headers, body: sent, credentials: 'same-origin' }).catch(() => undefined);
-  if (!answer) throw method === 'GET' ? unread : unheard;
-  const said: unknown = await answer.json().catch(() => undefined);
-  if (answer.ok) return said as Result;
-  if (said === undefined && (answer.status === 502 || answer.status === 504)) throw method === 'GET' ? unread : unheard; // from a proxy
-  throw said && typeof said === 'object' && 'detail' in said
-    ? said
+  if (!answer) throw method === 'GET' ? no_read_response : no_response;
+  const parsed: unknown = await answer.json().catch(() => undefined);
+  if (answer.ok) return parsed as Result;
+  if (parsed === undefined && (answer.status === 502 || answer.status === 504)) throw method === 'GET' ? no_read_response : no_response; // from a proxy
+  throw parsed && typeof parsed === 'object' && 'detail' in parsed
+    ? parsed
     : {
         title: answer.statusText || 'Request failed',
         status: answer.status,
@@ -46,7 +46,7 @@ export async function request<Result>(
       };
 }
 
-/** A change below the chosen account: below('/stop', {reason}). */
+/** POSTs to a path relative to the selected account, as in below('/stop', {reason}, key). */
 export const below = <Result>(path: string, body: unknown, key: string): Promise<Result> =>
   request<Result>('POST', `/accounts/${encodeURIComponent(here().account)}${path}`, body, key);
 
@@ -58,11 +58,13 @@ export type Doing<Result, Args extends unknown[]> = {
   answer: Result | undefined;
   problem: Problem | undefined;
   forget: () => void;
-  mark_as_another?: () => void; // after a denial as a duplicate: the same request then counts as another payment
+  mark_as_another?: () => void; // set after a denial as a duplicate. It marks the retry as a separate payment.
 };
 
-/** For a button: const deposit = useRequest((key, amount: string) => command({...}, key)). As long as the outcome of the same
- *  wish is unknown, pressing again uses the same key. */
+/**
+ * The state of a request that a button sends: const deposit = useRequest((key, amount: string) => command({...}, key)).
+ * While the outcome is unknown, a retry with the same arguments reuses the idempotency key.
+ */
 export function useRequest<Result, Args extends unknown[]>(
   what: (key: string, ...args: Args) => Promise<Result>,
 ): Doing<Result, Args> {
@@ -71,9 +73,9 @@ export function useRequest<Result, Args extends unknown[]>(
   const latest = useRef(what);
   latest.current = what;
   const run = useCallback(async (...args: Args) => {
-    const wish = JSON.stringify(args);
-    const key = open.current?.args === wish ? open.current.key : new_key();
-    open.current = { key, args: wish };
+    const args_json = JSON.stringify(args);
+    const key = open.current?.args === args_json ? open.current.key : new_key();
+    open.current = { key, args: args_json };
     set_state({ busy: true });
     try {
       const answer = await latest.current(key, ...args);
@@ -83,7 +85,7 @@ export function useRequest<Result, Args extends unknown[]>(
     } catch (thrown) {
       const problem = thrown as Problem;
       if (problem.kind === undefined) open.current = undefined;
-      set_state({ busy: false, problem, args: wish });
+      set_state({ busy: false, problem, args: args_json });
       return undefined;
     }
   }, []);
@@ -98,7 +100,7 @@ export function useRequest<Result, Args extends unknown[]>(
 
 const outage_retry_ms = 2000;
 const is_outage = (problem: Problem | undefined): boolean =>
-  problem === unread || problem?.status === 502 || problem?.status === 503;
+  problem === no_read_response || problem?.status === 502 || problem?.status === 503;
 
 /** Polls a resource that the stream does not carry. With 'once', the request is repeated only during an outage. */
 export function useFetched<Result>(
@@ -108,7 +110,7 @@ export function useFetched<Result>(
   const [state, set_state] = useState<{ answer?: Result; problem?: Problem }>({});
   const requests = useRef({ path, sent: 0, shown: 0 }).current;
   requests.path = path;
-  const look = useCallback(() => {
+  const load = useCallback(() => {
     const number = ++requests.sent;
     const show: typeof set_state = (next) => {
       if (requests.path !== path || number < requests.shown) return; // a newer request has overtaken this one
@@ -121,15 +123,15 @@ export function useFetched<Result>(
     );
   }, [path, requests]);
   useEffect(() => {
-    look();
+    load();
     if (every_ms === 'once') return undefined;
-    const timer = setInterval(() => document.hidden || look(), every_ms);
+    const timer = setInterval(() => document.hidden || load(), every_ms);
     return () => clearInterval(timer);
-  }, [look, every_ms]);
+  }, [load, every_ms]);
   useEffect(() => {
     if (every_ms !== 'once' || !is_outage(state.problem)) return undefined;
-    const timer = setTimeout(look, outage_retry_ms);
+    const timer = setTimeout(load, outage_retry_ms);
     return () => clearTimeout(timer);
-  }, [look, every_ms, state]);
-  return { answer: state.answer, problem: state.problem, again: look };
+  }, [load, every_ms, state]);
+  return { answer: state.answer, problem: state.problem, again: load };
 }

@@ -1,24 +1,25 @@
-// The models that advise the account's strategies, as the node tells them (`tally model list --json`), and what can be done to them.
+// Types and requests for the models that filter strategies' entries. The types match `tally model list --json`.
 import { below } from './request';
 import { useWatch, type Watch } from './watch';
 
-export type Tenth = { rows: number; said: string; came: string }; // confidences of about the same height, and how many came true
+// A calibration bin: `said` is the predicted probability, and `came` is the observed frequency.
+export type Tenth = { rows: number; said: string; came: string };
 
 export type Feature = {
   feature: string;
   value: number;
-  tenth: number; // of its values in training, 0 the lowest
-  psi?: number; // how far the last five days are from training
+  tenth: number; // the value's decile in the training data, from 0
+  psi?: number; // population stability index of the last five days against the training data
   psi_limit?: number; // above this, the feature counts as drifted
 };
 
 export type ModelProduct = {
   product: string;
-  confidence?: string; // none: it has nothing to say
+  confidence?: string; // absent if the model has no prediction
   since?: string; // nanoseconds
-  doubt?: string; // why it should only be looked at
+  doubt?: string; // why the model should stay in shadow mode
   regime?: Feature[];
-  answers?: number; // of the last 500 questions
+  answers?: number; // the number of known outcomes among the last 500 predictions
   loss?: number;
   loss_of_base_rate?: number;
   reliability?: Tenth[];
@@ -29,8 +30,8 @@ export type Damped = {
   least: string;
   withheld: number;
   withheld_open: number;
-  withheld_moved: number; // of the price, in sum: above 0 the openings would have earned it
-  would_withhold: number; // while it was only looked at
+  withheld_moved: number; // the sum of relative price moves. Positive if the withheld entries would have gained.
+  would_withhold: number; // counted in shadow mode
   would_withhold_open: number;
   would_withhold_moved: number;
 };
@@ -40,14 +41,14 @@ export type Mode = 'off' | 'shadow' | 'live';
 export type Model = {
   model: string;
   hash: string;
-  label: string; // what it was asked: what its confidence is in
+  label: string; // the target that the model predicts
   mode: Mode;
   by: string;
   reason: string;
-  here: boolean; // its file is on the node that leads
+  here: boolean; // whether the leader has the model's file
   trouble: string;
-  before?: string; // the model that it can go back to
-  switched?: { by: string; why: string }; // by nobody: it stepped back by itself
+  before?: string; // the model to which a rollback returns
+  switched?: { by: string; why: string }; // `by` is empty after an automatic fallback
   trained?: { label: string; why: string; base_rate: string; auc: string; reliability: Tenth[] };
   products: ModelProduct[];
   strategies: Damped[];

@@ -1,4 +1,4 @@
-// The strategies of the account, as the node tells them (`tally strategy list --json`), and what can be done to them.
+// Types and requests for the account's strategies. The type matches `tally strategy list --json`.
 import { below } from './request';
 import { useWatch, type Watch } from './watch';
 
@@ -16,9 +16,9 @@ export type Strategy = {
   late_bars: number;
   other_bars: number;
   bars_without_price: number;
-  default_sizing?: { risk_fraction: string; stop_required: boolean }; // absent for a program
-  mistakes: string[]; // why the file as it is now was not taken
-  moment?: string; // nanoseconds: the last bar that it judged
+  default_sizing?: { risk_fraction: string; stop_required: boolean }; // absent for an external program
+  mistakes: string[]; // the errors that prevented loading the current file
+  moment?: string; // the time of the last evaluated bar, in nanoseconds
 };
 
 export const useStrategies = (): Watch<Strategy> => useWatch('strategies', {}, 'now') as Watch<Strategy>;

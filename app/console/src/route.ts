@@ -1,22 +1,22 @@
-// Where we are: #/ACCOUNT/SCREEN/REST?at=MOMENT&... All of it is in the address, so that any view at any moment can be sent on.
+// Hash routing: #/ACCOUNT/SCREEN/REST?at=MOMENT&... The URL holds the whole view, so any view at any moment can be shared.
 import { useMemo, useSyncExternalStore } from 'react';
 
 export type Route = {
   account: string;
   screen: string;
-  rest: string[]; // what on the screen is open, such as an investor
-  at: string | undefined; // a past moment: an offset of the journal or a time. None: now
-  query: URLSearchParams; // the screen's own choices, without `at`
+  rest: string[]; // the item that is open on the screen, such as an investor
+  at: string | undefined; // a past moment, as a journal offset or a time. Undefined for the live view.
+  query: URLSearchParams; // the screen's own parameters, without `at`
 };
 
-/** The screens that Money has replaced. Bookmarks and the table of problem codes still name them. */
+/** Maps the names of former screens to the Money screen. Bookmarks and the table of problem codes still use them. */
 export const current_screen = (name: string): string =>
   ['transfers', 'undo', 'facts', 'reconciliation'].includes(name) ? 'money' : name;
 
 export function read(hash: string): Route {
-  const [path = '', asked = ''] = hash.replace(/^#\/?/, '').split('?', 2);
+  const [path = '', search = ''] = hash.replace(/^#\/?/, '').split('?', 2);
   const [account = '', screen = '', ...rest] = path.split('/').map(decoded);
-  const query = new URLSearchParams(asked);
+  const query = new URLSearchParams(search);
   const at = query.get('at') ?? undefined;
   query.delete('at');
   if (screen === 'facts' || screen === 'transfers') query.set('show', screen);
@@ -27,16 +27,16 @@ export function write({ account, screen, rest, at, query }: Route): string {
   const path = [account, screen, ...rest].map(encodeURIComponent).join('/');
   const all = new URLSearchParams(query);
   if (at) all.set('at', at);
-  const asked = all.toString();
-  return `#/${path}${asked && `?${asked}`}`;
+  const search = all.toString();
+  return `#/${path}${search && `?${search}`}`;
 }
 
-/** The address of a screen in this account at this moment: to('investors', 'bea'). */
+/** The URL of a screen for the current account and moment, as in to('investors', 'bea'). */
 export const to = (screen: string, ...rest: string[]): string => write({ ...here(), screen, rest, query: new URLSearchParams() });
 
 export const here = (): Route => read(location.hash);
 
-/** Goes there. With `quietly` the browser's way back does not remember each step. */
+/** Navigates. With `quietly`, it replaces the browser's history entry instead of adding one. */
 export function go(change: Partial<Route>, quietly = false): void {
   const hash = write({ ...here(), ...change });
   if (hash === location.hash) return;

@@ -22,12 +22,12 @@ import { Strategies } from './screens/strategies';
 import { Why } from './screens/why';
 
 export type Screen = {
-  name: string; // in the address
+  name: string; // as used in the URL
   title: string;
-  key: string; // after g
+  key: string; // the keyboard shortcut is g, followed by this key
   view: () => JSX.Element;
-  node_names?: boolean; // in the header
-  time_bar?: boolean; // other screens have it only while they show a past moment
+  node_names?: boolean; // whether the header shows the serving node and the leader
+  time_bar?: boolean; // always show the time bar. Other screens have it only while they show a past moment.
 };
 
 /** A link of the menu. It opens the first screen, and the others are tabs beside it. */

@@ -1,4 +1,4 @@
-// Go anywhere by typing a part of its name.
+// The search dialog, which jumps to a screen or an item by part of its name.
 import { useMemo, useRef, useState, type KeyboardEvent } from 'react';
 import { sees_all, useMe } from './me';
 import { Dialog } from './parts/dialog';

@@ -50,7 +50,7 @@ export function Stop(): JSX.Element | null {
                 </button>
               </>
             )}
-            {stop.answer && <WhatStopped answer={stop.answer} />}
+            {stop.answer && <HaltResult answer={stop.answer} />}
           </div>
           {others.length > 0 && <OtherAccounts accounts={others} />}
           {stop.answer && (
@@ -100,7 +100,7 @@ function OtherAccounts({ accounts }: { accounts: string[] }): JSX.Element {
 
 const still_open = 'still works'; // the API's status value for an order that has not ended
 
-function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
+function HaltResult({ answer }: { answer: StopTold }): JSX.Element {
   return (
     <>
       <p>
@@ -132,9 +132,9 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
           ))}
         </ul>
       )}
-      {[answer.note, ...answer.remarks].filter(Boolean).map((said) => (
-        <p key={said} className="muted">
-          {said}
+      {[answer.note, ...answer.remarks].filter(Boolean).map((line) => (
+        <p key={line} className="muted">
+          {line}
         </p>
       ))}
     </>

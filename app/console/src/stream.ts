@@ -1,26 +1,29 @@
-// One WebSocket for the whole page. Watches of one path are shared; after a cut each goes on from the last place it saw.
+// The page's single WebSocket. A watch is a subscription to an API path, and is shared by all components that use that path.
+// After a reconnect, each watch resumes from its last position.
 import type { ConsoleStatus } from './api';
 import { with_known_nodes, type ReceivedStatus } from './condition';
 import { parse_exactly } from './exact_json';
 import { cut, fold, nothing, type Held } from './fold';
-import type { Frame, Problem, Wish } from './wire';
+import type { Frame, Problem, ClientFrame } from './wire';
 
 export type Link = {
-  phase: 'connecting' | 'open' | 'cut'; // to the server of this page
+  phase: 'connecting' | 'open' | 'cut'; // the connection to the console's server. 'cut' means disconnected.
   since: number;
   why?: string;
   again_at?: number;
-  node_gone?: string; // the server is there, its node is not: why
+  node_gone?: string; // the reason, if the server responds but cannot reach its node
 };
 export type Watched = Held & { problem?: Problem };
 
-const silence_ms_max = 12_000; // the server says something every five seconds
-const linger_ms = 10_000; // so that going back to a screen shows it at once
+const silence_ms_max = 12_000; // the server sends a frame at least every five seconds
+const linger_ms = 10_000; // an unused watch is kept this long, so that going back to a screen is instant
 
-/** How long to wait before the next try: doubling up to eight seconds, half of it chance, so that not all come at once. */
-export const pause_ms = (failures: number, chance: number): number => Math.min(8000, 250 * 2 ** failures) * (0.5 + chance / 2);
+/**
+ * The reconnect delay: exponential backoff up to eight seconds. Half of it is jitter, so that clients do not all return at once.
+ */
+export const pause_ms = (failures: number, random: number): number => Math.min(8000, 250 * 2 ** failures) * (0.5 + random / 2);
 
-type Watch = { id: number; path: string; held: Watched; listeners: Set<() => void>; leaving?: number };
+type Watch = { id: number; path: string; held: Watched; listeners: Set<() => void>; linger_timer?: number };
 
 export class Stream {
   private readonly watches = new Map<string, Watch>();
@@ -30,7 +33,7 @@ export class Stream {
   private socket: WebSocket | undefined;
   private next_id = 1;
   private failures = 0;
-  private heard_at = 0;
+  private frame_at = 0;
   private timer = 0;
   link: Link = { phase: 'connecting', since: Date.now() };
   status: ReceivedStatus | undefined; // the latest, which outlives the connection
@@ -38,37 +41,37 @@ export class Stream {
   constructor(private readonly url: string) {
     addEventListener('online', () => this.retry());
     document.addEventListener('visibilitychange', () => document.hidden || this.retry());
-    setInterval(() => this.socket && Date.now() - this.heard_at > silence_ms_max && this.lost('the connection timed out'), 1000);
+    setInterval(() => this.socket && Date.now() - this.frame_at > silence_ms_max && this.lost('the connection timed out'), 1000);
   }
 
   start(): void {
     if (this.socket) return;
     const socket = new WebSocket(this.url);
     this.socket = socket;
-    this.heard_at = Date.now();
+    this.frame_at = Date.now();
     socket.onopen = () => {
-      this.say_link({ phase: 'open', since: Date.now() });
+      this.set_link({ phase: 'open', since: Date.now() });
       for (const watch of this.watches.values()) watch.held = cut(watch.held);
       this.request([...this.watches.values()].filter((watch) => !watch.held.problem));
     };
-    socket.onmessage = (message) => this.hear(parse_exactly(String(message.data)) as Frame);
+    socket.onmessage = (message) => this.receive(parse_exactly(String(message.data)) as Frame);
     socket.onclose = () => this.socket === socket && this.lost();
   }
 
-  /** Ends everything: another person, or nobody, is there now. */
+  /** Closes the socket and drops all data. Called when the user logs out or changes. */
   stop(): void {
     clearTimeout(this.timer);
     const socket = this.socket;
     this.socket = undefined;
     socket?.close();
-    for (const watch of this.watches.values()) clearTimeout(watch.leaving);
+    for (const watch of this.watches.values()) clearTimeout(watch.linger_timer);
     this.watches.clear();
     this.by_id.clear();
     this.failures = 0;
     this.status = undefined;
   }
 
-  /** Does not wait for the pause to end. */
+  /** Reconnects immediately, skipping the backoff. */
   retry(): void {
     if (this.link.phase !== 'cut' || this.socket) return;
     clearTimeout(this.timer);
@@ -83,17 +86,18 @@ export class Stream {
       this.by_id.set(watch.id, watch);
       this.request([watch]);
     } else if (watch.held.problem && watch.listeners.size === 0) {
-      // The cause of an earlier screen's refusal may have ended, as when the first strategy is deployed.
+      // Retry a watch that was refused earlier. The cause may have ended, for example if the first strategy has been deployed
+      // since.
       watch.held = nothing;
       this.request([watch]);
     }
     const kept = watch;
-    clearTimeout(kept.leaving);
+    clearTimeout(kept.linger_timer);
     kept.listeners.add(listener);
     return () => {
       kept.listeners.delete(listener);
       if (kept.listeners.size === 0)
-        kept.leaving = window.setTimeout(() => this.forget(kept), path.includes('at=') ? 0 : linger_ms);
+        kept.linger_timer = window.setTimeout(() => this.forget(kept), path.includes('at=') ? 0 : linger_ms);
     };
   }
 
@@ -101,7 +105,7 @@ export class Stream {
     return this.watches.get(path)?.held ?? nothing;
   }
 
-  /** Whether everything that somebody looks at has been answered. */
+  /** Whether every watch that has a listener has received its data or an error. */
   settled(): boolean {
     return [...this.watches.values()].every(({ listeners, held }) => !listeners.size || held.reached || held.problem);
   }
@@ -132,18 +136,18 @@ export class Stream {
     this.send({ unwatch: [watch.id] });
   }
 
-  private send(what: Wish): void {
+  private send(what: ClientFrame): void {
     if (this.socket?.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(what));
   }
 
-  private hear(frame: Frame): void {
-    this.heard_at = Date.now();
+  private receive(frame: Frame): void {
+    this.frame_at = Date.now();
     this.failures = 0;
     if ('ping' in frame) this.send({ pong: frame.ping });
     else if ('bye' in frame) this.lost(frame.bye);
     else if ('status' in frame) this.update_status(frame.status);
     else if ('node' in frame)
-      this.say_link({
+      this.set_link({
         ...this.link,
         node_gone: frame.node.connected ? undefined : (frame.node.why ?? 'the node is unreachable'),
       });
@@ -166,12 +170,12 @@ export class Stream {
     socket?.close();
     const wait = pause_ms(this.failures++, Math.random());
     const since = this.link.phase === 'cut' ? this.link.since : Date.now();
-    this.say_link({ phase: 'cut', since, why: why ?? this.link.why, again_at: Date.now() + wait });
+    this.set_link({ phase: 'cut', since, why: why ?? this.link.why, again_at: Date.now() + wait });
     clearTimeout(this.timer);
     this.timer = window.setTimeout(() => this.start(), wait);
   }
 
-  private say_link(link: Link): void {
+  private set_link(link: Link): void {
     this.link = link;
     for (const listener of [...this.link_listeners]) listener();
   }

@@ -23,7 +23,8 @@ export function rebalance_in({ remedy = '' }: StatusProblem): RebalanceScope | u
   return of_plan ? { plan: name } : { investor: name };
 }
 
-// The commands in cash_tasks.cpp, plan_tasks.cpp and answers/plan_answers.cpp of lib/node/operations.
+// Rewrites the CLI commands in the server's remedies as console steps. The texts come from cash_tasks.cpp, plan_tasks.cpp and
+// answers/plan_answers.cpp in lib/node/operations.
 const console_steps: [RegExp, string][] = [
   [/run `tally transfer sent [^`]*`/g, 'mark it as sent'],
   [/run `tally transfer confirm \d+ --amount ([\d.]+)[^`]*`/g, 'mark it as seen at the broker, with the amount $1'],
@@ -72,7 +73,7 @@ const is_covered = ({ code, subject = '' }: StatusProblem, problems: StatusProbl
 /** An unedited local file that a later version has replaced. Every change in the console leaves one, and it needs no action. */
 const is_replaced_file = ({ code }: StatusProblem): boolean => code === 'CONFIG_FILE_DIFFERS';
 
-/** Worst first. Nothing is listed while the data is not current. */
+/** Returns the problems and tasks to list, worst first. Empty while the data is out of date. */
 export const waiting_in = ({ current, problems, tasks }: Pick<Condition, 'current' | 'problems' | 'tasks'>): StatusProblem[] =>
   current
     ? [...problems, ...tasks.filter((task) => !is_covered(task, problems) && !is_replaced_file(task))].sort(
@@ -80,7 +81,7 @@ export const waiting_in = ({ current, problems, tasks }: Pick<Condition, 'curren
       )
     : [];
 
-/** The overview counts everything. */
+/** The number of tasks for a screen. The overview ('now') counts all of them. */
 export const count_for = (screen: string, waiting: StatusProblem[]): number =>
   waiting.filter((row) => screen === 'now' || screen_for(row) === screen).reduce((count, row) => count + 1 + (row.more ?? 0), 0);
 
@@ -98,7 +99,7 @@ export function has_ended(
 export const obstacle_of = ({ code, severity }: Pick<StatusProblem, 'code' | 'severity'>): string =>
   (severity === 'critical' ? row_of(code).critical_obstacle : row_of(code).obstacle).replace(/\.$/, '');
 
-/** Why the overview must not state that trading is enabled. */
+/** Returns the first reason why trading is blocked. If there is one, the overview must not state that trading is enabled. */
 export function trading_obstacle({ problems, tasks }: Pick<Condition, 'problems' | 'tasks'>): string | undefined {
   // The broker process of an earlier release reports low margin only by an alert.
   const counts = ({ code, severity, is_alert }: StatusProblem): boolean =>

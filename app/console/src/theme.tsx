@@ -1,4 +1,4 @@
-// Dark, light, or as the system has it.
+// The colour theme switch: system default, light or dark.
 import { useEffect, useState } from 'react';
 
 const themes = ['system', 'light', 'dark'] as const;

@@ -77,8 +77,8 @@ export function span(ms: number): string {
   return `${Math.floor(seconds / 86400)} days`;
 }
 
-/** For places on a screen only, never for money. */
+/** Converts an ISO time to epoch milliseconds. It drops finer digits, so use it only for display, never for accounting. */
 export const ms_of = (at: string): number => Date.parse(at.replace(/(\.\d{3})\d+/, '$1'));
 export const at_ms = (ms: number): string => new Date(ms).toISOString().replace('.000Z', 'Z');
-/** Nanoseconds since 1970, as text, as a moment. */
+/** Converts a string of epoch nanoseconds to an ISO time. */
 export const at_ns = (ns: string): string => at_ms(Number(ns.slice(0, -6)));

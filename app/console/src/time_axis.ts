@@ -23,7 +23,10 @@ export function time_ticks(from: number, to: number, count: number): number[] {
   return [...new Set(instants)].filter((ms) => ms >= from && ms <= to);
 }
 
-/** "14:30", "3 Jan" at midnight, and "Jan 2024" on an axis that spans `length` of most of a year. */
+/**
+ * Formats a tick as "14:30", as "3 Jan" at midnight or on a long axis, and as "Jan 2024" if the axis (`length` ms) exceeds 300
+ * days.
+ */
 export function tick_label(ms: number, length: number): string {
   const at = at_ms(ms);
   if (length > 300 * day_ms) return day(at).replace(/^\d+ /, '');

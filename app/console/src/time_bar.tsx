@@ -1,17 +1,17 @@
-// Any screen as of any moment. The moment is in the address; every watch below the account asks for it.
-// The bar counts entries of the journal, not seconds: nights without trading take no room.
+// The time bar, which shows any screen as of a past moment. The moment is kept in the URL, and all watches of the account request
+// it. The bar counts journal entries instead of seconds, so nights without trading take no space.
 import { useEffect, useRef, useState, type FormEvent } from 'react';
 import { go, here, useRoute } from './route';
 import { stream } from './stream';
 import { clock, day, from_input, moment, to_input, zone_name } from './time';
 import { useWatch } from './watch';
 
-const speeds = [1, 10, 50, 250]; // entries a second
+const speeds = [1, 10, 50, 250]; // journal entries per second
 const beat_ms = 100;
-let stepped = (): void => undefined; // a step ends playing
-let shown: { offset: number; last: number } | undefined; // for one step from there
+let stepped = (): void => undefined; // called on a manual step, to stop playback
+let shown: { offset: number; last: number } | undefined; // the bar's current position, for step()
 
-/** One entry of the journal back or forward. */
+/** Moves one journal entry back or forward. */
 export function step(by: -1 | 1): void {
   if (!shown || (here().at === undefined && by > 0)) return;
   const next = Math.max(1, shown.offset + by);
@@ -22,7 +22,7 @@ export function step(by: -1 | 1): void {
 export function TimeBar(): JSX.Element | null {
   const { at } = useRoute();
   const now = useWatch('span', {}, 'now').row;
-  const past = useWatch(at !== undefined && 'span'); // says which entry a time is, and when an entry was
+  const past = useWatch(at !== undefined && 'span'); // resolves a time to an offset, and an offset to a time
   const [playing, set_playing] = useState(false);
   const [speed, set_speed] = useState(10);
   const [drag, set_drag] = useState<number>();
@@ -41,7 +41,7 @@ export function TimeBar(): JSX.Element | null {
     };
   });
 
-  // One moment after the other: the next one is asked for when everything on the screen has this one.
+  // While dragging, request the next moment only after the whole screen has loaded the current one.
   useEffect(() => {
     if (drag === undefined) return undefined;
     const timer = setInterval(() => stream.settled() && go({ at: String(drag) }, here().at !== undefined), 50);
@@ -52,7 +52,7 @@ export function TimeBar(): JSX.Element | null {
     let then = performance.now();
     const timer = setInterval(() => {
       const entries = Math.floor((speed * (performance.now() - then)) / 1000);
-      if (entries < 1 || !stream.settled()) return; // where the server is slow, steps are larger, not later
+      if (entries < 1 || !stream.settled()) return; // a slow server causes larger steps, not slower playback
       then = performance.now();
       const next = latest.current.place + entries;
       if (next >= latest.current.last) set_playing(false);
@@ -61,7 +61,7 @@ export function TimeBar(): JSX.Element | null {
     return () => clearInterval(timer);
   }, [playing, speed]);
 
-  if (!now || now.last.at.startsWith('1970')) return null; // time begins with the first price
+  if (!now || now.last.at.startsWith('1970')) return null; // the clock starts with the first price
   const play = (): void => {
     if (at === undefined) go({ at: '1' });
     set_playing(!playing);
@@ -137,10 +137,10 @@ export function TimeBar(): JSX.Element | null {
   );
 }
 
-/** Says which moment it is; pressed, it takes another one. */
+/** Shows the selected time. A click lets the user enter another. */
 function Moment({ when }: { when: string }): JSX.Element {
-  const [asked, request] = useState<string>();
-  if (asked === undefined) {
+  const [typed, request] = useState<string>();
+  if (typed === undefined) {
     return (
       <button className="quiet figure" onClick={() => request(to_input(when))} title="Go to a date and time">
         <span>{day(when)}</span> <strong>{clock(when)}</strong>
@@ -150,7 +150,7 @@ function Moment({ when }: { when: string }): JSX.Element {
   }
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    if (asked) go({ at: from_input(asked) });
+    if (typed) go({ at: from_input(typed) });
     request(undefined);
   };
   return (
@@ -159,7 +159,7 @@ function Moment({ when }: { when: string }): JSX.Element {
         type="datetime-local"
         step={1}
         aria-label={`Date and time (${zone_name(when)})`}
-        value={asked}
+        value={typed}
         autoFocus
         onChange={(event) => request(event.target.value)}
         onKeyDown={(event) => event.key === 'Escape' && request(undefined)}

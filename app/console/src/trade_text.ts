@@ -1,4 +1,4 @@
-// The words and chart levels of trades. Pure.
+// Labels and chart price levels for trades. Pure.
 import type { OpenTradeRow } from './api';
 import { capitalized } from './rules';
 

@@ -1,4 +1,4 @@
-// The steps that a user may take on a transfer, and its status in words. Pure. The server decides all the same.
+// The steps that a user may take on a transfer, and its status text. Pure. The server enforces the same rules.
 import type { Me, TransferRow } from './api';
 
 export type Step = 'approve' | 'send' | 'confirm' | 'reverse' | 'cancel';

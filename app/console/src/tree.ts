@@ -13,9 +13,9 @@ const failures = ['stopped', 'restarting', 'failing', 'silent', 'paused', 'unrea
 export const troubled = ({ state }: { state: string }): boolean => failures.includes(state);
 
 /**
- * `toggled` holds the user's choices by id. Without one, a large branch is collapsed unless something in it has failed.
- * With `matches`, only the matching rows and their ancestors remain. With `compact`, every supervisor counts as large.
- * A branch of workers always does.
+ * `toggled` holds the rows that the user has expanded or collapsed, by id. By default, a large branch is collapsed unless
+ * something in it has failed. A branch of workers always counts as large, and with `compact` so does every supervisor.
+ * With `matches`, only the matching rows and their ancestors remain.
  */
 export function tree_lines(
   rows: SupervisionRow[],

@@ -12,7 +12,7 @@ export type NumberRules = {
 const decimal_places = (plain: string): number => plain.split('.')[1]?.length ?? 0;
 const without_leading_zeros = (plain: string): string => plain.replace(/^(-?)0+(?=\d)/, '$1');
 
-/** The number under one convention, if the text fits it. Thousands separators must stand between groups of three digits. */
+/** Parses the text with the given separators, or returns undefined. Thousands separators must divide groups of three digits. */
 function reading(text: string, thousands: ',' | '.', point: ',' | '.'): string | undefined {
   const whole = `\\d*|[1-9]\\d{0,2}(?:[${thousands}]\\d{3})+|[1-9]\\d{0,2}(?:[\\s'’]\\d{3})+`;
   const found = new RegExp(`^(-?)(${whole})(?:[${point}](\\d+))?$`).exec(text);

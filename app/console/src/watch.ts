@@ -1,8 +1,8 @@
-// useWatch: what the API tells of the chosen account, live, or as of the moment that the time bar shows. Typed by api.ts.
+// useWatch subscribes to an API path of the selected account, live or as of the time bar's moment. api.ts supplies the types.
 //   useWatch('orders', { open: 'true' })
 //   useWatch('investors/{investor}/statement', { investor })
-//   useWatch(known && 'risk')                                    nothing yet
-//   useWatch('span', {}, 'now')                                  whatever the time bar shows
+//   useWatch(known && 'risk')                                    requests nothing while the path is false
+//   useWatch('span', {}, 'now')                                  always live, ignoring the time bar
 import { useCallback, useMemo, useRef, useSyncExternalStore } from 'react';
 import type { Reads } from './api';
 import { in_order } from './fold';
@@ -14,8 +14,8 @@ import type { Problem } from './wire';
 export type State = 'loading' | 'live' | 'disconnected' | 'refused' | 'past';
 export type Watch<Row> = {
   state: State;
-  rows: Row[]; // newest first where rows have an offset, else by name
-  row: Row | undefined; // of a path that tells one thing
+  rows: Row[]; // newest first if the rows have an offset, otherwise by name
+  row: Row | undefined; // for a path that returns a single object
   offset?: string;
   at?: string;
   next?: string; // the cursor of the next page, if there is one
@@ -41,7 +41,7 @@ export function useWatch<Path extends keyof Reads>(
   );
   const rows = useMemo(() => (held ? in_order<Row>(held.rows) : []), [held?.rows]);
 
-  // While the time bar moves, what was shown stays until the next moment is there.
+  // While the time bar moves, keep the previous data until the next moment has loaded.
   const shown = useRef<{ wanted: string | null; watch: Watch<Row> }>();
   const watch = useMemo<Watch<Row>>(() => {
     if (held?.problem) return { state: 'refused', rows: [], row: undefined, problem: held.problem };

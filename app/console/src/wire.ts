@@ -1,12 +1,12 @@
-// What api.ts does not tell: refusals, and the frames of /v1/stream.
+// Wire types that the generated api.ts lacks: error responses, and the frames of /v1/stream.
 import type { ConsoleStatus, Instant, Whole } from './api';
 
 export type Problem = {
   title: string;
   status: number;
-  detail: string; // one sentence: cause and mend
+  detail: string; // one sentence with the cause and the remedy
   rule?: string;
-  kind?: 'unknown' | 'again'; // it may have been done; it was not done, and may be later
+  kind?: 'unknown' | 'again'; // unknown: the request may have been applied. again: it was not, and can be retried.
 };
 
 export type Frame =
@@ -27,4 +27,4 @@ export type Frame =
   | { ping: number }
   | { bye: string };
 
-export type Wish = { watch: { id: number; path: string; since?: string }[] } | { unwatch: number[] } | { pong: number };
+export type ClientFrame = { watch: { id: number; path: string; since?: string }[] } | { unwatch: number[] } | { pong: number };
