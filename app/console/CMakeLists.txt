@@ -1,4 +1,4 @@
-# Bundles the page, which app/gateway/ embeds in the programs.
+# Bundles the web console, which app/gateway/ embeds in the executables.
 file(GLOB_RECURSE page_sources CONFIGURE_DEPENDS src/*)
 set(page_dir ${CMAKE_CURRENT_BINARY_DIR}/page)
 set(page_files ${page_dir}/index.html ${page_dir}/page.js ${page_dir}/page.css ${page_dir}/stamp.hpp)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the page into a folder: index.html, page.js, page.css. With --check it looks at the types only.
+# Builds the console into a folder: index.html, page.js, page.css. With --check, it only runs the type checker.
 # Everything comes from Debian: esbuild, node-react, node-react-dom, node-chart.js, libjs-codemirror.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The page's own logic, without a browser: decimal text, folding of the stream, addresses. Node's test runner, under a second.
+# Runs the console's unit tests with Node's test runner. They need no browser and take under a second.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 command -v node > /dev/null || { echo "SKIPPED: nodejs is not installed"; exit 77; }

@@ -1,4 +1,4 @@
-// The page as people see it, in a real browser, against what the command line says.
+// Browser tests of the console. They compare the rendered page with the output of the command line.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ before(() => world.begin(), { timeout: 300_000 });
 afterEach(() => world.close_pages());
 after(() => world.end());
 
-// The market up to that minute; what the account has seen of it is left out.
+// Arguments of `tally play` for synthetic bars up to that minute. Bars that the account already has are skipped.
 const bars = (minutes) => ['BTC-USD', 'EUR-USD', 'SPY'].flatMap((product) => ['--bars', `${product}=generate:${minutes}:1`]);
 
 const figures = (page) => page.locator('main data').evaluateAll((all) => all.map((one) => one.value));
@@ -50,7 +50,7 @@ history_tests(world);
 chart_tests(world);
 
 test(
-  'An investor sees what the statement says, to the last unit, after a hundred lost connections',
+  'An investor’s page matches the statement exactly after a hundred dropped connections',
   { timeout: 300_000 },
   async () => {
     const page = await world.page('ann');
@@ -68,9 +68,9 @@ test(
     if (playing.exitCode === null) await new Promise((over) => playing.once('exit', over));
     assert.equal(playing.exitCode, 0);
     await eventually(async () => {
-      const said = world.json('statement', 'ann').investors[0];
+      const summary = world.json('statement', 'ann').investors[0];
       const seen = new Set(await figures(page));
-      const wanted = [said.virtual_capital, said.deposits, ...said.subscriptions.map((one) => one.virtual_capital)];
+      const wanted = [summary.virtual_capital, summary.deposits, ...summary.subscriptions.map((one) => one.virtual_capital)];
       const missing = wanted.filter((one) => !seen.has(one));
       return missing.length ? `${missing} of ${wanted} is not on the page, which shows ${[...seen]}` : '';
     }, 'ann');
@@ -124,9 +124,9 @@ test('Halt cancels an open entry order and reports it', { timeout: 300_000 }, as
   await eventually(() => (orders().length === 0 ? '' : 'an order is still open'), 'Halt');
 });
 
-test('A past moment is what a replay says of it', { timeout: 300_000 }, async () => {
+test('An actor’s state at a past offset matches a replay', { timeout: 300_000 }, async () => {
   const page = await world.page('ada');
-  const said = await page.evaluate(async () => (await fetch('/v1/accounts/demo/actors/subscription/ann-btc?at=900')).json());
+  const past = await page.evaluate(async () => (await fetch('/v1/accounts/demo/actors/subscription/ann-btc?at=900')).json());
   const replay = spawn(
     join(process.env.TALLY_BINARY_DIR, 'tally'),
     ['replay', '--play', '--paused', '--json', '--data', world.data],
@@ -139,7 +139,7 @@ test('A past moment is what a replay says of it', { timeout: 300_000 }, async ()
   await new Promise((over) => replay.once('close', over));
   const { position } = JSON.parse(/^tally: (\{.*\})$/m.exec(out)?.[1] ?? '{}');
   assert.ok(position !== undefined, out.slice(0, 400));
-  assert.equal(said.row.state.position, position);
+  assert.equal(past.row.state.position, position);
 });
 
 test('Two investors see nothing of each other', { timeout: 300_000 }, async () => {
@@ -148,8 +148,8 @@ test('Two investors see nothing of each other', { timeout: 300_000 }, async () =
     ['bob', 'ann'],
   ]) {
     const page = await world.page(name);
-    const heard = [];
-    page.on('websocket', (socket) => socket.on('framereceived', (frame) => heard.push(String(frame.payload))));
+    const received = [];
+    page.on('websocket', (socket) => socket.on('framereceived', (frame) => received.push(String(frame.payload))));
     await page.reload();
     await page.locator('nav a').first().waitFor();
     await visit(page, 'investors');
@@ -157,8 +157,8 @@ test('Two investors see nothing of each other', { timeout: 300_000 }, async () =
       await visit(page, link.split('#/demo/')[1]);
       assert.ok(!new RegExp(`\\b${other}\\b`).test(await page.locator('body').innerText()), `${name} sees ${other} at ${link}`);
     }
-    assert.ok(heard.length > 3, `${name} was sent ${heard.length} messages`);
-    for (const text of heard)
+    assert.ok(received.length > 3, `${name} was sent ${received.length} messages`);
+    for (const text of received)
       assert.ok(!text.includes(`"${other}`), `${name} was sent something of ${other}: ${text.slice(0, 200)}`);
   }
 });

@@ -1,4 +1,4 @@
-// Browser tests of the charts, CSV downloads, time zones and percentages. browser.test.mjs runs them in its world.
+// Browser tests of the charts, CSV downloads, time zones and percentages. browser.test.mjs runs them with its shared fixture.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';

@@ -7,7 +7,7 @@ import { eventually, Fixture, log_in } from './fixture.mjs';
 
 const names = ['a', 'b', 'c'];
 
-/** Addresses below the ranges of the kernel and of the other tests, so that a port stays free while its process is down. */
+/** Picks ports below the ephemeral range and the ranges of other tests, so that a port stays free while its process is down. */
 async function free_addresses(count) {
   const found = new Set();
   while (found.size < count) {
@@ -43,8 +43,8 @@ export class Cluster extends Fixture {
   }
 
   async start_venue() {
-    const words = ['venue', 'run', '--data', 'venue', '--listen', this.venue_address, '--profile', 'profile.yaml'];
-    this.venue = (await this.start('tally', words, /127\.0\.0\.1/)).child;
+    const args = ['venue', 'run', '--data', 'venue', '--listen', this.venue_address, '--profile', 'profile.yaml'];
+    this.venue = (await this.start('tally', args, /127\.0\.0\.1/)).child;
   }
 
   /** Starts the node and its console, unless they are running. */

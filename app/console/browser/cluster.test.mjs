@@ -1,4 +1,4 @@
-// The page in a real browser, against three nodes that fail.
+// Browser tests of the console during node failures in a three-node cluster.
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
@@ -82,7 +82,7 @@ test('Without a quorum no role sees a healthy account, and an operator can still
   await visit(operator, 'actors');
   await header_shows(operator, /Node \w Leader none/);
   const running = operator.locator('.tree tr', { hasText: 'running' });
-  for (const row of await running.allInnerTexts()) assert.match(row, /supervisor workers/); // those of the surviving node
+  for (const row of await running.allInnerTexts()) assert.match(row, /supervisor workers/); // only the surviving node's workers
   await pages[0].setViewportSize({ width: 375, height: 740 });
   await eventually(async () => (await layout_problems(pages[0])).join(), 'the banner on a phone');
   assert.deepEqual(await accessibility_problems(pages[0]), []);

@@ -1,4 +1,4 @@
-// The figures on the page against those of the command line.
+// Browser test that compares the figures on the page with the output of the command line and the API.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually, visit } from './fixture.mjs';

@@ -50,7 +50,7 @@ export async function visit(page, path) {
   await page.locator('main:has(h1):not(:has(.loading))').waitFor();
 }
 
-/** Fills fields by their labels. A list takes the value or the label of an option. */
+/** Fills fields by their labels. A <select> accepts the value or the label of an option. */
 export async function fill(form, fields) {
   for (const [label, text] of Object.entries(fields)) {
     const field = form.getByLabel(label);
@@ -95,9 +95,9 @@ export class Fixture {
   }
 
   /** Runs `tally` to its end and returns its output. */
-  run(...words) {
+  run(...args) {
     const options = { encoding: 'utf8', cwd: this.folder, stdio: ['ignore', 'pipe', 'pipe'] };
-    return execFileSync(join(programs, 'tally'), words, options);
+    return execFileSync(join(programs, 'tally'), args, options);
   }
 
   add_user(data, name, role, of) {
@@ -105,8 +105,8 @@ export class Fixture {
   }
 
   /** Starts a program, and resolves once its output matches `ready`. */
-  start(program, words, ready) {
-    const child = spawn(join(programs, program), words, { cwd: this.folder, stdio: ['ignore', 'pipe', 'pipe'] });
+  start(program, args, ready) {
+    const child = spawn(join(programs, program), args, { cwd: this.folder, stdio: ['ignore', 'pipe', 'pipe'] });
     this.children.push(child);
     return new Promise((resolve, reject) => {
       let output = '';

@@ -1,4 +1,4 @@
-// Paging and filters of history, and the audit log.
+// Browser tests of history paging, history filters and the audit log.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually, log_in, visit } from './fixture.mjs';

@@ -1,4 +1,4 @@
-// A plan from its creation to its removal. Each test continues the account of the one before.
+// Browser tests of an investment plan, from its creation to its removal. Each test builds on the state left by the previous one.
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
@@ -102,7 +102,7 @@ test('A recorded and an announced deposit can stay cash', limit, async () => {
   world.tally('transfer', 'policy', '--off');
 });
 
-test('An edit refuses bad weights, names who differs, and is applied by a rebalance', limit, async () => {
+test('Editing a plan refuses bad weights, lists the affected investors, and takes effect with a rebalance', limit, async () => {
   const held = position('SPY');
   const part = (product) => dialog.locator(`fieldset:has(input[value="${product}"])`);
   await visit(page, 'investors');

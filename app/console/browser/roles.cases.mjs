@@ -1,4 +1,4 @@
-// The pages of investors and providers, the menu, and the tree of a drill.
+// Browser tests of the pages for each role, and of the supervision tree that is shown during a failover drill.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { confirm, fill, press, shows, visit } from './fixture.mjs';

@@ -1,4 +1,4 @@
-// Every screen of every role: no serious accessibility violation, nothing that overflows, and no script error.
+// Checks every screen of every role for serious accessibility violations, overflowing content and script errors.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
@@ -6,7 +6,10 @@ import { eventually, log_in, visit } from './fixture.mjs';
 
 const widths = [375, 1100, 1440];
 
-/** `details` are screens outside the menu and its tabs. The roles share most screens, so they divide the themes and widths. */
+/**
+ * `details` lists screens that the menu and its tabs do not link to. The roles share most screens, so each role covers a
+ * different combination of theme and width.
+ */
 const visitors = [
   {
     name: 'ada',

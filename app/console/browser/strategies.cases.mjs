@@ -1,4 +1,4 @@
-// The strategy editor: errors at their line, the comparison with the running version, deployment and rollback.
+// Browser test of the strategy editor: inline errors, the comparison with the running version, deployment and rollback.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';

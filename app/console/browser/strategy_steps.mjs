@@ -1,4 +1,4 @@
-// The steps of the strategy loop, as an operator takes them on the page of the account `demo`.
+// Test helpers that upload prices and write, backtest and deploy a strategy, as an operator of the account `demo`.
 import { confirm, eventually, visit } from './fixture.mjs';
 
 /** A paper account without a strategy. Its clock follows the prices that the page plays. */

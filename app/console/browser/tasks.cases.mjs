@@ -1,4 +1,4 @@
-// The operator's list, and the dialogs of the back office.
+// Browser tests of the operator's task list and the back-office dialogs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { confirm, fill, visit } from './fixture.mjs';
@@ -49,7 +49,7 @@ export function task_tests(world) {
     await page.getByText('Reconciliation is clean').waitFor();
   });
 
-  test('A duplicate deposit needs a second answer, and a later payout links to its supplement', limit, async () => {
+  test('A duplicate deposit needs a second confirmation, and a later payout links to its supplement', limit, async () => {
     const page = await world.page('ada');
     const equity = () => world.json('statement', 'jo').investors[0].virtual_capital;
     world.tally('transfer', 'announce', 'jo', '400', '--by', 'jo');

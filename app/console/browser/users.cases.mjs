@@ -1,4 +1,4 @@
-// Invitations, the second factor, and a provider's webhook.
+// Browser tests of invitations, two-factor login and a signal provider's webhook.
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';

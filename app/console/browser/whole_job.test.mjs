@@ -1,4 +1,4 @@
-// A manager's whole job on a new account. After the node and its console have started, nothing uses the command line.
+// End-to-end browser test of a manager's workflow on a new account. The command line only starts the node and its console.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';

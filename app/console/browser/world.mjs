@@ -26,27 +26,27 @@ export class World extends Fixture {
     await super.end();
   }
 
-  tally(...words) {
-    return this.run(...words, '--data', this.data);
+  tally(...args) {
+    return this.run(...args, '--data', this.data);
   }
-  json(...words) {
-    return JSON.parse(this.tally(...words, '--json'));
+  json(...args) {
+    return JSON.parse(this.tally(...args, '--json'));
   }
 
   begin_proxy() {
-    this.proxy = createServer((near) => {
-      const far = connect(this.port, '127.0.0.1');
-      for (const socket of [near, far]) {
+    this.proxy = createServer((client) => {
+      const upstream = connect(this.port, '127.0.0.1');
+      for (const socket of [client, upstream]) {
         this.sockets.add(socket);
         socket.on('error', () => {});
         socket.on('close', () => {
           this.sockets.delete(socket);
-          near.destroy();
-          far.destroy();
+          client.destroy();
+          upstream.destroy();
         });
       }
-      near.pipe(far);
-      far.pipe(near);
+      client.pipe(upstream);
+      upstream.pipe(client);
     });
     return new Promise((listening) => this.proxy.listen(0, '127.0.0.1', listening));
   }

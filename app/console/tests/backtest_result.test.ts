@@ -2,7 +2,7 @@ import { equal, deepEqual } from 'node:assert/strict';
 import { test } from 'node:test';
 import { compared, differences, figure_text } from '../src/backtest_result';
 
-test('two backtests: what differs most comes first, and knows which way is better', () => {
+test('A comparison of two backtests lists the largest difference first, and marks the better value', () => {
   const { differ, same } = differences(
     { total_return: 0.02, sharpe: 1.1, trades: 40, cost_of_fees: 30 },
     { total_return: 0.01, sharpe: 1, trades: 40, cost_of_fees: 20 },
@@ -21,13 +21,13 @@ test('two backtests: what differs most comes first, and knows which way is bette
   );
 });
 
-test('a figure that is not there is a dash, and no difference', () => {
+test('A missing statistic is shown as a dash and is not a difference', () => {
   equal(figure_text(null, 'share'), '–');
   equal(figure_text(-0.5, 'share'), '−50.00 %');
   equal(differences({ sharpe: null }, { sharpe: null }).differ.length, 0);
 });
 
-test('lines of a configuration: only those that were changed are marked', () => {
+test('A diff of two configurations marks only the changed lines', () => {
   deepEqual(compared('a\nb\nc\n', 'a\nx\nc\nd\n'), [
     { text: 'a' },
     { text: 'b', only: 'here' },

@@ -1,4 +1,4 @@
-// Exact text: what is shown and summed never went through a JavaScript number.
+// Tests of exact decimal arithmetic and formatting.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -18,7 +18,7 @@ import {
   times,
 } from '../src/decimal';
 
-test('Sums keep every digit, far beyond what a number holds', () => {
+test('Sums keep every digit, beyond the precision of a JavaScript number', () => {
   assert.equal(sum('90071992547409931.000000001', '0.000000001'), '90071992547409931.000000002');
   assert.equal(sum('0.1', '0.2'), '0.3');
   assert.equal(sum(), '0');
@@ -27,7 +27,7 @@ test('Sums keep every digit, far beyond what a number holds', () => {
   assert.equal(times('-0.318', '41761.56'), '-13280.17608');
 });
 
-test('Rounding is away from zero at the half, on both sides', () => {
+test('Positive and negative halves round away from zero', () => {
   assert.equal(rounded('2.005', 2), '2.01');
   assert.equal(rounded('-2.005', 2), '-2.01');
   assert.equal(rounded('-0.004', 2), '0.00');
@@ -35,7 +35,7 @@ test('Rounding is away from zero at the half, on both sides', () => {
   assert.equal(rounded('999.999', 0), '1000');
 });
 
-test('People see thousands apart, and a sign on each gain and loss', () => {
+test('Amounts have thousands separators, and gains and losses have a sign', () => {
   assert.equal(grouped('-1234567.891'), '−1,234,567.891');
   assert.equal(money('14072.824264184'), '14,072.82');
   assert.equal(signed('927.245', 2), '+927.25');
@@ -55,13 +55,13 @@ test('Money is rounded to the unit of its currency', () => {
   assert.equal(money('0.123456789', places_of('0.00000001')), '0.12345679');
 });
 
-test('Ratios are rounded, and nothing is divided by zero', () => {
+test('Ratios are rounded, and division by zero returns undefined', () => {
   assert.equal(ratio('-927.245', '15000', 4), '-0.0618');
   assert.equal(ratio('1', '0', 2), undefined);
   assert.equal(ratio('0.001', '1000', 2), '0');
 });
 
-test('Order and sign come from all digits', () => {
+test('Comparison and sign use the exact value', () => {
   assert.equal(compare('10', '9.99'), 1);
   assert.equal(compare('-1', '-1.0'), 0);
   assert.equal(sign('-0.00'), 0);

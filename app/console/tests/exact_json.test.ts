@@ -1,9 +1,9 @@
-// 64-bit numbers come through whole.
+// Tests that JSON parsing keeps 64-bit integers exact.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse_exactly } from '../src/exact_json';
 
-test('A number that JavaScript would round stays text, wherever it stands', () => {
+test('An integer that JavaScript would round becomes a string, in objects and in arrays', () => {
   assert.deepEqual(parse_exactly('{"hash":15423431836302480724,"list":[-9223372036854775808,7],"share":0.12345678901234567}'), {
     hash: '15423431836302480724',
     list: ['-9223372036854775808', 7],
@@ -11,7 +11,7 @@ test('A number that JavaScript would round stays text, wherever it stands', () =
   });
 });
 
-test('What people typed is not touched', () => {
+test('Digits inside strings and keys are unchanged', () => {
   const typed = { text: 'a "quote", 12345678901234567890, and \\ more', 12345678901234567890: 1 };
   assert.deepEqual(parse_exactly(JSON.stringify(typed)), typed);
 });

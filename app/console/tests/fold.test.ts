@@ -1,4 +1,4 @@
-// What a watched path holds after cuts, pieces and new snapshots.
+// Tests of folding stream frames into rows: partial updates, disconnects and new snapshots.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cut, fold, in_order, nothing, type Held } from '../src/fold';
@@ -7,7 +7,7 @@ const piece = (rows: [string, unknown][], reached = true, gone: string[] = []) =
   ({ id: 1, rows, gone, offset: '5', at: '2024-01-02T00:00:00Z', place: 'e.5', reached }) as const;
 const keys = (held: Held): string => [...held.rows.keys()].join(' ');
 
-test('A snapshot in pieces is shown when it is whole', () => {
+test('A snapshot in several frames is shown only when it is complete', () => {
   let held = fold(nothing, { id: 1, begin: true });
   held = fold(held, piece([['a', 1]], false));
   assert.deepEqual([keys(held), held.reached], ['', false]);
@@ -15,7 +15,7 @@ test('A snapshot in pieces is shown when it is whole', () => {
   assert.deepEqual([keys(held), held.reached, held.place], ['a b', true, 'e.5']);
 });
 
-test('A new snapshot replaces the old one at once, not before', () => {
+test('A new snapshot replaces the old one atomically', () => {
   let held = fold(nothing, piece([['old', 1]]));
   held = fold(held, { id: 1, begin: true });
   held = fold(held, piece([['new', 1]], false));
@@ -23,7 +23,7 @@ test('A new snapshot replaces the old one at once, not before', () => {
   assert.equal(keys(fold(held, piece([]))), 'new');
 });
 
-test('A change that a cut ended half-told leaves no trace', () => {
+test('A disconnect discards a partial update', () => {
   const whole = fold(
     nothing,
     piece([
@@ -36,7 +36,7 @@ test('A change that a cut ended half-told leaves no trace', () => {
   assert.equal(keys(fold(half, piece([['d', 4]], true, ['b']))), 'a d');
 });
 
-test('Rows stand newest first where they have a place, whole numbers compared as such, else by name', () => {
+test('Rows are sorted by descending numeric offset, or by key if they have no offset', () => {
   const rows = new Map<string, unknown>([
     ['a', { offset: '9', number: 0 }],
     ['b', { offset: '10', number: 0 }],

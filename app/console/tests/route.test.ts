@@ -1,10 +1,10 @@
-// The address holds the account, the screen, what is open on it, and the moment.
+// Tests of the page's URLs and of API paths.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { read, write } from '../src/route';
 import { full_path } from '../src/watch_path';
 
-test('An address is read as it was written, whatever the names are made of', () => {
+test('A route with special characters survives a round trip through the URL', () => {
   const route = {
     account: 'demo',
     screen: 'why',
@@ -16,13 +16,13 @@ test('An address is read as it was written, whatever the names are made of', () 
   assert.deepEqual({ ...back, query: String(back.query) }, { ...route, query: String(route.query) });
 });
 
-test('Nothing, and nonsense, lead to the beginning', () => {
+test('An empty, partial or malformed URL is parsed without an error', () => {
   assert.deepEqual(read('').rest, []);
   assert.equal(read('#/demo').account, 'demo');
   assert.equal(read('#/%zz').account, '%zz');
 });
 
-test('Names go into the path, the rest behind it, and the moment last', () => {
+test('Values fill the placeholders of a path, and the rest become query parameters', () => {
   assert.equal(full_path('demo', '', {}, undefined), '/v1/accounts/demo');
   assert.equal(
     full_path('a b', 'actors/{kind}/{key}', { kind: 'strategy', key: 'x/y' }, '12'),
@@ -34,7 +34,7 @@ test('Names go into the path, the rest behind it, and the moment last', () => {
   );
 });
 
-test('The addresses of the screens that Money replaced lead to it, with their fact and moment', () => {
+test('URLs of former screens redirect to the Money screen and keep their parameters', () => {
   const moved = {
     undo: 'money',
     reconciliation: 'money',

@@ -17,7 +17,7 @@ test('The menu counts each task at its screen, including those that are not list
   assert.deepEqual(counts, [7, 5, 1, 1, 0]);
 });
 
-test('A replaced local file is no task, but a refused edit is', () => {
+test('A superseded local configuration file is not listed as a task, but a refused edit is', () => {
   const problems = [row('CONFIG_FILE_OLD')];
   assert.deepEqual(waiting_in({ current: true, problems, tasks: [row('CONFIG_FILE_DIFFERS')] }), problems);
 });

@@ -9,6 +9,6 @@ test('a sentence ends in one full stop', () => {
   assert.equal(sentence('crossing: '), 'crossing.');
 });
 
-test('nanoseconds are a moment in UTC', () => {
+test('epoch nanoseconds convert to an ISO time in UTC', () => {
   assert.equal(at_ns('1704177600000000000'), '2024-01-02T06:40:00Z');
 });

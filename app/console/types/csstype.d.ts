@@ -1,4 +1,4 @@
-// What React's types want of a package that Debian keeps apart from them. We set styles by class.
+// A stub of csstype, which React's types import but Debian packages separately. A stub is enough, because we style by class.
 export interface Properties<Length = string | number, Time = string> {
   [property: string]: Length | Time | undefined;
 }

@@ -1,4 +1,4 @@
-// React's types name these for old components. We have none.
+// A stub of prop-types, which React's types import for legacy components. The console has no such components.
 export type Validator<T> = (value: T) => Error | null;
 export type Requireable<T> = Validator<T | null | undefined>;
 export type ValidationMap<T> = { [K in keyof T]?: Validator<T[K]> };
