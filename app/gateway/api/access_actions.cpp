@@ -17,8 +17,8 @@ struct UserRole {
 BOOST_DESCRIBE_STRUCT(UserRole, (), (role, of, account))
 
 struct LoginReset {
-  std::optional<bool> second_factor;  // whether the link also removes it
-  std::optional<bool> revoke_tokens;  // now, and again when the link is used
+  std::optional<bool> second_factor;  // whether using the link also removes the second factor
+  std::optional<bool> revoke_tokens;  // revokes the API tokens now, and again when the link is used
 };
 BOOST_DESCRIBE_STRUCT(LoginReset, (), (second_factor, revoke_tokens))
 
@@ -135,7 +135,8 @@ HttpAnswer inspect_password_link(RequestContext& context) {
 
 HttpAnswer use_password_link(RequestContext& context) {
   const auto body = parse_body<LinkPassword>(context);
-  context.users.inspect_link(body.link);  // first, so that a stranger cannot make a worker wait for the node
+  // Validate the link first, so that an unauthenticated caller cannot make a worker wait for the node.
+  context.users.inspect_link(body.link);
   context.users.use_link(body.link, body.code.value_or(""), body.password, context.request.peer, approval_policy(context));
   return access_response(context);
 }

@@ -45,8 +45,8 @@ struct Action {
   api::TypePtr gives;  // type of the response body; null for {}
   std::function<HttpAnswer(RequestContext&)> handler;
   std::vector<Parameter> parameters{};  // query parameters, which the handler finds in RequestContext::named
-  bool pages_itself = false;            // as in Read
-  int status = 200;                     // of a successful response, for OpenAPI
+  bool pages_itself = false;            // the handler applies `limit` and `cursor` itself
+  int status = 200;                     // the HTTP status on success, for OpenAPI
 
   // A GET whose response has the array `rows`. It accepts `limit` and `cursor`. A row's first member is its key.
   bool is_list() const;

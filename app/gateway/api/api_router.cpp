@@ -66,7 +66,8 @@ Problem problem_here(const std::exception& error) {
   return problem;
 }
 
-// Unlike the plain probe, it ignores the broker. One parked account does not take the others out of service.
+// The readiness probe for a reverse proxy. Returns the reason if no account is current, and otherwise an empty string. Unlike the
+// plain probe, it ignores the broker, and one unhosted account does not take the others out of service.
 std::string why_not_for_proxy(const Mirrors& mirrors) {
   const ConsoleStatus status = console_status(mirrors, Principal{});
   return std::ranges::any_of(status.accounts, &AccountStatus::current) ? "" : std::string(text_of(Code::NO_LEADER));
@@ -134,7 +135,8 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
     return respond(problem_here(error).answer());
   }
   Lane& lane = lane_of(request);
-  const bool webhook = request.path.starts_with(webhook_prefix);  // nobody resends it, so only the connections limit its queue
+  // Senders do not retry webhooks, so their queue is bounded only by the connection limit.
+  const bool webhook = request.path.starts_with(webhook_prefix);
   if (lane.waiting >= waiting_max && !webhook)
     return respond(Problem{503, "Server is busy", "too many requests are queued. Retry in a second", {}, "again", 1}.answer());
   if (!webhook) ++lane.waiting;
@@ -158,7 +160,7 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
 }
 
 // DNS rebinding protection: only the configured host names are served.
-void ApiRouter::refuse_strange_host(const HttpRequest& request) const {
+void ApiRouter::refuse_unknown_host(const HttpRequest& request) const {
   if (request.on_second_address) return;
   const std::string host = without_port(request.host);
   const std::string& origin = settings_.proxy.own_origin();
@@ -192,7 +194,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
   // A load balancer's probe often names no host.
   if (request.path == "/readyz" && request.query == "for=proxy") return readiness_response(why_not_for_proxy(mirrors_));
   if (request.path == "/readyz") return readiness_response(console_not_ready(mirrors_, probed_account(request)));
-  refuse_strange_host(request);
+  refuse_unknown_host(request);
   if (request.path == "/healthz")
     return mirrors_.connected() ? HttpAnswer{200, "text/plain", "ok\n"}
                                 : HttpAnswer{503, "text/plain", "the node is unreachable\n"};
@@ -245,7 +247,8 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
   if (!request.body.empty()) body = may_be_signal(request) ? parse_signal_text(request.body) : parse_json_text(request.body);
   static const Principal nobody;
   RequestContext context{request, body, named, who ? *who : nobody, mirrors_, users_, data_, runs_};
-  if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);  // for every handler
+  // Throws if the caller may not access this account, so that no handler has to check.
+  if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);
   try {
     return run_action(action, context);
   } catch (const Failure& error) {
@@ -275,7 +278,7 @@ HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {
 std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(HttpRequest request, HttpServer::Wake wake) {
   try {
     admit(request);
-    refuse_strange_host(request);
+    refuse_unknown_host(request);
     if (request.path != "/v1/stream") throw NotFound("no WebSocket at this path. Connect to /v1/stream");
     const std::optional<Principal> caller = who(request);
     if (!caller) throw NotLetIn(login_needed);

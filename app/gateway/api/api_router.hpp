@@ -13,7 +13,7 @@ namespace tally {
 
 class ApiRouter {
  public:
-  static constexpr std::size_t waiting_max = 64;  // queued requests in one lane; further ones get HTTP 503
+  static constexpr std::size_t waiting_max = 64;  // queued requests per worker pool. Further requests get HTTP 503.
 
   struct Settings {
     std::vector<std::string> hosts;  // accepted Host names, in lower case and without a port
@@ -42,7 +42,7 @@ class ApiRouter {
   HttpAnswer answer_now(const HttpRequest& request);
   HttpAnswer act(const Action& action, const HttpRequest& request, const Named& named, const std::optional<Principal>& who);
   HttpAnswer read(const HttpRequest& request, const Principal& who);
-  void refuse_strange_host(const HttpRequest& request) const;
+  void refuse_unknown_host(const HttpRequest& request) const;
   void refuse_foreign_origin(const HttpRequest& request) const;
   std::optional<Principal> who(const HttpRequest& request) const;
 

@@ -11,9 +11,9 @@ namespace {
 
 constexpr std::size_t chart_candles_default = 200, chart_candles_max = 2'000;
 
-// The names that the caller may chart. A name that they may not see gets the same response as one that does not exist.
+// The investor and the products that the caller may chart. A forbidden name gets the same response as an unknown one.
 struct ChartScope {
-  std::optional<InvestorId> investor;  // of the path
+  std::optional<InvestorId> investor;  // the investor named in the URL path
   std::vector<ProductId> products;
   bool stale = false;  // the node or the leader is unreachable
 

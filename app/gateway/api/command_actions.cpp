@@ -46,7 +46,7 @@ struct BookingToReverse {
   std::string kind;  // a BookingKind
   std::uint32_t number = 0;
   std::string reason;
-  std::optional<std::string> to{};  // this and the next book a deposit or a withdrawal again
+  std::optional<std::string> to{};  // `to` and `date` rebook a deposit or a withdrawal to another investor or value date
   std::optional<std::string> date{};
 };
 BOOST_DESCRIBE_STRUCT(BookingToReverse, (), (kind, number, reason, to, date))
@@ -58,7 +58,7 @@ struct ReconciliationReport {
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationReport, (), (clean, verified, lines))
 
-bool is_of(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::string_view investor) {
+bool is_subscription_of_investor(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::string_view investor) {
   mirrors.require_loaded(account);
   return mirrors.with(account, {}, [&](AccountMirror& mirror) {
     return mirror.states().state<Subscription>(subscription.symbol()).investor.text() == investor;
@@ -71,9 +71,10 @@ void refuse_unless_allowed(const RequestContext& context, Symbol account, const 
   const Principal& who = context.who;
   if (rights_of(who.role).changes == Reach::all) return;
   const CommandParties parties = command_parties(command);
-  const bool own = may_change(who, {Role::provider, parties.provider.text()}) ||
-                   (may_change(who, {Role::investor, parties.investor.text()}) &&
-                    (!parties.subscription || is_of(context.mirrors, account, *parties.subscription, who.of)));
+  const bool own =
+      may_change(who, {Role::provider, parties.provider.text()}) ||
+      (may_change(who, {Role::investor, parties.investor.text()}) &&
+       (!parties.subscription || is_subscription_of_investor(context.mirrors, account, *parties.subscription, who.of)));
   if (!own && who.role == Role::provider && !parties.provider.empty())
     throw Forbidden("you can send signals only for the source '" + who.of + "'. Correct the field 'source'");
   if (!own) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
@@ -85,15 +86,16 @@ bool tracks_transfers(Mirrors& mirrors, Symbol account) {
                       [&](AccountMirror& mirror) { return mirror.states().state<Transfers>(account).policy.enabled; });
 }
 
-// Whether to mark a withdrawal as the investor's own. Under a policy, an operator's restricted token keeps the operator's name,
-// who could otherwise approve their own request.
+// Whether to record a withdrawal under the investor's name. With a transfer policy, an operator's restricted token records the
+// operator's name instead. Otherwise that operator could approve their own request.
 bool withdraws_as_investor(const RequestContext& context, Symbol account) {
   return context.who.role == Role::investor && !(context.who.restricted && tracks_transfers(context.mirrors, account));
 }
 
 CommandTold release_and_withdraw(const RequestContext& context, Symbol account, const WithdrawFunds& withdrawal) {
   std::vector<Message> releases;
-  std::string maximum;  // set if the amount exceeds it. The entity's denial names only the free cash
+  // The most that can be withdrawn without sales, if the request exceeds it. The denial itself reports only the free cash.
+  std::string maximum;
   if (!withdrawal.immediate && context.mirrors.require_loaded(account) == Freshness::current)
     context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
       releases = releases_before(mirror.states(), mirror.statement(), withdrawal);
@@ -113,7 +115,8 @@ CommandTold release_and_withdraw(const RequestContext& context, Symbol account, 
   }
 }
 
-// An investor cannot release capital, so their withdrawal always takes idle cash.
+// Authorizes and submits a command. Investors cannot release capital from their subscriptions, so their withdrawals always draw
+// on the subscriptions' idle cash as well.
 HttpAnswer submit(const RequestContext& context, Symbol account, Message command, bool takes_idle_cash = false) {
   if (auto* cancel = std::get_if<CancelTransfer>(&command);
       cancel && cancel->investor.empty() && context.who.role == Role::investor)
@@ -196,27 +199,27 @@ Time time_of_fact_date(const std::string& text, const char* field, FactKind kind
 }
 
 Message dated_fact(const RequestContext& context, const std::string& key) {
-  auto asked = parse_body<FactToBook>(context);
-  if (!asked.fact.is_object()) throw BadRequest("$.fact: expected a JSON object");
+  auto input = parse_body<FactToBook>(context);
+  if (!input.fact.is_object()) throw BadRequest("$.fact: expected a JSON object");
   const Symbol account = account_in(context);
   context.mirrors.require_loaded(account);
-  const std::string zone = asked.zone.value_or(context.mirrors.with(
+  const std::string zone = input.zone.value_or(context.mirrors.with(
       account, {}, [&](AccountMirror& mirror) { return mirror.states().state<Treasury>(account).time_zone; }));
-  asked.fact.get_object()["effective_at"] = 0;
-  Message booking = command_in(json::object{{"message", "BookFact"}, {"fact", asked.fact}}, context.who.name, key);
+  input.fact.get_object()["effective_at"] = 0;
+  Message booking = command_in(json::object{{"message", "BookFact"}, {"fact", input.fact}}, context.who.name, key);
   AccountFact& fact = *std::get<BookFact>(booking).fact;
-  fact.effective_at = time_of_fact_date(asked.date, "date", fact.kind, zone);
-  if (asked.pay_date) fact.pay_at = time_of_fact_date(*asked.pay_date, "pay_date", FactKind::dividend, zone);
-  if (asked.from_date) fact.period_from = time_of_fact_date(*asked.from_date, "from_date", FactKind::dividend, zone);
+  fact.effective_at = time_of_fact_date(input.date, "date", fact.kind, zone);
+  if (input.pay_date) fact.pay_at = time_of_fact_date(*input.pay_date, "pay_date", FactKind::dividend, zone);
+  if (input.from_date) fact.period_from = time_of_fact_date(*input.from_date, "from_date", FactKind::dividend, zone);
   return booking;
 }
 
 Message named_reversal(const RequestContext& context, const std::string& key) {
-  const auto asked = parse_body<BookingToReverse>(context);
-  json::object body{{"message", "ReverseBooking"}, {"kind", asked.kind}, {"number", asked.number}, {"reason", asked.reason}};
-  if (asked.to || asked.date) body["message"] = "AmendBooks";
-  if (asked.to) body["investor"] = *asked.to;
-  if (asked.date) body["date"] = *asked.date;
+  const auto input = parse_body<BookingToReverse>(context);
+  json::object body{{"message", "ReverseBooking"}, {"kind", input.kind}, {"number", input.number}, {"reason", input.reason}};
+  if (input.to || input.date) body["message"] = "AmendBooks";
+  if (input.to) body["investor"] = *input.to;
+  if (input.date) body["date"] = *input.date;
   return command_in(std::move(body), context.who.name, key);
 }
 
@@ -244,7 +247,7 @@ HttpAnswer try_booking(RequestContext& context) {
   return preview_answer(context, Read(context, std::string(fresh_key().text())));
 }
 
-// It ignores the idempotency key, because a retry needs a new comparison.
+// Ignores the idempotency key, because a retry must run a new reconciliation.
 HttpAnswer reconciliation_response(RequestContext& context) {
   const Symbol account = account_in(context);
   context.mirrors.require_loaded(account);
@@ -275,7 +278,7 @@ HttpAnswer announce_deposit(RequestContext& context) {
   const std::string& by = tracks_transfers(context.mirrors, account) ? context.who.name : context.who.of;
   try {
     return submit(context, account, command_in(body, by, context.request.idempotency_key));
-  } catch (const Denied& denial) {  // until every node is upgraded, there is only an alert
+  } catch (const Denied& denial) {  // fall back to an alert, until every node is upgraded
     if (!std::string_view(denial.what()).starts_with("denied TRANSFERS_OFF")) throw;
   }
   context.mirrors.journal().ask({{"op", "note"},

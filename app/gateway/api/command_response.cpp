@@ -22,7 +22,7 @@ constexpr std::size_t response_events_max = 1'000;
 constexpr auto rules_about_signals = std::to_array<Code>(
     {Code::MARK_MISSING, Code::MARK_STALE, Code::SOURCE_HALTED, Code::STOP_REQUIRED, Code::STRATEGY_OFF, Code::TRADING_HALTED});
 
-// require_booked, with the reason rewritten for the reader.
+// Like require_booked, but rewrites the reason so that it reveals only what this user may see.
 void require_booked_for(const Principal& who, const CommandAnswer& answer, const Message& command) {
   if (const auto denied = denial_in(answer.cascade, key_of(command)))
     throw Denied("denied " + std::string(denied->rule.text()) + ": " + reason_for_reader(who, denied->rule, denied->reason));
@@ -59,7 +59,8 @@ std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
   return {remarks.begin(), remarks.end()};
 }
 
-// The balance of the investor whose money the command moved. It is omitted if the mirror cannot catch up in time.
+// Appends the balance of the investor whose money the command moved. It is omitted if the mirror (the console's copy of the
+// account) cannot catch up in time.
 void add_balance(std::vector<std::string>& lines, Mirrors& mirrors, Symbol account, const Message& command) {
   const auto investor = whose_money(command);
   if (!investor || mirrors.synchronize(account) != Freshness::current) return;
@@ -96,7 +97,8 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
     const CommandAnswer own =
         context.mirrors.with(account, {}, [&](AccountMirror& mirror) { return investors_part(who, mirror.states(), answer); });
     response.said = said_by(command, own);
-    std::erase_if(response.said, [](const std::string& line) { return line.starts_with("Next step: "); });  // an operator's
+    // These hints are meant for operators.
+    std::erase_if(response.said, [](const std::string& line) { return line.starts_with("Next step: "); });
     response.remarks = remarks_on(own);
     for (auto* lines : {&response.said, &response.remarks})
       for (std::string& line : *lines) line = without_command_advice(std::move(line));

@@ -21,7 +21,8 @@ BOOST_DESCRIBE_STRUCT(CommandTold, (), (key, offset, repeated, said, remarks, en
 // errors of submit_once.
 CommandTold submit_command(const RequestContext& context, Symbol account, const Message& command);
 
-// A preview rebuilds the account. Only one runs at a time, so that a halt always finds a free worker.
+// Takes the lock for a preview, or throws TryAgain. A preview rebuilds the account, so only one may run at a time. This leaves a
+// worker free for a halt.
 std::unique_lock<std::mutex> preview_turn();
 
 }  // namespace tally

@@ -84,7 +84,7 @@ void add_command_schemas(json::object& schemas) {
   add_command_union(schemas, "AccountCommand", true);
   json::object signal = command_schema("SendSignal", schemas);
   remove_property(signal, "message");
-  make_optional_property(signal, "source");  // a provider's own
+  make_optional_property(signal, "source");  // defaults to the provider's own source
   schemas["SignalRequest"] = std::move(signal);
 }
 

@@ -5,7 +5,8 @@
 
 namespace tally {
 
-// Adds Command and AccountCommand, which are unions discriminated by `message`, SignalRequest, and all that they refer to.
+// Adds the schemas Command, AccountCommand and SignalRequest, and all that they refer to. The first two are unions discriminated
+// by `message`.
 void add_command_schemas(boost::json::object& schemas);
 
 }  // namespace tally

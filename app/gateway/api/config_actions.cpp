@@ -21,8 +21,8 @@ struct ConfigFileText {
 BOOST_DESCRIBE_STRUCT(ConfigFileText, (), (name, text))
 
 struct ConfigChangeRequest {
-  std::string base{};                                  // the version in force when the user began
-  std::optional<std::vector<ConfigFileText>> files{};  // those that change
+  std::string base{};                                  // the version that was current when the user began editing
+  std::optional<std::vector<ConfigFileText>> files{};  // only the changed files
   std::optional<std::string> rollback{};
   std::optional<std::string> reason{};
   std::optional<bool> dry_run{};
@@ -93,7 +93,7 @@ Action with_input_errors(Action action) {
 
 struct GuarantorChange {
   std::string base{};                     // the version of the configuration that is in force
-  std::optional<std::string> investor{};  // none removes the guarantor
+  std::optional<std::string> investor{};  // omit it to remove the guarantor
 };
 BOOST_DESCRIBE_STRUCT(GuarantorChange, (), (base, investor))
 
@@ -105,13 +105,13 @@ HttpAnswer change_guarantor(RequestContext& context) {
 }
 
 struct PaymentInstructions {
-  std::string text{};  // empty: none
+  std::string text{};  // empty if there are no instructions
 };
 BOOST_DESCRIBE_STRUCT(PaymentInstructions, (), (text))
 
 struct PaymentInstructionsChange {
   std::string base{};  // the version of the configuration that is in force
-  std::string text{};  // empty removes them
+  std::string text{};  // an empty text removes the instructions
 };
 BOOST_DESCRIBE_STRUCT(PaymentInstructionsChange, (), (base, text))
 

@@ -5,11 +5,12 @@
 
 namespace tally {
 
-std::vector<Action> config_actions();  // includes the next two
+std::vector<Action> config_actions();  // includes product_actions() and strategy_actions()
 std::vector<Action> product_actions();
 std::vector<Action> strategy_actions();
 
-// The key of one of a request's prepared runs. Only an exact retry of the request has the same one.
+// The idempotency key of a background run that a request starts. `part` distinguishes several runs of one request. Only an exact
+// retry of the request produces the same key.
 std::string prepared_run_key(const RequestContext& context, const std::string& part);
 
 }  // namespace tally

@@ -16,7 +16,7 @@ namespace {
 struct FirstDeposit {
   DepositFunds command;
   std::string name;
-  FollowPlan following;  // replaces the command if it has a plan
+  FollowPlan following;  // sent instead of `command` if a plan was chosen
 };
 
 FirstDeposit checked_first_deposit(const RequestContext& context) {
@@ -67,7 +67,7 @@ HttpAnswer add_new_investor(RequestContext& context) {
   if (!following.plan.empty()) return json_response(submit_command(context, account, following));
   const CommandTold response = submit_command(context, account, deposit);
   if (name == deposit.investor.text()) return json_response(response);
-  // A deposit's key counts within its investor, but this one within the account.
+  // A deposit's idempotency key is scoped to its investor. This key is scoped to the account, so it must include the investor.
   const IdempotencyKey key("name-" + std::to_string(fingerprint_of(std::string(deposit.investor.text()) + ' ' + response.key)));
   try {
     submit_command(context, account, NameInvestor{key, OperatorId(context.who.name), deposit.investor, name});

@@ -1,4 +1,4 @@
-// Adding an investor by their full name. Unlike a plain deposit, this refuses to credit an existing investor.
+// The endpoint that adds an investor by full name. Unlike a plain deposit, it refuses to credit an existing investor.
 #pragma once
 
 #include "app/gateway/api/plan_actions.hpp"
@@ -7,14 +7,15 @@ namespace tally {
 
 struct NewInvestor {
   std::string name{};
-  std::string amount{};                   // of the first deposit
-  std::optional<std::string> investor{};  // the id; default: derived from the name. A namesake needs one
-  std::optional<std::string> plan{};      // default: none
+  std::string amount{};  // the first deposit
+  // The id, by default derived from the name. Required if another investor has the same name.
+  std::optional<std::string> investor{};
+  std::optional<std::string> plan{};  // default: none
 };
 BOOST_DESCRIBE_STRUCT(NewInvestor, (), (name, amount, investor, plan))
 
 struct InvestorPreview {
-  std::vector<std::string> lines{};  // these two as in BookingPreview
+  std::vector<std::string> lines{};  // `lines` and `questions` are as in BookingPreview
   std::vector<std::string> questions{};
   InvestorId investor{};
   std::optional<PlanPreview> investment{};  // none without a plan

@@ -19,7 +19,7 @@ struct AccountHere {
   Offset offset = 0;
   Time at;
   Money minimum_unit;     // the currency's smallest unit, to which the console rounds money
-  std::string time_zone;  // of the dates in the books; empty: UTC
+  std::string time_zone;  // the zone of booking dates, or empty for UTC
 };
 BOOST_DESCRIBE_STRUCT(AccountHere, (), (account, currency, connected, caught_up, offset, at, minimum_unit, time_zone))
 
@@ -67,7 +67,7 @@ struct AccountClock {
   std::string mode;  // live, backtest (the time of the bars) or replay
   Time now;
   std::int64_t now_ns = 0;
-  std::int64_t offset_ns = 0;  // from the node's system clock
+  std::int64_t offset_ns = 0;  // the difference from the node's system clock
 };
 BOOST_DESCRIBE_STRUCT(AccountClock, (), (account, mode, now, now_ns, offset_ns))
 

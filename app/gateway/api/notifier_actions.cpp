@@ -1,4 +1,5 @@
-// The test of the notifier. It uses this node's secrets and the destinations in force, which the API cannot change.
+// The endpoint that sends a test notification. It uses this node's secrets and the configured destinations, which the API cannot
+// change.
 #include <boost/json.hpp>
 
 #include "app/gateway/api/action.hpp"

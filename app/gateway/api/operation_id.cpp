@@ -125,7 +125,7 @@ std::string operation_id(const std::string& verb, std::string_view path, bool li
     const std::string word = pascal_case(segment);
     if (!segment.starts_with("/{"))
       id += word;
-    else if (previous.starts_with(word.substr(0, word.size() - 1)))  // "entries/{entry}" is one entry
+    else if (previous.starts_with(word.substr(0, word.size() - 1)))  // singular: "entries/{entry}" becomes "Entry"
       id.replace(id.size() - previous.size(), previous.size(), word);
     else
       id.append("By").append(word);

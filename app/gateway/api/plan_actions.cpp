@@ -9,7 +9,7 @@ namespace {
 
 struct PlanLike {
   std::string name{};
-  std::string like{};  // the investor
+  std::string like{};  // the investor whose subscriptions are copied
   std::optional<bool> waits_for_signal{};
   std::optional<bool> change{};  // replaces an existing plan
 };

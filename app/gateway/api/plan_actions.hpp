@@ -1,4 +1,5 @@
-// The endpoints of plans that need more than a command: copying an investor's subscriptions, and the preview.
+// Endpoints for investment plans that need more than a plain command: creating a plan from an investor's subscriptions, and
+// previewing its trades.
 #pragma once
 
 #include "app/gateway/api/action.hpp"

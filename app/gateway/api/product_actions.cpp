@@ -24,9 +24,9 @@ struct ConfiguredProduct {
 BOOST_DESCRIBE_STRUCT(ConfiguredProduct, (), (product, symbol, lot, tick, currency, prices, problem))
 
 struct ProductSetup {
-  std::uint64_t version = 0;      // of the configuration
-  bool has_broker = false;        // it may have price history
-  bool broker_completes = false;  // it may supply a lot, a tick and a multiplier
+  std::uint64_t version = 0;      // the configuration version
+  bool has_broker = false;        // there is a real broker, which may offer price history
+  bool broker_completes = false;  // the broker may supply a new product's lot, tick and multiplier
   bool plays_files = false;       // the account's clock follows the bars that are played to it
   std::vector<ConfiguredProduct> products{};
 };
@@ -45,14 +45,14 @@ BOOST_DESCRIBE_STRUCT(NewProduct, (), (base, product, symbol, lot, tick, multipl
 struct PriceUpload {
   std::string base{};
   std::string base64{};
-  std::optional<std::uint32_t> position{};  // of this piece in the file. All pieces have the same idempotency key
-  std::optional<bool> more{};               // another piece follows
+  std::optional<std::uint32_t> position{};  // this chunk's byte offset in the file. All chunks share one idempotency key.
+  std::optional<bool> more{};               // another chunk follows
   std::optional<std::string> columns{}, time{}, file_zone{}, symbol{}, bad_bars{};
 };
 BOOST_DESCRIBE_STRUCT(PriceUpload, (), (base, base64, position, more, columns, time, file_zone, symbol, bad_bars))
 
 struct StoredPrices {
-  std::optional<PriceFileSummary> prices{};  // after the last piece
+  std::optional<PriceFileSummary> prices{};  // set after the last chunk
   std::vector<std::string> notes{};
 };
 BOOST_DESCRIBE_STRUCT(StoredPrices, (), (prices, notes))
@@ -133,7 +133,7 @@ HttpAnswer upload_product_prices(RequestContext& context) {
     throw BadRequest("$.bad_bars: must be skip or repair");
   const std::string upload =
       fmt::format("{}\n{}\n{}\n{}", context.who.name, config.account(), name, context.request.idempotency_key);
-  static std::mutex one_upload;  // bounds the memory, and keeps a piece from replacing a file whose size has been checked
+  static std::mutex one_upload;  // bounds the memory, and keeps a chunk from replacing a file whose size has been checked
   std::unique_lock turn(one_upload);
   const auto staged = store_upload_piece(context.data, upload, body.position.value_or(0), from_base64(body.base64));
   if (body.more.value_or(false)) return json_response(StoredPrices{});

@@ -1,4 +1,5 @@
-// The choice of refusals for the audit log: those of the API's allow-lists and upload limits, but no ordinary input errors.
+// Writes security-related refusals to the audit log: violations of the API's allow-lists and upload limits. Ordinary input errors
+// are not logged.
 #pragma once
 
 #include "app/gateway/users/users.hpp"

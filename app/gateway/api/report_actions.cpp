@@ -30,7 +30,7 @@ struct ClosedSeal {
 };
 BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated, warning))
 
-// A report values the journal's positions at the venue's prices. Without a leader, the two would be of different moments.
+// A report values the journal's positions at the venue's prices. Without a leader, the positions could be older than the prices.
 Where current_journal_of(const RequestContext& context) {
   if (query_parameters(context.request.query).given("at"))
     throw BadRequest("a report has no parameter 'at'. Request a period that ends at that time");
@@ -48,27 +48,27 @@ class RunningReport {
   const ReportSource& source() const { return source_; }
 
  private:
-  struct Turn {
+  struct WorkerSlot {
     static constexpr int running_max = 2;
     static inline std::atomic<int> running{0};
 
-    Turn() {
+    WorkerSlot() {
       if (++running <= running_max) return;
       --running;
       throw TryAgain("other reports are being prepared. Try again in a moment");
     }
-    ~Turn() { --running; }
-    Turn(const Turn&) = delete;
-    Turn& operator=(const Turn&) = delete;
+    ~WorkerSlot() { --running; }
+    WorkerSlot(const WorkerSlot&) = delete;
+    WorkerSlot& operator=(const WorkerSlot&) = delete;
   };
 
-  Turn turn_;
+  WorkerSlot slot_;
   Where where_;
   OpenedJournal opened_;
   ReportSource source_;
 };
 
-// The investor of the path, if it has one. Another investor's name gets the same response as one that does not exist.
+// The investor named in the URL path, if any. A name that the caller may not see gets the same response as an unknown one.
 std::optional<InvestorId> reported_investor(const RequestContext& context) {
   const auto name = context.named.given("investor");
   if (!name) return std::nullopt;
@@ -146,19 +146,20 @@ HttpAnswer verifier_response(RequestContext& /*context*/) {
   return download_of("text/x-python", std::string(statement_verifier()), "verify_statement.py");
 }
 
-// The response holds only the public seal. The command has the secret of the salts.
+// Closes a period. Only the public seal is returned, because the command contains the secret from which the statements' salts
+// derive.
 HttpAnswer closing_response(RequestContext& context) {
-  const auto asked = parse_body<PeriodToClose>(context);
+  const auto input = parse_body<PeriodToClose>(context);
   const RunningReport report(context);
   ReportSource source = report.source();
   for (const PeriodClosed& closed : closed_periods(*source.journal, source.account))
-    if (closed.seal.period == asked.period) return json_response(ClosedSeal{closed.seal, true});
+    if (closed.seal.period == input.period) return json_response(ClosedSeal{closed.seal, true});
   const auto node = access_running_node(context.data, std::string(source.account.text()));
-  const SealCheck check = reconcile_for_seal(*node, asked.reason.value_or(""), "console:" + context.who.name);
+  const SealCheck check = reconcile_for_seal(*node, input.reason.value_or(""), "console:" + context.who.name);
   const auto journal = node->journal();
   if (check != SealCheck{}) source.journal = journal.get();
-  ClosePeriod command = prepare_close(source, asked.period, {asked.note.value_or(""), asked.allow_stale.value_or(false), check});
-  const std::string warning = open_periods_warning(source, asked.period);
+  ClosePeriod command = prepare_close(source, input.period, {input.note.value_or(""), input.allow_stale.value_or(false), check});
+  const std::string warning = open_periods_warning(source, input.period);
   command.key = fresh_key();  // a period closes once, which makes a retry safe
   command.by = OperatorId(context.who.name);
   require_booked(submit_once(*node, command, "console:" + context.who.name).answer, command);

@@ -15,8 +15,8 @@ BOOST_DESCRIBE_STRUCT(TotpKey, (), (key, uri))
 struct NewSecondFactor {
   std::string password;
   std::string key;
-  std::string code;                         // of the new key
-  std::optional<std::string> current_code;  // of the second factor that it replaces
+  std::string code;                         // a TOTP code for the new key
+  std::optional<std::string> current_code;  // a code for the second factor that is being replaced
 };
 BOOST_DESCRIBE_STRUCT(NewSecondFactor, (), (password, key, code, current_code))
 

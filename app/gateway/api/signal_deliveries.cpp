@@ -23,19 +23,20 @@ namespace {
 
 constexpr std::int64_t expired_token_known_ns = 90 * ns_per_day;
 constexpr std::int64_t proxy_gives_up_ns = (webhook_retry_seconds + 20) * ns_per_s;
-constexpr std::int64_t other_node_alerts_ns = 300 * ns_per_s;  // the console that wrote the note may be down
+// Other nodes raise the alert after this delay, because the console that wrote the note may be down.
+constexpr std::int64_t other_node_alerts_ns = 300 * ns_per_s;
 
 constexpr const char* duplicate_reason =
     "it repeats an earlier signal. If it was meant as a new one, give each signal its own key";
 
 struct DeliveryNote {
   SignalDelivery delivery{};
-  std::string account{};  // empty: unknown, so it concerns all
+  std::string account{};  // empty if unknown. The note then applies to all accounts.
   std::string user{};
-  std::string token{};      // its id
+  std::string token{};      // the token's id
   std::string relay_key{};  // the signal's key, if the proxy repeats the delivery or it is a duplicate transition
   bool is_revoked = false;
-  bool has_holders = false;  // set only if the token is revoked
+  bool has_holders = false;  // whether followers hold positions. Set only if the token is revoked.
 
   bool concerns(Symbol name) const { return account.empty() || account == name.text(); }
 };
@@ -48,7 +49,7 @@ DeliveryNote delivery_note_in(const UserRecord& record) {
   return note;
 }
 
-// Newest first. `text` is a cheap filter on their JSON.
+// Returns the notes whose JSON contains `text`, newest first. The text search avoids parsing every note.
 std::vector<DeliveryNote> delivery_notes_with(const UserDirectory& users, const std::string& text) {
   constexpr std::size_t notes_max = 2'000;
   std::vector<DeliveryNote> notes;
@@ -58,7 +59,7 @@ std::vector<DeliveryNote> delivery_notes_with(const UserDirectory& users, const 
   return notes;
 }
 
-// It searches the raw text, because a refused message is often not valid JSON.
+// Finds an API token in the raw text, because a refused message is often not valid JSON.
 std::string token_in_text(const std::string& text) {
   constexpr std::string_view prefix = "tally_";
   constexpr std::size_t length = prefix.size() + 64;
@@ -69,7 +70,7 @@ std::string token_in_text(const std::string& text) {
   return {};
 }
 
-// Also knows expired and revoked tokens, and then sets the reason.
+// Starts a note for the token with this secret. Expired and revoked tokens are recognized too, and set the note's reason.
 std::optional<DeliveryNote> note_for_token(const UserDirectory& users, const std::string& secret, Time now) {
   const std::string hash = hash_of_secret(secret), id = id_of_secret(hash);
   const auto made =
@@ -90,7 +91,7 @@ std::optional<DeliveryNote> note_for_token(const UserDirectory& users, const std
   return note;
 }
 
-// A sender's text may be long, or hold the token in the wrong field.
+// Truncates a sender's text and redacts the token, which may have been put in the wrong field.
 std::string printable_excerpt(std::string text, const std::string& secret, std::size_t length_max) {
   const std::string start = secret.substr(0, 12);
   text.resize(std::min(text.size(), length_max));
@@ -101,7 +102,7 @@ std::string printable_excerpt(std::string text, const std::string& secret, std::
   return as_utf8(text);
 }
 
-// Fills in as much as the message allows.
+// Copies the product, direction and key into the note, as far as the message can be parsed.
 void describe_delivery(const HttpRequest& request, bool is_duplicate, DeliveryNote& note) try {
   const boost::json::value body = parse_signal_text(request.body);
   if (const auto* product = body.as_object().if_contains("product"); product && product->is_string())
@@ -122,8 +123,9 @@ bool is_same_relay(const DeliveryNote& one, const DeliveryNote& other) {
          one.delivery.product == other.delivery.product;
 }
 
-// An intruder may hold a revoked token, so it counts once a day for two weeks, and once more when followers enter.
-bool is_worth_a_note(const UserDirectory& users, const DeliveryNote& note) {
+// Rate-limits the notes. An intruder may hold a revoked token, so its use is logged only once a day, for two weeks. One more note
+// is allowed if followers have opened positions since the last one.
+bool should_log_delivery(const UserDirectory& users, const DeliveryNote& note) {
   std::size_t today = 0;
   bool is_recent = false;
   for (const DeliveryNote& earlier : delivery_notes_with(users, note.token)) {
@@ -151,7 +153,7 @@ bool may_be_retried(const DeliveryNote& note) {
   return note.delivery.outcome == DeliveryOutcome::failed && !note.relay_key.empty();
 }
 
-// Whether another attempt of the proxy had a final outcome.
+// Whether the proxy retried this failed delivery, and the retry had a final outcome.
 bool was_retried(const UserDirectory& users, Mirrors& mirrors, Symbol account, const DeliveryNote& note) {
   if (!may_be_retried(note)) return false;
   for (const SignalRow& signal : recorded_signals(mirrors, account, {.source = note.delivery.source, .name = note.relay_key}))
@@ -160,7 +162,7 @@ bool was_retried(const UserDirectory& users, Mirrors& mirrors, Symbol account, c
                              [&](const DeliveryNote& other) { return is_same_relay(note, other) && !may_be_retried(other); });
 }
 
-// Any product counts, because the refused message may name the wrong one.
+// Counts the open positions of a source's followers in all products, because the refused message may name the wrong product.
 std::size_t follower_positions(Mirrors& mirrors, Symbol account, const std::string& source) {
   return mirrors.with(account, {}, [&](AccountMirror& mirror) {
     std::size_t count = 0;
@@ -193,7 +195,7 @@ void raise_refusal_alert(Mirrors& mirrors, Symbol account, const DeliveryNote& n
                         std::string(account.text()));
 }
 
-// Returns false if an account cannot take its alert now.
+// Raises the alert about a delivery. Returns false if an account cannot record it yet.
 bool settle_delivery(const UserDirectory& users, Mirrors& mirrors, const DeliveryNote& note) try {
   std::vector<Symbol> accounts = mirrors.accounts();
   const auto concerned = [&](Symbol account) { return note.concerns(account); };
@@ -236,7 +238,7 @@ void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request,
   for (const Symbol account : mirrors.accounts())
     if (note->is_revoked && note->concerns(account) && follower_positions(mirrors, account, delivery.source) > 0)
       note->has_holders = true;
-  if (!is_worth_a_note(*directory, *note)) return;
+  if (!should_log_delivery(*directory, *note)) return;
   try {
     users.add_note(delivery_note, boost::json::serialize(json_codec::write(*note)), note->user);
   } catch (const std::exception&) {  // the disk may be full

@@ -28,25 +28,26 @@ struct SignalDelivery {
 BOOST_DESCRIBE_STRUCT(SignalDelivery, (), (id, at, source, product, direction, outcome, reason))
 
 inline constexpr std::size_t deliveries_listed_max = 100;
-inline constexpr std::size_t daily_delivery_notes = 200;  // for each token and outcome; beyond them, one a minute
+// Per token and outcome. Beyond this limit, one note per minute is logged.
+inline constexpr std::size_t daily_delivery_notes = 200;
 
-// Also true at a mistyped address.
+// Whether the request looks like a webhook, even if its URL is mistyped.
 bool is_meant_as_webhook(const HttpRequest& request);
-// Also true for the API's signals.
+// Whether the request is a webhook or a signal sent through the API.
 bool may_be_signal(const HttpRequest& request);
 
 // Does nothing unless the request is a webhook or a provider's signal. Never throws.
 void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request, DeliveryOutcome outcome,
                      const std::string& reason);
 
-// A late retry looks like a new signal with a fixed key. If the followers have another direction, an exit may be lost, so the
-// delivery counts as refused. Never throws.
+// Logs a signal whose key was used before. A late retry cannot be distinguished from a new signal that reuses a key. If the
+// followers' direction differs from the signal's, an exit may have been lost, so it is logged as refused. Never throws.
 void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal);
 
-// The keys that the source's latest duplicates would have had, if they were transitions (webhook_transition.hpp).
+// The keys of the source's latest duplicate alerts, derived as for position transitions (webhook_transition.hpp).
 std::vector<IdempotencyKey> duplicate_transitions(Users& users, Symbol account, const std::string& source, ProductId product);
 
-// Newest first. Without a source, those of all sources that have had a provider's token.
+// Lists deliveries, newest first. Without `source`, it covers every source that has ever had a provider token.
 std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Symbol account,
                                               const std::optional<std::string>& source);
 

@@ -13,9 +13,10 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds outcome_timeout{2'500};  // then the response lists what is still open
+// After this time, the response lists the orders and positions that are still open.
+constexpr std::chrono::milliseconds outcome_timeout{2'500};
 constexpr std::chrono::milliseconds outcome_poll_interval{15};
-constexpr std::chrono::milliseconds reader_timeout{50};  // the longest that a stop waits for another user's read
+constexpr std::chrono::milliseconds reader_timeout{50};  // the longest that a halt waits for another user's read
 constexpr std::chrono::milliseconds mirror_poll_interval{2};
 
 struct ScopeAsked {
@@ -93,27 +94,28 @@ struct RearmTold {
 };
 BOOST_DESCRIBE_STRUCT(RearmTold, (), (scope, remarks))
 
-TradingScope scope_in(const std::optional<ScopeAsked>& asked) {
-  if (!asked || asked->kind == "account") return {};
+TradingScope scope_in(const std::optional<ScopeAsked>& input) {
+  if (!input || input->kind == "account") return {};
   TradingScope scope;
   bool known = false;
   boost::mp11::mp_for_each<boost::describe::describe_enumerators<ScopeKind>>([&](auto e) {
-    if (asked->kind == e.name) scope.kind = e.value, known = true;
+    if (input->kind == e.name) scope.kind = e.value, known = true;
   });
   if (!known) throw BadRequest("$.scope.kind: must be account, source, investor or subscription");
-  if (!asked->name || asked->name->empty())
-    throw BadRequest("$.scope.name: required field is missing. Send the name of the " + asked->kind);
-  scope.name = Symbol(*asked->name);
+  if (!input->name || input->name->empty())
+    throw BadRequest("$.scope.name: required field is missing. Send the name of the " + input->kind);
+  scope.name = Symbol(*input->name);
   return scope;
 }
 
-// Waits until the mirror reaches offset `from`, then polls `look(mirror)` until it returns true or the timeout expires.
-template <class Look>
-void watch(Mirrors& mirrors, Symbol account, Offset from, Look look) {
+// Waits until the mirror (the console's copy of the account) reaches offset `from`. Then polls `is_done(mirror)` until it returns
+// true or the timeout expires.
+template <class Predicate>
+void watch(Mirrors& mirrors, Symbol account, Offset from, Predicate is_done) {
   const auto until = std::chrono::steady_clock::now() + outcome_timeout;
-  for (bool over = false; !over && std::chrono::steady_clock::now() < until;) {
-    over = mirrors.with(account, {}, [&](AccountMirror& mirror) { return mirror.offset() >= from && look(mirror); });
-    if (!over) std::this_thread::sleep_for(outcome_poll_interval);
+  for (bool done = false; !done && std::chrono::steady_clock::now() < until;) {
+    done = mirrors.with(account, {}, [&](AccountMirror& mirror) { return mirror.offset() >= from && is_done(mirror); });
+    if (!done) std::this_thread::sleep_for(outcome_poll_interval);
   }
 }
 
@@ -153,8 +155,8 @@ IdempotencyKey key_in(const RequestContext& context) {
 
 HttpAnswer stop(RequestContext& context) {
   const Symbol account = account_in(context);
-  const auto asked = parse_body<StopAsked>(context);
-  const HaltTrading halt{key_in(context), operator_in(context), asked.reason.value_or("no reason given"), scope_in(asked.scope)};
+  const auto input = parse_body<StopAsked>(context);
+  const HaltTrading halt{key_in(context), operator_in(context), input.reason.value_or("no reason given"), scope_in(input.scope)};
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer answer = node->submit(halt, "console:" + context.who.name);
   Stopped stopped = told_of(halt, answer);
@@ -189,14 +191,14 @@ FlattenTold close_positions(RequestContext& context, Symbol account, const Flatt
     throw OutcomeUnknown(
         "the positions are being closed, but the console is still loading and cannot list them. Check the positions in a moment");
   watch(context.mirrors, account, answer.cascade.back()->offset, [&](AccountMirror& mirror) {
-    bool over = true;
+    bool done = true;
     for (auto& [id, position] : flattened.positions) {
       const Subscription::State& state = mirror.states().state<Subscription>(id.symbol());
       position.left = state.position;
       position.dust = state.dust;
-      over = over && is_closed(position);
+      done = done && is_closed(position);
     }
-    return over;
+    return done;
   });
   FlattenTold response{std::string(command.key.text()), text_of(command.scope), {}, flattened.remarks};
   for (const auto& [id, position] : flattened.positions)
@@ -206,9 +208,9 @@ FlattenTold close_positions(RequestContext& context, Symbol account, const Flatt
 
 HttpAnswer flatten(RequestContext& context) {
   const Symbol account = account_in(context);
-  const auto asked = parse_body<FlattenAsked>(context);
-  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
-  const FlattenPositions command{key_in(context), operator_in(context), asked.reason.value_or("flatten"), scope_in(asked.scope)};
+  const auto input = parse_body<FlattenAsked>(context);
+  if (!input.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
+  const FlattenPositions command{key_in(context), operator_in(context), input.reason.value_or("flatten"), scope_in(input.scope)};
   return tally::json_response(close_positions(context, account, command));
 }
 
@@ -226,24 +228,24 @@ SubscriptionId own_subscription_in(RequestContext& context, Symbol account) {
 HttpAnswer close_one_position(RequestContext& context) {
   const Symbol account = account_in(context);
   const SubscriptionId subscription = own_subscription_in(context, account);
-  const auto asked = parse_body<ClosePositionRequest>(context);
-  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close the position at market");
+  const auto input = parse_body<ClosePositionRequest>(context);
+  if (!input.confirm) throw BadRequest("$.confirm: must be true to close the position at market");
   const FlattenPositions command{key_in(context),
                                  operator_in(context),
-                                 asked.reason.value_or("close position"),
+                                 input.reason.value_or("close position"),
                                  {ScopeKind::subscription, subscription.symbol()}};
   FlattenTold response = close_positions(context, account, command);
-  if (!sees_everything(context.who)) response.remarks.clear();  // they can describe other investors' orders
+  if (!sees_everything(context.who)) response.remarks.clear();  // remarks can describe other investors' orders
   return tally::json_response(response);
 }
 
 // Requests and confirms the resume in one call, because the console has already shown the halt and asked for a reason.
 HttpAnswer rearm(RequestContext& context) {
   const Symbol account = account_in(context);
-  const auto asked = parse_body<RearmAsked>(context);
-  if (asked.reason.empty()) throw BadRequest("$.reason: a reason is required to resume trading");
-  const RequestRearm request{key_in(context), operator_in(context), asked.reason, scope_in(asked.scope),
-                             asked.reset_peak.value_or(false)};
+  const auto input = parse_body<RearmAsked>(context);
+  if (input.reason.empty()) throw BadRequest("$.reason: a reason is required to resume trading");
+  const RequestRearm request{key_in(context), operator_in(context), input.reason, scope_in(input.scope),
+                             input.reset_peak.value_or(false)};
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer first = node->submit(request, "console:" + context.who.name);
   require_booked(first, request);

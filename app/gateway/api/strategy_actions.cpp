@@ -16,13 +16,13 @@ struct DeployedStrategy {
   std::string file{};
   std::string text{};
   std::vector<RoleProducts> bind{};
-  std::map<std::string, ParameterValue> parameters{};  // the profile's, which override the file's defaults
-  bool warm_up = false;                                // on the products' price files
+  std::map<std::string, ParameterValue> parameters{};  // set in the profile. They override the file's defaults.
+  bool warm_up = false;                                // whether it warms up on the products' price files
 };
 BOOST_DESCRIBE_STRUCT(DeployedStrategy, (), (strategy, file, text, bind, parameters, warm_up))
 
 struct Deployments {
-  std::uint64_t version = 0;  // of the configuration
+  std::uint64_t version = 0;  // the configuration version
   std::vector<DeployedStrategy> strategies{};
   std::map<std::string, std::string> examples{};  // texts, by name
 };
@@ -30,7 +30,7 @@ BOOST_DESCRIBE_STRUCT(Deployments, (), (version, strategies, examples))
 
 struct StrategyRollback {
   std::string strategy{};
-  std::string version{};  // of the configuration
+  std::string version{};  // the configuration version to restore it from
 };
 BOOST_DESCRIBE_STRUCT(StrategyRollback, (), (strategy, version))
 
@@ -55,8 +55,8 @@ struct DraftBacktestRequest {
 BOOST_DESCRIBE_STRUCT(DraftBacktestRequest, (), (draft, recorded, from, until, capital, risk_fraction, leverage_max, slots))
 
 struct DraftBacktests {
-  std::string draft{};                   // the id of its run
-  std::optional<std::string> running{};  // of the running version, if that differs
+  std::string draft{};                   // the run id of the draft's backtest
+  std::optional<std::string> running{};  // the run id for the deployed version, if it differs from the draft
   std::string problem{};                 // why the running version cannot be tested on these prices
 };
 BOOST_DESCRIBE_STRUCT(DraftBacktests, (), (draft, running, problem))

@@ -34,7 +34,7 @@ struct Me {
   std::string role;
   std::string of;  // the investor or signal source that the user represents
   Time expires;
-  std::string account;                         // of an investor or provider; empty until an operator has chosen it
+  std::string account;                         // an investor's or provider's account. Empty until an operator has chosen it.
   bool needs_second_factor = false;            // the session can do nothing else until one is set up
   std::optional<std::string> public_origin{};  // for links and webhooks
 };
@@ -62,8 +62,8 @@ struct PersonRow {
   std::vector<TokenRow> tokens;
   std::string account{};
   bool second_factor = false;
-  std::int32_t recovery_codes = 0;     // unused ones
-  std::optional<Time> link_expires{};  // of an unused invitation or reset link
+  std::int32_t recovery_codes = 0;     // the number of unused codes
+  std::optional<Time> link_expires{};  // the expiry of an unused invitation or reset link
 };
 BOOST_DESCRIBE_STRUCT(PersonRow, (),
                       (name, role, of, password, since, last_login, tokens, account, second_factor, recovery_codes, link_expires))
@@ -88,7 +88,7 @@ struct TokenAsked {
   std::optional<std::string> role;
   std::optional<std::string> of;
   std::optional<std::string> account;
-  std::optional<std::string> password;  // the caller's own, which the page always sends
+  std::optional<std::string> password;  // the caller's password, for reauthentication. The console always sends it.
 };
 BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of, account, password))
 
@@ -128,7 +128,7 @@ void refuse_restricted_token(const Principal& who, const std::string& request) {
                     ". Log in with your password instead");
 }
 
-HttpAnswer let_in(const RequestContext& context, const Users::LetIn& in) {
+HttpAnswer session_start_response(const RequestContext& context, const Users::LetIn& in) {
   HttpAnswer answer = json_response(me_of(in.who, context.request));
   answer.headers.emplace_back("Set-Cookie", session_cookie(in.cookie, browser_uses_tls(context.request)));
   return answer;
@@ -136,7 +136,8 @@ HttpAnswer let_in(const RequestContext& context, const Users::LetIn& in) {
 
 HttpAnswer log_in(RequestContext& context) {
   const auto login = parse_body<Login>(context);
-  return let_in(context, context.users.log_in(login.name, login.password, context.request.peer, login.code.value_or("")));
+  return session_start_response(context,
+                                context.users.log_in(login.name, login.password, context.request.peer, login.code.value_or("")));
 }
 
 HttpAnswer first(RequestContext& context) {
@@ -144,7 +145,7 @@ HttpAnswer first(RequestContext& context) {
     throw Denied(
         "the first operator cannot be created through a proxy. Open the setup link on the machine that runs the console");
   const auto login = parse_body<FirstLogin>(context);
-  return let_in(context, context.users.first(login.token, login.name, login.password, context.request.peer));
+  return session_start_response(context, context.users.first(login.token, login.name, login.password, context.request.peer));
 }
 
 HttpAnswer log_out(RequestContext& context) {

@@ -43,7 +43,7 @@ ProductId product_of_alert(const AccountBooks& books, const std::string& name) {
   return matches.size() == 1 ? matches.front() : ProductId(name);
 }
 
-// Newest first. Nothing if the index cannot provide them in time.
+// The source's signals for the product, newest first. Returns nullopt if the index cannot provide them in time.
 std::optional<std::vector<SignalRow>> earlier_signals(HistoryIndex& index, Offset upto, SignalSourceId source,
                                                       ProductId product) {
   try {
@@ -60,7 +60,7 @@ std::optional<std::vector<SignalRow>> earlier_signals(HistoryIndex& index, Offse
 
 struct SourceHistory {
   ProductId product;
-  bool is_current = false;                     // of the mirror
+  bool is_current = false;                     // the mirror (the console's copy of the account) is up to date
   bool is_complete = false;                    // no signal is missing from the mirror, or queued for a stopped entity
   std::optional<std::vector<SignalRow>> rows;  // newest first
 
@@ -142,11 +142,11 @@ CommandTold send_transition(const RequestContext& context, Symbol account, const
 CommandTold send_alert(const RequestContext& context, Symbol account, const WebhookAlert& alert) {
   const SourceHistory history = source_history(context, account, alert);
   if (context.request.relayed_at_ms != 0 && alert.direction.value != 0 && !(history.is_current && history.rows))
-    throw TryAgain("the console does not know the latest signals yet");  // it might undo a later exit
+    throw TryAgain("the console does not know the latest signals yet");  // a delayed entry might undo a later exit
   return alert.previous ? send_transition(context, account, alert, history) : send_plain_alert(context, account, alert, history);
 }
 
-// The node would wait for a leader, although the proxy may know a console that has one.
+// Fails fast if this node has no leader, so that the proxy can try another console. The node itself would wait for a leader.
 void refuse_if_cut_off(const Mirrors& mirrors, Symbol account) {
   constexpr std::int64_t election_ns = 3 * ns_per_s;
   const NodeStatus node = mirrors.node().latest();

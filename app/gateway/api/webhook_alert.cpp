@@ -92,7 +92,7 @@ std::optional<Ratio> alert_stop_ratio(const boost::json::value& body) {
   return Ratio::from_units(std::llround(ratio * static_cast<double>(Ratio::whole(1).units())));
 }
 
-// A bad ratio must not block an exit, also that of a reversal.
+// A bad stop ratio must not block an exit, including the exit half of a reversal.
 void read_alert_ratio(const boost::json::value& body, WebhookAlert& alert) {
   try {
     alert.stop_loss_ratio = alert_stop_ratio(body);
@@ -128,7 +128,8 @@ IdempotencyKey derived_key(const WebhookAlert& alert, Time now, std::uint64_t nu
   return IdempotencyKey(alert_stem(alert, now) + direction_letter(alert.direction) + std::to_string(number));
 }
 
-// Zero for any other key. Offsets have fewer digits, and nanoseconds have more.
+// Extracts the proxy's receive time from a key, or returns 0. Keys that end in an offset have fewer digits, and those that end in
+// nanoseconds have more.
 std::int64_t relay_time_in(std::string_view key) {
   constexpr std::size_t digits = relay_time_digits;
   std::int64_t at_ms = 0;
@@ -156,7 +157,7 @@ WebhookAlert parse_alert(const boost::json::value& body) {
   read_alert_ratio(body, alert);
   try {
     alert.previous = direction_field_in(body, "prev_market_position");
-  } catch (const BadRequest&) {  // nor must this field
+  } catch (const BadRequest&) {  // an error in this field must not block an exit
     alert.remarks.emplace_back("prev_market_position was ignored, because it is not long, short or flat");
   }
   return alert;
@@ -168,7 +169,8 @@ IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRo
     return signal.key.text() == alert.key || signal.key.text().starts_with(stem);
   };
   const auto repeats = [&](const SignalRow& signal) {
-    if (!is_stop_loss_ratio(alert.stop_loss_ratio)) return same_key(signal) && signal.direction.value == 0;  // its exit
+    // An alert with a bad stop ratio is recorded only as an exit.
+    if (!is_stop_loss_ratio(alert.stop_loss_ratio)) return same_key(signal) && signal.direction.value == 0;
     return same_key(signal) && signal.direction == alert.direction && signal.stop_loss_ratio == alert.stop_loss_ratio;
   };
   if (!history.empty() && repeats(history.front())) return history.front().key;
@@ -219,7 +221,7 @@ void deny_as_overtaken() {
   throw Denied("denied OVERTAKEN: a later signal for this product arrived first, and stays in force. Check the position");
 }
 
-// A larger lead means that the proxy's clock was set back.
+// If the newest signal is ahead by more than overtaking_ms_max, the proxy's clock was set back, and the alert is accepted.
 void deny_if_overtaken(std::int64_t at_ms, const SignalRow& newest) {
   const auto transition = transition_in(newest.key);
   const std::int64_t lead = (transition ? transition->at_ms : relay_time_in(newest.key.text())) - at_ms;

@@ -21,7 +21,7 @@ namespace tally {
 struct WebhookAlert {
   std::string product;
   Direction direction;
-  std::string key;                       // the sender's own; empty: none
+  std::string key;                       // the sender's key, or empty
   std::optional<Ratio> stop_loss_ratio;  // none if flat; unreadable_stop_ratio if there is a ratio_error
   std::string ratio_error{};
   std::optional<Direction> previous{};  // the chart's position before the order
@@ -30,13 +30,13 @@ struct WebhookAlert {
 
 // An alert with a previous position, as its signal's key records it.
 struct Transition {
-  std::string stem;  // equal for the alerts under one sender's key
+  std::string stem;  // the key prefix, shared by all alerts with the same sender's key
   Direction from, to;
   bool has_bad_ratio = false;
   std::int64_t at_ms = 0;
 };
 
-// Alerts can overtake each other by this much, which exceeds the proxy's retries.
+// The longest delay by which alerts can arrive out of order. It exceeds the proxy's retry period.
 inline constexpr std::int64_t overtaking_ms_max = 120'000;
 
 // Both ignore letter case and unknown fields, and accept numbers in place of strings. They throw BadRequest.
@@ -53,10 +53,11 @@ IdempotencyKey unique_key_for_alert(const WebhookAlert& alert, Time now);
 // The key of an alert that the proxy received at `at_ms`. Every console derives the same one, so the proxy may repeat the alert.
 // A transition has such a key without a proxy too.
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms);
-// That key, or for a duplicate the key of the signal that it repeats. Throws Denied if a later alert has overtaken this one.
+// Like the overload above, but a duplicate gets the key of the signal that it repeats. Throws Denied if a later alert arrived
+// first.
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
                                      bool is_current);
-// Nothing for the key of any other signal.
+// Decodes the transition in a signal's key. Returns nullopt if the key has none.
 std::optional<Transition> transition_in(const IdempotencyKey& key);
 
 [[noreturn]] void deny_as_overtaken();

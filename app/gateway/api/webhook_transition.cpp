@@ -23,7 +23,7 @@ class MoveCounts {
   // The only position that is entered more often than it is left.
   std::optional<Direction> open_end() const { return only_surplus(balance()); }
 
-  // Nothing if no order of the moves is a path from `start`.
+  // The position after all moves, starting from `start`. Returns nullopt if no ordering of the moves forms such a path.
   std::optional<Direction> end_from(Direction start) const {
     Balance surplus = balance();
     ++surplus[index_of(start)];
@@ -31,7 +31,7 @@ class MoveCounts {
     return std::ranges::max(leaving) > 0 && std::ranges::min(surplus) >= 0 ? only_surplus(surplus) : std::nullopt;
   }
 
-  // Whether a path from `start` ends elsewhere than in `end`, if some of the repeated moves are retries.
+  // Whether a path from `start` could end in a position other than `end`, if some of the repeated moves are retries.
   bool may_end_elsewhere(Direction start, Direction end, std::size_t first_move = 0) const {
     if (first_move == counts_.size()) return end_from(start).value_or(end) != end;
     constexpr int retries_max = 3;
@@ -74,7 +74,7 @@ bool is_same_move(const Transition& one, const Transition& other) { return one.f
 // TradingView's {{time}}, which sorts as text.
 bool is_bar_time(std::string_view stem) { return stem.size() == 21 && stem[10] == 'T' && stem.ends_with("Z~"); }
 
-// The newest burst of a source's product.
+// The newest burst of alerts for one source and product. A burst is the group of alerts that a chart posts for one bar.
 class AlertBurst {
  public:
   explicit AlertBurst(const AlertHistory& history) {
@@ -95,7 +95,8 @@ class AlertBurst {
     const auto transition = transition_in(key);
     return transition ? transition->stem == last()->stem : key.text().starts_with(last()->stem + burst_correction_mark);
   }
-  // Without a key, only the time separates two bars.
+  // Whether the alert is close enough in time to join the burst. Alerts without a key get a shorter window, because only their
+  // arrival time separates two bars.
   bool is_recent(const Transition& alert) const {
     return last() && std::abs(alert.at_ms - last()->at_ms) <= (alert.stem == "hook~" ? posted_together_ms : overtaking_ms_max);
   }
@@ -137,7 +138,8 @@ class AlertBurst {
     return {key, entry->to, entry->stop_loss_ratio};
   }
 
-  // An alert that arrives long after the others, and yet is taken for an earlier one, suggests that one was lost.
+  // Whether the burst's final position is uncertain. For example, an alert may be missing if another arrives long after the rest
+  // but does not fit at the end of the sequence.
   bool is_in_doubt() const {
     if (position().value == 0) return false;
     const bool is_straggler = alerts_.size() > 1 && last()->at_ms - alerts_[alerts_.size() - 2].at_ms > posted_together_ms;
@@ -152,8 +154,8 @@ class AlertBurst {
 
   Direction start() const { return start_.value_or(alerts_.front().from); }
 
-  // Without the duplicates. Moves that do not continue from the start lack an alert, so only their order of arrival can place
-  // them.
+  // The burst's final position, ignoring duplicates. If the moves form no path from the start, an alert is missing, and only
+  // their order of arrival can determine the position.
   Direction position() const {
     const Direction before = start_.value_or(Direction{});
     if (const auto end = moves_.end_from(before)) return *end;
@@ -176,11 +178,11 @@ class AlertBurst {
   }
 
   std::vector<ReceivedTransition> alerts_;  // without duplicates, in the order of arrival
-  MoveCounts moves_;                        // of those
-  bool is_in_order_ = true;                 // each continues the one before
-  std::vector<Transition> duplicates_;      // of any burst
+  MoveCounts moves_;                        // the moves in alerts_
+  bool is_in_order_ = true;                 // each alert starts at the position in which the previous one ended
+  std::vector<Transition> duplicates_;      // from this burst and earlier ones
   std::optional<Direction> start_;          // unknown before the source's first signal
-  std::optional<Direction> other_signal_;   // the newest signal, if it was no transition
+  std::optional<Direction> other_signal_;   // the direction of the newest signal, if that was not a transition
 };
 
 }  // namespace
