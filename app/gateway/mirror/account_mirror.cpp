@@ -11,7 +11,7 @@ constexpr std::size_t entries_per_read = 1'024;
 constexpr std::size_t snapshot_bytes_per_event = 256;  // the most disk space that snapshots take, before compression
 constexpr std::chrono::seconds indexing_timeout{2};
 
-// The number of entries before the last input, which are whole cascades.
+// Counts the entries before the last input. They form complete cascades. A cascade is an input and all entries that it caused.
 std::size_t in_whole_cascades(std::span<const EntryPtr> entries) {
   std::size_t count = entries.size() - 1;
   while (count > 0 && !entries[count]->is_input()) --count;
@@ -27,7 +27,8 @@ AccountMirror::AccountMirror(const Journal& journal, Symbol account, std::shared
       purpose_(purpose),
       state_(std::make_unique<MirrorState>(journal, account)) {}
 
-// A cascade is not cut before `upto`: if its next entry says that an entity stopped, the mirror has to restart.
+// Cascades are applied whole, unless `upto` is inside one. A later entry of a cascade may record that an entity stopped, and the
+// mirror would have to restart if it had already applied the first part.
 bool AccountMirror::follow(Offset upto, std::size_t entries_max) {
   if (purpose_ == Purpose::past && upto < offset())
     restart(upto);

@@ -1,7 +1,7 @@
-// An account as it was after one entry of its journal: the states of its entities, its books and its latest activity. It is never
-// ahead of what is committed, and its size does not depend on the length of the journal.
+// A read-only copy of an account as of one journal entry: its entities' states, its books and its latest activity. It contains
+// only committed entries, and its size does not depend on the length of the journal.
 //
-// One thread at a time.
+// Not thread-safe.
 #pragma once
 
 #include <memory>
@@ -20,17 +20,18 @@ class AccountMirror {
     past,      // skips to a snapshot whenever there is a nearer one
     indexing,  // like `present`, and adds its entries and snapshots to the history index
   };
-  // The most that a jump in time replays, unless snapshots are so large that loading one costs more.
+  // The snapshot interval, which bounds the replay after a jump in time. Very large snapshots are taken less often, because
+  // loading one costs more than the replay.
   static constexpr std::size_t events_per_snapshot = 12'000;
 
-  // Before the first entry. `journal` outlives it. Without `history`, it has a temporary index of its own.
+  // Starts before the first entry. `journal` must outlive the mirror. Without `history`, it creates a temporary index.
   AccountMirror(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history = nullptr,
                 Purpose purpose = Purpose::present);
 
   // Moves to `upto`, folding about `entries_max` entries at most. Returns whether it got there. Only a mirror of the past moves
   // backward. If the journal or the index throws, the mirror stays valid.
   bool follow(Offset upto, std::size_t entries_max = SIZE_MAX);
-  // Prices that are newer than the journal's.
+  // Applies prices that are newer than those in the journal.
   void see(const std::vector<MarkCaptured>& prices);
 
   Symbol account() const { return account_; }
@@ -56,7 +57,7 @@ class AccountMirror {
   const std::shared_ptr<HistoryIndex> history_;
   const Purpose purpose_;
   std::unique_ptr<MirrorState> state_;
-  std::size_t snapshot_bytes_ = 0;  // of the last one
+  std::size_t snapshot_bytes_ = 0;  // the size of the last snapshot
   std::size_t events_since_snapshot_ = 0;
   std::optional<AccountStatement> statement_;
 };

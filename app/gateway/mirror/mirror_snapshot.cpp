@@ -25,7 +25,8 @@ struct StoredMirror {
 BOOST_DESCRIBE_STRUCT(StoredMirror, (),
                       (entities, books, orders, open_alerts, last_alert, last_intents, lives, decisions, first_at, reconciled_at))
 
-// Raise the version whenever the same journal gives other values. Entities have versions of their own.
+// Increase the version in "mirror/N/" whenever the same journal would produce a different snapshot. Entities are versioned
+// separately.
 const std::string& stored_mirror_header() {
   static const std::string header = [] {
     std::string layout = "mirror/2/";

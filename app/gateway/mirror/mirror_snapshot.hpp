@@ -1,4 +1,4 @@
-// Everything that a mirror has folded, and its stored form.
+// The state of an account mirror (the console's read-only copy of an account), and its snapshot format.
 #pragma once
 
 #include "app/gateway/mirror/recent_activity.hpp"
@@ -9,9 +9,9 @@
 namespace tally {
 
 struct MirrorState {
-  static constexpr std::size_t orders_max = 1'000;  // the newest; open orders are kept beyond it
+  static constexpr std::size_t orders_max = 1'000;  // the number of recent orders to keep. Open orders are always kept.
 
-  // Before the first entry. `journal` outlives it.
+  // Starts before the first entry. `journal` must outlive the state.
   MirrorState(const Journal& journal, Symbol account) : entities(journal, account, ShardReading::FromNothing{}) {}
 
   ShardReading entities;
@@ -22,9 +22,9 @@ struct MirrorState {
 };
 
 struct MirrorSnapshot {
-  // Only valid before an input, when no cascade is under way.
+  // Call this only just before an input entry, when all effects of the previous input have been applied.
   static std::string store(MirrorState& state);
-  // `state` is new. Throws StoredError if another version wrote the bytes.
+  // `state` must be newly constructed. Throws StoredError if another version wrote the bytes.
   static void restore(std::string_view bytes, MirrorState& state);
 };
 

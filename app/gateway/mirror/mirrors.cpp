@@ -56,7 +56,8 @@ void Mirrors::ReaderLock::release() {
   turn_.unlock();
 }
 
-// It gives up only while a reader holds the mirror, because everybody else holds it briefly.
+// Locks the mirror ahead of waiting readers. It times out only while a reader holds the lock, because other threads hold it
+// briefly.
 std::unique_lock<std::timed_mutex> Mirrors::lock_before_readers(Held& held, Clock::time_point give_up_at) {
   std::unique_lock lock(held.mutex, std::defer_lock);
   ++held.urgent;
@@ -105,7 +106,8 @@ std::vector<Symbol> Mirrors::follow() {
   return moved;
 }
 
-// A standby node may lack entries that the leader has acknowledged, so only the leader can say how far the journal goes.
+// Starts a read barrier for the waiting synchronize() calls. The offset comes from the leader, because a standby node may lack
+// entries that the leader has acknowledged.
 void Mirrors::set_barrier(Symbol account) {
   Held& held = held_of(account);
   std::unique_lock lock(status_mutex_);
@@ -135,7 +137,7 @@ bool Mirrors::follow_account(Symbol account, Clock::time_point looked_at, bool w
   const bool has_leader = !health || !health->leader.empty();
   bool moved = held.mirror.offset() != before;
   had_entries_ = had_entries_ || moved;
-  if (moved) held.prices.clear();  // a mirror that had to start over has lost them
+  if (moved) held.prices.clear();  // apply the prices again, because a mirror that restarted has lost them
   if (!complete || (health && has_leader && !health->current())) {
     std::lock_guard status_lock(status_mutex_);
     held.status.behind = true;
@@ -167,7 +169,7 @@ bool Mirrors::follow_account(Symbol account, Clock::time_point looked_at, bool w
   return moved;
 }
 
-// Returns an empty list if the prices have not changed, and nothing if the account has no leader to ask.
+// Returns an empty list if the prices have not changed, and nullopt if the account's leader cannot be reached.
 std::optional<std::vector<MarkCaptured>> Mirrors::new_prices(Symbol account, Held& held) {
   try {
     const boost::json::object answer = journal_.ask({{"op", "prices"}}, std::string(account.text()));

@@ -1,5 +1,5 @@
-// The accounts of a running node as this process sees them: one current mirror of each, which one thread keeps up by calling
-// follow(), and a few mirrors of past moments.
+// The console's read-only copies (mirrors) of a running node's accounts. Each account has one current mirror, which a single
+// follower thread updates by calling follow(). A few more mirrors serve queries about the past.
 #pragma once
 
 #include <atomic>
@@ -17,13 +17,13 @@
 
 namespace tally {
 
-// An entry's offset or a time; none: now.
+// A moment in an account's history, as a journal offset or a time. With neither, it means now.
 struct AsOf {
   std::optional<Offset> offset{};
   std::optional<Time> time{};
   bool now() const { return !offset && !time; }
 };
-// "13974" or "2024-01-02T03:04:05Z"; empty: now. Throws BadRequest.
+// Parses "13974" or "2024-01-02T03:04:05Z". An empty text means now. Throws BadRequest.
 AsOf as_of(std::string_view text);
 
 // How recent a mirror is.
@@ -36,44 +36,44 @@ enum class Freshness : std::uint8_t {
 struct MirrorStatus {
   bool behind = true;
   std::optional<std::chrono::steady_clock::time_point> complete_at{};  // when it last had every entry of the node
-  std::shared_ptr<const TradingState> trading{};                       // as of then
+  std::shared_ptr<const TradingState> trading{};                       // as of `complete_at`
 };
 
 class Mirrors {
  public:
-  static constexpr int answer_seconds = 20;  // of the node
+  static constexpr int answer_seconds = 20;  // the timeout of requests to the node
   static constexpr std::size_t entries_at_once = 4'096;
 
   explicit Mirrors(const std::filesystem::path& control_socket);
 
-  // Takes what was committed since, a piece of it at most. Returns the accounts that moved, or whose prices did. Throws Failure
-  // where no node answers.
+  // Applies newly committed entries, about `entries_at_once` per account at most. Returns the accounts whose state or prices
+  // changed. Throws Failure if the node does not respond.
   std::vector<Symbol> follow();
   bool connected() const { return connected_; }
-  // Whether it has all that was committed when it looked last.
+  // Whether the mirror had every committed entry after the last follow().
   bool caught_up(Symbol account) const;
 
   MirrorStatus status(Symbol account) const;  // never waits for the mirror
 
-  bool had_entries() const { return had_entries_; }  // whether the last follow() found new entries; for its thread
+  bool had_entries() const { return had_entries_; }  // whether the last follow() found new entries. Follower thread only.
   // `wake` is called when a thread waits in synchronize() for the next follow().
   void on_request(std::function<void()> wake);
 
-  // Waits, for a few seconds at most, until the mirror has everything that the leader has committed by now. Not for the
-  // follower's thread.
+  // Waits, for a few seconds at most, until the mirror has everything that the leader has committed so far. Must not be called on
+  // the follower thread.
   Freshness synchronize(Symbol account);
-  // The same, but throws TryAgain instead of returning `behind`.
+  // Like synchronize(), but throws TryAgain instead of returning `behind`.
   Freshness require_loaded(Symbol account);
 
   std::vector<Symbol> accounts() const;
   // Throws NotFound, or TryAgain if the node has not yet listed its accounts.
   Symbol account_named(std::string_view name) const;
-  // Calls `use(mirror)` while nothing else does. Throws NotFound if there is no such account.
+  // Calls `use(mirror)` with exclusive access. Throws NotFound if there is no such account.
   template <class Use>
   auto with(Symbol account, const AsOf& moment, Use use) {
     return with_release(account, moment, [&](AccountMirror& mirror, const std::function<void()>&) { return use(mirror); });
   }
-  // The same with `use(mirror, release)`. After calling `release`, it must not touch the mirror, and others may have it.
+  // Like with(), but calls `use(mirror, release)`. `release` unlocks the mirror early, and `use` must not touch it afterwards.
   template <class Use>
   auto with_release(Symbol account, const AsOf& moment, Use use) {
     Held& held = held_of(account);
@@ -82,7 +82,8 @@ class Mirrors {
     ReaderLock lock(held);
     return use(held.mirror, [&lock] { lock.release(); });
   }
-  // The same for the current mirror, ahead of all waiting readers. Returns false if a reader still uses it after `timeout`.
+  // Like with() for the current mirror, but ahead of all waiting readers. Returns false if a reader still holds it after
+  // `timeout`.
   bool try_with(Symbol account, std::chrono::milliseconds timeout, const std::function<void(AccountMirror&)>& use);
 
   const RemoteJournal& journal() const { return journal_; }
@@ -104,8 +105,8 @@ class Mirrors {
     Held(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history)
         : mirror(journal, account, std::move(history)) {}
 
-    std::mutex readers;          // held by the one reader that may have `mutex`
-    std::atomic<int> urgent{0};  // threads that go before that reader
+    std::mutex readers;          // queues the readers, so that only one of them competes for `mutex`
+    std::atomic<int> urgent{0};  // the number of waiting threads that have priority over readers
     std::atomic<bool> being_read{false};
     std::timed_mutex mutex;
     AccountMirror mirror;
@@ -115,7 +116,7 @@ class Mirrors {
     std::uint64_t requested = 0, served = 0;
     bool confirmed = true;  // the leader confirmed the barrier that was served last
 
-    // These belong to the follower.
+    // Used only by the follower thread.
     std::optional<Barrier> barrier{};
     std::string prices{};  // as last received
     bool had_leader = true;

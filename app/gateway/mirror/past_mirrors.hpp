@@ -1,5 +1,5 @@
-// The past of a node's accounts: their history indexes, a worker that keeps those up to date, and a few mirrors that move to
-// whatever moment is requested. Any thread.
+// Serves historical queries about a node's accounts. It holds their history indexes, a worker that updates the indexes, and a
+// small pool of mirrors (read-only copies of an account) that move to the requested moment. Thread-safe.
 #pragma once
 
 #include <condition_variable>
@@ -13,14 +13,14 @@ namespace tally {
 
 class PastMirrors {
  public:
-  static constexpr std::size_t mirrors_max = 3;  // of all accounts; further readers wait
+  static constexpr std::size_t mirrors_max = 3;  // shared by all accounts. Further readers wait.
 
-  // `journal` outlives it.
+  // `journal` must outlive this object.
   PastMirrors(const Journal& journal, DataDirectory data);
 
   // The account is indexed from the first call on.
   std::shared_ptr<HistoryIndex> history_of(Symbol account);
-  void index_soon();  // the journal has grown
+  void index_soon();  // call this when the journal has grown
 
   // Calls `use(mirror)` with the account after entry `offset`, or after the last entry at or before `time`. Throws NotFound if
   // the journal has no such entry.
@@ -41,7 +41,7 @@ class PastMirrors {
   std::map<Symbol, std::shared_ptr<HistoryIndex>> indexes_;
   std::list<std::unique_ptr<AccountMirror>> idle_;  // the most recently used first
   std::size_t leased_ = 0;
-  Worker indexer_;  // last: it uses everything else
+  Worker indexer_;  // declared last, because it uses the other members
 };
 
 }  // namespace tally

@@ -2,11 +2,11 @@
 
 namespace tally {
 
-class RecentActivity::Taking {
+class RecentActivity::EventFolder {
  public:
-  Taking(RecentActivity& all, const Entry& entry, std::uint32_t number) : all_(all), entry_(entry), number_(number) {}
+  EventFolder(RecentActivity& all, const Entry& entry, std::uint32_t number) : all_(all), entry_(entry), number_(number) {}
 
-  // An actor exists before it emits anything.
+  // These three events register actors, so that an actor is listed before it has emitted anything.
   void operator()(const SubscriptionUpdated& updated) { all_.lives_[{EntityKind::subscription, updated.subscription.symbol()}]; }
   void operator()(const ProductDefined& defined) {
     for (const EntityKind kind : {EntityKind::signal, EntityKind::netting_book}) all_.lives_[{kind, defined.product.symbol()}];
@@ -24,14 +24,15 @@ class RecentActivity::Taking {
   void operator()(const FillSplit& split) { fill(split.rows); }
   void operator()(const InternalNettingSettled& cross) { fill(cross.rows); }
   void operator()(const ReconciliationCompleted&) {
-    if (entry_.at != Time{}) all_.reconciled_at_ = entry_.at;  // a clock of bars has no time before the first one
+    if (entry_.at != Time{}) all_.reconciled_at_ = entry_.at;  // a bar-driven clock is 0 until the first bar
   }
   void operator()(const AlertTriggered& alert) {
     all_.last_alert_ = {entry_.offset, number_, alert.at, alert.rule, alert.severity, alert.subject, alert.text};
   }
-  void operator()(const StrategyIntent& wish) {
-    all_.decisions_[{wish.strategy, wish.role}] = {entry_.offset,  wish.version, wish.role,     wish.product,
-                                                   wish.direction, wish.rule,    wish.evidence, wish.anchor_closed_at};
+  void operator()(const StrategyIntent& intent) {
+    all_.decisions_[{intent.strategy, intent.role}] = {entry_.offset,   intent.version,         intent.role,
+                                                       intent.product,  intent.direction,       intent.rule,
+                                                       intent.evidence, intent.anchor_closed_at};
   }
   void operator()(const EntityRestarted& restarted) {
     ++all_.lives_[restarted.entity].restarts;
@@ -73,7 +74,7 @@ void RecentActivity::fold(const Entry& entry) {
       life.last_input = entry.causation;
     }
     fold_open_alerts(open_alerts_, event.body, entry.offset);
-    visit_message(Taking(*this, entry, number), event.body);
+    visit_message(EventFolder(*this, entry, number), event.body);
   }
 }
 

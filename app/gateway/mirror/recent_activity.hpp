@@ -17,10 +17,10 @@ class RecentActivity {
 
   // An entity's version and restart history, as recorded in the journal.
   struct Life {
-    std::uint64_t version = 0;  // of its stream
+    std::uint64_t version = 0;  // the sequence number of its last event
     Offset last_input = 0;
     std::uint64_t restarts = 0;
-    std::vector<RestartRow> last;  // restarts, newest last
+    std::vector<RestartRow> last;  // the latest restarts, newest last
   };
   using Decisions = std::map<std::pair<SignalSourceId, std::string>, DecisionRow>;  // by strategy and role
 
@@ -34,7 +34,7 @@ class RecentActivity {
   std::optional<Time> reconciled_at() const { return reconciled_at_; }
 
  private:
-  class Taking;
+  class EventFolder;
   friend struct MirrorSnapshot;
 
   AlertGroups open_alerts_;

@@ -1,4 +1,5 @@
-// The rows that a mirror keeps in memory. The description of each struct gives its JSON, its types and its reference page.
+// API rows that an account mirror keeps in memory. Their JSON, API types and reference page are generated from
+// BOOST_DESCRIBE_STRUCT.
 #pragma once
 
 #include "node/views/history/rows.hpp"
@@ -6,16 +7,16 @@
 namespace tally {
 
 struct RestartRow {
-  Offset offset = 0;  // of its record
+  Offset offset = 0;  // the journal entry that records the restart
   Time at;
-  Offset input = 0;  // the entry it failed on
+  Offset input = 0;  // the entry on which the actor failed
   std::uint32_t attempt = 0;
   std::string cause;
-  bool stopped = false;  // it gave up, and waits for an operator
+  bool stopped = false;  // the actor was stopped instead of restarted, and waits for an operator
 };
 BOOST_DESCRIBE_STRUCT(RestartRow, (), (offset, at, input, attempt, cause, stopped))
 
-// The last that a strategy wished for in one of its roles, and what made it.
+// A strategy's latest target direction for one of its roles, and the rule that set it.
 struct DecisionRow {
   Offset offset = 0;
   std::uint64_t version = 0;
@@ -23,8 +24,8 @@ struct DecisionRow {
   ProductId product;
   Direction direction;
   std::string rule;                       // as in StrategyIntent
-  std::vector<StrategyReading> evidence;  // what the rule read
-  Time closed_at;                         // of the bar that decided
+  std::vector<StrategyReading> evidence;  // the values that the rule read
+  Time closed_at;                         // the close time of the evaluated bar
 };
 BOOST_DESCRIBE_STRUCT(DecisionRow, (), (offset, version, role, product, direction, rule, evidence, closed_at))
 

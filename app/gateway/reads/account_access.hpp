@@ -8,7 +8,7 @@ namespace tally {
 
 std::vector<Symbol> accessible_accounts(const Mirrors& mirrors, const Principal& who);
 
-// Throws as Mirrors::account_named does. For an investor or provider, other accounts do not exist.
+// Throws as Mirrors::account_named does. An investor or provider gets NotFound for any account but their own.
 Symbol accessible_account(const Mirrors& mirrors, const Principal& who, std::string_view name);
 
 }  // namespace tally

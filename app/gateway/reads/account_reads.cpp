@@ -1,4 +1,4 @@
-// The account as a whole: how it stands, what warns, and what risk allows.
+// Account-wide API reads: the summary, risk limits and halts, open alerts, and reconciliation breaks (drifts).
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
@@ -15,8 +15,8 @@ namespace {
 
 struct HaltRow {
   std::string scope;  // "the account", "source crossing"
-  RuleId rule;        // what halted
-  std::string by;     // empty: the risk authority itself
+  RuleId rule;        // the rule that caused the halt
+  std::string by;     // the operator, or empty for an automatic halt
   std::string reason;
 };
 BOOST_DESCRIBE_STRUCT(HaltRow, (), (scope, rule, by, reason))
@@ -24,22 +24,22 @@ BOOST_DESCRIBE_STRUCT(HaltRow, (), (scope, rule, by, reason))
 struct Overview {
   AccountId account;
   std::string currency;
-  Money worth;
+  Money worth;  // total equity
   Money deposits;
   Money withdrawals;
-  Money result;
+  Money result;  // total P&L
   std::uint32_t investors = 0;
   Money cash;
   std::uint32_t working_orders = 0;
-  std::uint32_t open_positions = 0;  // products
+  std::uint32_t open_positions = 0;  // the number of products with a position
   std::uint32_t open_drifts = 0;
   std::uint32_t stopped_entities = 0;
   bool armed = false;   // a reconciliation has allowed entries since the last start
-  bool halted = false;  // openings of the account or a part of it
+  bool halted = false;  // new entries are halted for the account or a part of it
   std::vector<HaltRow> halts;
   bool conservation_holds = false;
   Money difference;
-  std::optional<Time> prices_at;  // of the newest price
+  std::optional<Time> prices_at;  // the time of the newest price
   std::optional<AlertRow> last_alert;
   Money shortfall;     // owed by investors whose equity is negative
   Money cash_missing;  // at the broker
@@ -61,7 +61,7 @@ BOOST_DESCRIBE_STRUCT(Overview, (),
 struct OpenAlertRow {
   RuleId rule;
   std::string subject;
-  std::string text;  // of the newest
+  std::string text;  // the text of the newest alert
   Time at;
   std::uint64_t count = 0;
 };
@@ -85,15 +85,15 @@ BOOST_DESCRIBE_STRUCT(ProductRiskRow, (), (product, position, drift, mark, value
 struct RiskRow {
   bool armed = false;
   std::vector<HaltRow> halts;
-  std::vector<std::string> switched_off;     // strategies
-  std::optional<std::uint64_t> rearm_waits;  // the code that confirms it
+  std::vector<std::string> switched_off;     // disabled strategies
+  std::optional<std::uint64_t> rearm_waits;  // the confirmation number of a pending request to resume trading
   std::uint64_t limits_version = 0;
   std::vector<LimitRow> limits;
   Money cash;
   Money equity;
   Money peak;       // the highest equity
   Money day_start;  // equity when the day began
-  Money exposed;    // what pending orders can lead to, at the mark
+  Money exposed;    // the largest exposure that pending orders can lead to, at mark prices
   std::uint32_t open_positions = 0;
   std::uint32_t pending_positions = 0;
   std::vector<ProductRiskRow> products;
@@ -111,11 +111,11 @@ struct DriftRow {
   Quantity expected;
   Quantity reported;
   Quantity difference;
-  std::optional<Money> amount;  // of a cash drift
+  std::optional<Money> amount;  // set only for a cash drift
   std::string currency;
   Time first_seen;
   std::string cause;
-  std::string playbook;  // what to do
+  std::string playbook;  // the recommended steps for the operator
   std::string resolution;
   std::string reason;
 };
@@ -207,7 +207,7 @@ Keyed<RiskRow> risk(QueryContext& query) {
 
 Keyed<OpenAlertRow> unacknowledged_alerts(QueryContext& query) {
   Keyed<OpenAlertRow> rows;
-  // The journal cannot record this alert while it lasts.
+  // Add NO_LEADER from the node's health, because the journal cannot record anything without a leader.
   const AccountHealth* health = query.now && query.health ? query.health->find(query.account.account().text()) : nullptr;
   if (health && health->leader.empty())
     rows.push_back({std::string(text_of(Code::NO_LEADER)),

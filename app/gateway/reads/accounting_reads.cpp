@@ -1,4 +1,4 @@
-// Reads for facts, fees, transfers, closed periods and groups.
+// API reads for facts (corporate actions, and payments that are not trades), fees, transfers, closed periods and groups.
 //
 // An investor gets only their own rows, without the names of other investors.
 #include <algorithm>
@@ -25,7 +25,7 @@ struct FactListRow {
   AccountFact fact;
   std::string details;  // the fact's figures in words
   OperatorId by;
-  Time at;  // of its newest status
+  Time at;  // the time of the last status change
 };
 BOOST_DESCRIBE_STRUCT(FactListRow, (), (number, status, fact, details, by, at))
 
@@ -52,7 +52,7 @@ struct TransferRow {
   OperatorId approved_by;
   std::optional<Time> expires_at;
   std::string note;
-  std::string supplement_period{};  // of the statement for a later payout to a closed investor
+  std::string supplement_period{};  // for a later payout to a closed investor, the period of the supplementary statement
 };
 BOOST_DESCRIBE_STRUCT(TransferRow, (),
                       (number, kind, status, open, awaits_approval, investor, amount, payee, reference, description, requested_by,
@@ -92,7 +92,7 @@ Keyed<RecentBooking> listed_reversible(QueryContext& query) {
   return rows;
 }
 
-// An empty filter selects everybody, so a login without an investor must not reach a view.
+// An empty filter selects all investors, so an investor login that has no investor assigned must be refused.
 std::string investor_filter(const QueryContext& query) {
   const auto investor = query.investor();
   if (investor && investor->empty()) throw NotFound("your login belongs to no investor. Ask an operator to assign one");
@@ -161,7 +161,8 @@ Keyed<TransferRow> listed_transfers(QueryContext& query) {
   Keyed<TransferRow> rows;
   auto transfers =
       transfer_list(query.account.states(), query.account.account(), investor_filter(query), !query.named.flag("open"));
-  std::ranges::stable_sort(transfers, {}, &Transfer::requested_at);  // there are two series of numbers
+  // Not by number, because automatic transfers are numbered separately.
+  std::ranges::stable_sort(transfers, {}, &Transfer::requested_at);
   const TransfersState& state = query.account.states().state<Transfers>(query.account.account());
   for (const Transfer& transfer : std::views::reverse(transfers)) {
     if (!may_see_transfer(query.who, transfer)) continue;

@@ -112,7 +112,8 @@ std::vector<Offset> entries_of_actor(const HistoryRequest& request, const Entity
   return offsets;
 }
 
-// Up to `count` messages that the actor emitted or received. The events of other actors of its kind only share its entries.
+// Up to `count` messages that the actor emitted or received. Events of other actors of the same kind are skipped, because they
+// only happen to be in the same journal entry.
 std::vector<HistoryRow> all_messages(const HistoryRequest& request, const EntityRef& entity, std::size_t count) {
   std::vector<HistoryRow> rows;
   for (EventRange range(request); range.entries.first <= range.entries.last;) {

@@ -1,4 +1,4 @@
-// The actors behind an account: what each is doing, what it knows, and what restarted it.
+// API reads for an account's actors: their status, state and restart history.
 #include <boost/json.hpp>
 
 #include "app/gateway/reads/read.hpp"
@@ -13,20 +13,21 @@ struct ActorRow {
   EntityRef entity;
   EntityKind kind = EntityKind::none;
   std::string key;
-  std::string state;  // running, passive, restarting, stopped; at rest: of a past moment; unknown: there is no leader
+  // One of running, passive, restarting, stopped, "at rest" (for a past moment) or unknown (there is no leader).
+  std::string state;
   std::uint64_t restarts = 0;
-  std::uint64_t version = 0;  // of what it decided
+  std::uint64_t version = 0;  // the sequence number of its last event
   std::uint64_t mailbox = 0;
   Offset last_input = 0;
-  std::vector<Offset> waiting;  // entries that it has not taken, where it is stopped
+  std::vector<Offset> waiting;  // the journal entries that are queued while the actor is stopped
 };
 BOOST_DESCRIBE_STRUCT(ActorRow, (), (entity, kind, key, state, restarts, version, mailbox, last_input, waiting))
 
 struct ActorState {
   EntityRef entity;
   boost::json::value state;
-  bool stopped = false;              // it waits for an operator
-  std::vector<Offset> waiting;       // entries that it has not taken since
+  bool stopped = false;              // the actor waits for an operator
+  std::vector<Offset> waiting;       // the journal entries queued since it stopped
   std::vector<RestartRow> restarts;  // newest last
 };
 BOOST_DESCRIBE_STRUCT(ActorState, (), (entity, state, stopped, waiting, restarts))
@@ -44,7 +45,7 @@ void add_live_states(Keyed<ActorRow>& rows, const RemoteJournal& node, const std
   }
 }
 
-// Entries that a stopped one has not taken; null where it is not stopped.
+// The journal entries that are queued for a stopped actor. Null if the actor is not stopped.
 const std::vector<Offset>* waiting_for(QueryContext& query, const EntityRef& entity) {
   const auto& stopped = query.account.states().core().stopped;
   const auto found = stopped.find(entity);

@@ -5,11 +5,11 @@
 
 namespace tally {
 
-// `filters`, followed by the time range.
+// Returns `filters` with the parameters `from` and `to` appended.
 std::vector<Parameter> history_parameters(std::vector<Parameter> filters);
 
-// One history read. Its constructor releases the mirror, so that nobody waits while the index or the journal is read. The read
-// must not use `QueryContext::account` afterwards.
+// One history read. The constructor unlocks the account mirror, so that other readers do not wait for the index or the journal.
+// The read must not use `QueryContext::account` afterwards.
 struct HistoryRequest {
   // Throws BadRequest. An investor is limited to their own rows, and a signal provider to their own source.
   explicit HistoryRequest(QueryContext& query, std::size_t default_limit = page_rows_default);
@@ -28,20 +28,20 @@ struct HistoryRequest {
   HistoryQuery filter;
 };
 
-// Where a list of the journal's own events continues. Entries are listed newest first, and the events of an entry in their order.
+// The remaining range of a paged list of journal events. Entries are listed newest first, and each entry's events in their order.
 struct EventRange {
   explicit EventRange(const HistoryRequest& request);
 
   // The first event of `entry` that the previous page did not have.
   std::uint32_t first_event(const Entry& entry) const { return entry.offset == after.offset ? after.row + 1 : 0; }
-  // The cursor of a page that has dealt with all entries from `offset` on.
+  // The cursor that continues with the entries before `offset`.
   static std::string cursor_before(Offset offset) { return RowPosition{offset, RowPosition::rows_max - 1}.cursor(); }
 
   EntryRange entries;
   RowPosition after;
 };
 
-// The stream key of a row.
+// The key that identifies a row in WebSocket updates.
 inline std::string event_key(Offset offset, std::uint32_t number) {
   return std::to_string(offset) + '.' + std::to_string(number);
 }

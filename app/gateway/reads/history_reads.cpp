@@ -17,7 +17,8 @@ Keyed<PaymentRow> listed_payments(QueryContext& query) {
   return keyed_by_event(request.rows<PaymentRow>());
 }
 
-// The numbers of facts would reveal how many concerned others.
+// Investors do not see the serial numbers of facts (dividends, charges and the like). Gaps would reveal how many concerned
+// others.
 Keyed<BookingRow> listed_bookings(QueryContext& query) {
   HistoryRequest request(query);
   const std::uint64_t fact = query.named.number("fact", 0, UINT64_MAX);

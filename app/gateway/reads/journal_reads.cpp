@@ -1,4 +1,4 @@
-// The journal itself: what happened, newest first, and of one entry what caused it and what followed.
+// API reads for the journal: its events, newest first, and one entry with its causes and effects.
 #include <boost/json.hpp>
 #include <ranges>
 
@@ -15,7 +15,7 @@ struct EventRow {
   Offset offset = 0;
   std::uint32_t number = 0;
   Time at;
-  std::string producer;  // who handed it in; empty: an actor decided it
+  std::string producer;  // the external submitter, or empty if an actor emitted the event
   Offset causation = 0;
   Offset correlation = 0;
   std::optional<EntityRef> stream;
@@ -27,17 +27,17 @@ struct EventRow {
 BOOST_DESCRIBE_STRUCT(EventRow, (), (offset, number, at, producer, causation, correlation, stream, message, topic, body, cursor))
 
 struct EntryStory {
-  std::vector<EventRow> events;    // of the entry, at most events_max
-  std::vector<EventRow> causes;    // from the outside input that began it to the entry before
-  std::vector<EventRow> followed;  // what was decided because of it; one event of each entry
+  std::vector<EventRow> events;    // the entry's own events, at most events_max
+  std::vector<EventRow> causes;    // the causal chain, from the external input to the direct cause
+  std::vector<EventRow> followed;  // the direct effects: the first event of each entry that it caused
   std::uint64_t events_in_all = 0;
   bool more_followed = false;
 };
 BOOST_DESCRIBE_STRUCT(EntryStory, (), (events, causes, followed, events_in_all, more_followed))
 
 constexpr std::size_t events_max = 200, followed_max = 100;
-constexpr std::size_t scanned_events_max = 50'000;  // for one page, which is then short and has a next one
-constexpr Offset followed_through = 1'024;          // what an entry causes stands soon after it
+constexpr std::size_t scanned_events_max = 50'000;  // per page. At this limit, a short page is returned with a cursor.
+constexpr Offset effect_search_entries = 1'024;     // how far to search for an entry's effects, which follow it closely
 
 EventRow row_of(const Principal& who, const Entry& entry, std::uint32_t number) {
   const Event& event = entry.events[number];
@@ -56,7 +56,7 @@ EventRow row_of(const Principal& who, const Entry& entry, std::uint32_t number) 
   return row;
 }
 
-// All of them: the node answers as much as is good for it at a time.
+// Reads the whole range. The node may return fewer entries than requested, so this can take several requests.
 std::vector<EntryPtr> read_entries(const HistoryRequest& request, Offset from, Offset to) {
   std::vector<EntryPtr> all;
   while (from <= to) {
@@ -117,7 +117,7 @@ EntryPtr entry_at(const HistoryRequest& request, Offset offset) {
   return found.empty() ? nullptr : found.front();
 }
 
-// An actor's step may have decided much: what began a chain is its first event.
+// Follows the causal chain backwards. An entry may have many events, and is represented by its first.
 std::vector<EventRow> causes_of(const HistoryRequest& request, const Entry& entry) {
   std::vector<EventRow> causes;
   for (Offset offset = entry.causation; offset != 0 && causes.size() < followed_max;) {
@@ -142,7 +142,7 @@ Keyed<EntryStory> story(QueryContext& query) {
   for (std::uint32_t number = 0; number < std::min(entry->events.size(), events_max); ++number)
     story.events.push_back(row_of(query.who, *entry, number));
   story.causes = causes_of(request, *entry);
-  for (const EntryPtr& later : read_entries(request, offset + 1, std::min(last, offset + followed_through))) {
+  for (const EntryPtr& later : read_entries(request, offset + 1, std::min(last, offset + effect_search_entries))) {
     if (later->causation != offset || later->events.empty()) continue;
     story.more_followed = story.followed.size() == followed_max;
     if (story.more_followed) break;

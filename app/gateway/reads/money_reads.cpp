@@ -1,4 +1,4 @@
-// What everybody has, and why they hold it.
+// API reads for investors, statements, subscriptions, positions and prices.
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
@@ -24,7 +24,7 @@ struct InvestorRow {
   Money fees;
   Money virtual_capital;
   Money withdrawable;
-  Money result;
+  Money result;  // total P&L
   std::uint32_t subscriptions = 0;
   std::string name{};  // the display name
   Money income{};      // the sum of all income, other costs and the manager's fees
@@ -35,7 +35,7 @@ struct InvestorRow {
   PlanId plan{};
   bool differs_from_plan = false;
   Money invested{};                       // the gross market value of the positions
-  std::optional<Ratio> invested_share{};  // of the equity, if there is any
+  std::optional<Ratio> invested_share{};  // `invested` as a fraction of equity, if there is any equity
   Money awaiting_investment{};            // deposits that the plan has still to invest
 };
 BOOST_DESCRIBE_STRUCT(InvestorRow, (),
@@ -48,6 +48,7 @@ struct StatementRow : InvestorStatement {
 };
 BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency))
 
+// The last signal that a subscription received.
 struct HeardRow {
   IdempotencyKey key;
   Direction direction;
@@ -66,7 +67,7 @@ struct LotRow {
 };
 BOOST_DESCRIBE_STRUCT(LotRow, (), (quantity, price, opened_at, cost))
 
-// A subscription: its terms, what it holds, and the last word and wish that led there.
+// A subscription with its terms, its position, and its last signal and intent.
 struct HoldingRow {
   SubscriptionId subscription;
   InvestorId investor;
@@ -82,12 +83,12 @@ struct HoldingRow {
   std::optional<HeardRow> heard;
   std::optional<IntentRow> intent;
   std::vector<LotRow> lots;
-  std::string actor_state;          // as in actors
-  std::optional<EntryTerms> entry;  // how openings enter; none: at the market
+  std::string actor_state;          // "running" or "stopped"
+  std::optional<EntryTerms> entry;  // the order terms for entries. Market orders if unset.
   Money multiplier;                 // currency units per price point and unit of quantity
   std::optional<GroupId> group;
   bool auto_convert = false;
-  std::string reason;  // for the position, in sentences; empty if none is recorded
+  std::string reason;  // explains the position in sentences. Empty if no reason is recorded.
   bool needs_attention = false;
 };
 BOOST_DESCRIBE_STRUCT(HoldingRow, (),
@@ -209,7 +210,7 @@ bool is_own(const Principal& who, const Subscription::State& state) {
 }
 
 Keyed<PriceRow> prices(QueryContext& query) {
-  std::set<ProductId> own;  // whoever sees only his own sees the prices of what he trades
+  std::set<ProductId> own;  // investors and providers see only the prices of their own products
   if (!query.sees_all())
     query.account.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
       if (is_own(query.who, state)) own.insert(state.product);

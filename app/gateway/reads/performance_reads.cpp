@@ -8,7 +8,7 @@ namespace {
 
 constexpr int performance_poll_ms = 700;
 
-// None for a source that nobody follows.
+// Selects the account, an investor or a signal source. Returns nullopt for a source that nobody follows.
 std::optional<EquityQuery> performance_subject(QueryContext& query) {
   EquityQuery subject;
   if (!query.now) subject.to = query.account.at();
@@ -26,7 +26,7 @@ std::optional<EquityQuery> performance_subject(QueryContext& query) {
   return subject;
 }
 
-// Releases the mirror first, because the history may still be loading.
+// Unlocks the account mirror first (see HistoryRequest), because the equity history may still be loading.
 template <class Visit>
 void visit_equity_history(QueryContext& query, Visit visit) {
   std::optional<EquityQuery> subject = performance_subject(query);

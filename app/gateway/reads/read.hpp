@@ -54,7 +54,7 @@ struct QueryContext {
   // investor names another investor, so that the response does not reveal who exists.
   std::optional<std::string> investor() const;
   std::optional<std::string> source() const;  // the same rule for signal providers
-  // The same, but an investor may name only a source that one of their subscriptions follows.
+  // Like source(), but an investor may name only a source that one of their subscriptions follows.
   std::optional<std::string> followed_source() const;
   bool sees_all() const { return rights_of(who.role).sees == Reach::all; }
   std::size_t limit() const { return named.number("limit", page_rows_default, page_rows_max); }  // for Read::paged only
@@ -88,7 +88,7 @@ struct Read {
   bool now_only = false;          // comes from the running node and has no history
   int pause_ms = 60;              // minimum interval between refreshes of a watch
   bool pages_itself = false;      // applies `limit` and `cursor`; other lists return all rows, and paging.hpp selects the page
-  std::size_t default_limit = 0;  // of a list that does not page itself; 0: all rows
+  std::size_t default_limit = 0;  // the page size of a list that does not page itself. 0 means all rows.
   bool polled = false;            // its data may lag behind the mirror, so a watch refreshes it even if nothing has changed
 
   Read paged() && {

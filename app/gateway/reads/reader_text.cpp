@@ -40,7 +40,7 @@ bool may_see_transfer(const Principal& who, const Transfer& transfer) {
 
 namespace {
 
-// The verdict on events that do not simply belong to the entity that emitted them.
+// Decides the visibility of events that have special rules. Returns nullopt if it depends on the entity that emitted the event.
 std::optional<bool> may_see_message(const Principal& who, const Event& event) {
   if (sees_everything(who)) return true;
   // A subscription also denies commands that name it on behalf of another investor. Those belong to the other investor.
@@ -107,7 +107,7 @@ Message for_reader(const Principal& who, Message message) {
   return message;
 }
 
-// A note is an operator's, or the recorded reason of a denial.
+// Hides the note from investors, because it holds an operator's text or the internal reason of a denial.
 Transfer for_reader(const Principal& who, Transfer transfer) {
   if (!sees_everything(who))
     transfer.note = transfer.status == TransferStatus::failed ? "it was no longer possible when it was approved" : "";
