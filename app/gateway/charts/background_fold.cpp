@@ -16,12 +16,12 @@ constexpr const char* chart_is_loading = "the chart is still being computed from
 
 void BackgroundFold::with(Update update, const std::function<void(bool stale)>& read, bool may_wait) {
   const Clock::time_point start = Clock::now(), deadline = may_wait ? start + fold_timeout : start + fold_timeout_of_polls;
-  const std::unique_lock lock(turn_, deadline);
+  const std::unique_lock lock(mutex_, deadline);
   if (!lock) throw TryAgain(chart_is_loading);
   if (job_.valid()) {
     stale_ = !finish(deadline);
     served_at_ = Clock::now();
-    // If every update is slower than the timeout, only this result can ever be served.
+    // Serve the update that has just finished. If every update outlasts the timeout, starting another would never give a result.
     if (finished_at_ + fold_timeout > start && (!may_wait || job_was_awaited_)) return read(stale_);
   } else if (!may_wait && loaded_ && served_at_ + fold_age_of_polls > start) {
     return read(stale_);

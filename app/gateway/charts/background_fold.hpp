@@ -1,5 +1,5 @@
-// Guard of a state that is folded from the journal on demand. The first fold can take minutes, so it runs on its own thread and
-// outlasts the request that started it. Requests wait briefly, and then get TryAgain.
+// Runs the updates of a state that is built from the journal on demand, and serializes access to it. The first update can take
+// minutes, so it runs on its own thread and outlasts the request that started it. Requests wait briefly, and then get TryAgain.
 #pragma once
 
 #include <atomic>
@@ -17,9 +17,9 @@ class BackgroundFold {
   // Waits for the running update, so declare it after the state that it guards.
   ~BackgroundFold() { cancelled_ = true; }
 
-  // Runs `update`, and then `read`. Neither overlaps with any other. `update` must own its arguments. If it fails after an
-  // earlier success, `read` is told that the state is stale. Any thread.
-  // Without `may_wait`, it hardly blocks, and may read a state that is a moment old. Such a caller must therefore poll.
+  // Runs `update` and then `read`, excluding all other updates and reads. `update` must own its captures. If it fails after an
+  // earlier success, `read` is called with `stale` set. Thread-safe.
+  // If `may_wait` is false, the call blocks only briefly and may read a slightly old state, so the caller must poll.
   void with(Update update, const std::function<void(bool stale)>& read, bool may_wait = true);
   bool running() const { return running_; }
 
@@ -28,12 +28,13 @@ class BackgroundFold {
 
   bool finish(Clock::time_point deadline);
 
-  std::timed_mutex turn_;
+  std::timed_mutex mutex_;
   std::atomic<bool> cancelled_{false};
   std::atomic<bool> running_{false};
   bool loaded_ = false;
   bool stale_ = false;
-  bool job_was_awaited_ = false;  // the update of a poll is too old for a request, which must see its own commands
+  // False if a poll started the job. Its result is then too old for a waiting caller, who must see their own writes.
+  bool job_was_awaited_ = false;
   Clock::time_point finished_at_, served_at_;
   std::future<void> job_;
 };

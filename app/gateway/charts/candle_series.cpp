@@ -22,7 +22,8 @@ void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
     if (candle != candles_.rend()) candle->values = values;
   };
   const Offset end = tape.end().value_or(0);
-  if (!still_holds(tape, last_)) next_ = 1;  // the bars that are known already are skipped by their time
+  // The tape has changed, so start over. Bars that were already read are skipped by their timestamps.
+  if (!still_holds(tape, last_)) next_ = 1;
   const std::vector<BarObserved>& past = history_->bars;
   while (!to || candles_.empty() || candles_.back().bar.bucket.start <= to->ns) {
     if (ahead_.empty() && next_ <= end && read_piece(tape)) continue;
@@ -53,7 +54,8 @@ void CandleSeries::take_history(const StrategyIndicators::Visit& annotate) {
   if (history_taken_ == history_->bars.size()) indicators_->end_history(history_->until, annotate);
 }
 
-// The warm-up replaces the recorded bars of its period, except as the candles of a shorter timeframe.
+// Warm-up bars replace the recorded bars of the same period. A chart with a shorter timeframe than the strategy's still takes its
+// candles from the recorded bars.
 void CandleSeries::take_recorded(const StrategyIndicators::Visit& annotate) {
   const BarObserved& bar = ahead_.front();
   const bool is_replaced = history_taken_ > 0 && bar.closed_at <= history_->bars.back().closed_at;

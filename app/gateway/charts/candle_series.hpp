@@ -1,5 +1,5 @@
-// The newest candles of one product and timeframe. They are folded from the strategy's warm-up and the start of the venue's tape,
-// so that indicators have the values that the strategy saw. One thread at a time.
+// The newest candles of one product and timeframe. They are built from the strategy's warm-up bars and the venue's whole tape
+// (its recorded bars), so that indicators have the values that the strategy saw. Not thread-safe.
 #pragma once
 
 #include <deque>
@@ -44,12 +44,12 @@ class CandleSeries {
   std::shared_ptr<const ChartHistory> history_;  // not null; empty without indicators
   std::size_t history_taken_ = 0;
   bool is_finer_than_anchor_ = false;
-  std::deque<BarObserved> ahead_;  // the rest of one piece of the tape
+  std::deque<BarObserved> ahead_;  // bars that were read from the tape but not processed yet
   std::deque<Kept> candles_;
   bool dropped_ = false;
   Time last_close_;
   Offset next_ = 1;
-  EntryPtr last_;  // that was read
+  EntryPtr last_;  // the last entry read from the tape
 };
 
 }  // namespace tally

@@ -34,7 +34,7 @@ BOOST_DESCRIBE_STRUCT(CandleChart, (), (candles, indicators, earlier, stale))
 
 struct CandleQuery {
   ProductId product;
-  std::string timeframe{};  // empty: the strategy's anchor, or else the bars as they were recorded
+  std::string timeframe{};  // if empty, the strategy's base timeframe is used, or else the bars as recorded
   std::string strategy{};   // empty: no indicators
   std::optional<Time> to{};
   std::size_t count = 0;

@@ -46,7 +46,8 @@ void visit_tape_bars(BarTape& tape, Offset next, const std::function<bool(const 
 }
 
 std::vector<BarObserved> recorded_warm_up(BarTape& tape, const WarmUpRequest& request) {
-  const std::int64_t span_ns = std::min(request.span_ns + ns_per_day, request.until.ns / 6);  // one hour in six is traded
+  // The search below goes back six times this span, because a market may be open only a sixth of the time.
+  const std::int64_t span_ns = std::min(request.span_ns + ns_per_day, request.until.ns / 6);
   std::vector<BarObserved> recorded;
   visit_tape_bars(tape, tape_offset_at(tape, request.until + -6 * span_ns, tape.end().value_or(0)), [&](const BarObserved& bar) {
     if (bar.closed_at <= request.until && request.products.contains(bar.product)) recorded.push_back(bar);
@@ -66,7 +67,8 @@ ChartWarmUp::ChartWarmUp(std::filesystem::path data, Symbol account, StrategyVer
                               strategy::CorporateAction{product, split.effective_at, split.new_shares, split.old_shares});
 }
 
-// After a failover, the tape may begin later than the version. The strategy then had the bars in between too.
+// After a failover, the recorded bars may begin later than the strategy version. The strategy saw the bars in that gap, so the
+// warm-up is extended to cover it.
 void ChartWarmUp::start(BarTape& tape) {
   request_ = warm_up_request(version_, std::nullopt);
   const std::int64_t anchor_ns = bars::bar_length_of(request_.anchor);

@@ -1,5 +1,5 @@
-// The bars on which a strategy version warmed up. No journal has them, so a chart loads them again from the same sources.
-// One thread at a time.
+// Loads the bars on which a strategy version warmed up. They are not journaled, so a chart fetches them again from the same
+// sources. Not thread-safe.
 #pragma once
 
 #include <atomic>
@@ -11,8 +11,8 @@
 namespace tally {
 
 struct ChartHistory {
-  std::vector<BarObserved> bars{};  // of all roles, by time
-  Time until{};                     // the strategy read later bars from the tape
+  std::vector<BarObserved> bars{};  // for all of the strategy's products, in time order
+  Time until{};                     // the end of the warm-up. Later bars come from the venue's recording (the tape).
   std::int64_t anchor_ns = 0;
 };
 

@@ -17,7 +17,7 @@ constexpr int chart_node_timeout_seconds = 10;
 constexpr std::size_t candle_series_max = 24;
 constexpr std::ptrdiff_t candle_series_loading_max = 3;
 
-// An account's journal and its venue's bars, as far as they go now.
+// A snapshot of an account's journal and of its venue's recorded bars.
 struct ChartSource {
   ChartSource(const std::filesystem::path& data, Symbol account, const std::atomic<bool>& cancelled) {
     const auto journal = std::make_shared<RemoteJournal>(DataDirectory{data}.socket(), chart_node_timeout_seconds);
@@ -47,7 +47,7 @@ struct CandleRecipe {
   std::optional<bars::Timeframe> timeframe{};
   std::optional<StrategyVersionAdopted> strategy{};
   std::map<ProductId, SplitHistory> splits{};
-  std::string key{};  // differs if any of these does
+  std::string key{};  // the cache key, which covers all the fields above
 
   CandleSeries series(std::shared_ptr<const ChartHistory> history = std::make_shared<ChartHistory>()) const {
     return {product, timeframe, strategy ? std::optional(StrategyIndicators(*strategy, product, splits)) : std::nullopt,
@@ -119,7 +119,8 @@ class Charts::State {
           own->followed_to = to;
         },
         [&](bool stale) {
-          if (cached->followed_to < to || !cached->series.can_serve(to, count)) return;  // the update was another request's
+          // The update covered another request's range.
+          if (cached->followed_to < to || !cached->series.can_serve(to, count)) return;
           chart = cached->series.chart(to, count);
           chart->stale = stale;
         });
@@ -173,7 +174,7 @@ void Charts::read_history(Symbol account, bool may_wait, const std::function<voi
 
 CandleChart Charts::candles(Symbol account, const CandleQuery& query) {
   CandleRecipe recipe{query.product};
-  // A reader of the past has a series apart, so that it does not rewind the one that follows the present.
+  // Historical requests get a separate series, so that they do not rewind the live one.
   recipe.key = std::string(account.text()) + '\n' + std::string(query.product.text()) + (query.to ? "\npast" : "\nlive");
   if (!query.strategy.empty())
     state_->with_history(account,

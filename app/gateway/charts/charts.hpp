@@ -1,5 +1,5 @@
-// The data behind the console's charts. It is computed on first use, on connections and threads of its own, and then updated
-// incrementally. Any thread.
+// The data for the console's charts. It is computed on first use, with its own connections and threads, and then updated
+// incrementally. Thread-safe.
 #pragma once
 
 #include <filesystem>

@@ -8,7 +8,8 @@
 namespace tally {
 namespace {
 
-// The engine computes only what a rule reads, so the indicator becomes the size hint of a rule that nobody trades.
+// The rule engine computes only expressions that a rule uses. The indicator is therefore compiled as the size hint of a dummy
+// rule.
 strategy::ProgramPtr indicator_program(const StrategyVersionAdopted& version, const std::string& role, const std::string& name) {
   StrategyDefinition definition = version.definition;
   definition.rules = {{role, "close > 0", "", "", "", "", name, ""}};
@@ -17,7 +18,7 @@ strategy::ProgramPtr indicator_program(const StrategyVersionAdopted& version, co
   try {
     const strategy::ProgramPtr program = strategy::compile(definition, extensions);
     return program->reads_positions ? nullptr : program;
-  } catch (const strategy::Mistakes&) {  // it is a condition
+  } catch (const strategy::Mistakes&) {  // the indicator is a boolean condition, not a number
     return nullptr;
   }
 }

@@ -1,4 +1,5 @@
-// The named indicators of a strategy version for one product, computed by the rule engine from the same anchor bars as its rules.
+// Computes a strategy version's named indicators for one product. It uses the rule engine and the same base-timeframe (anchor)
+// bars as the strategy.
 #pragma once
 
 #include <functional>
@@ -17,9 +18,9 @@ class StrategyIndicators {
   // Throws BadRequest if the strategy does not read the product.
   StrategyIndicators(const StrategyVersionAdopted& version, ProductId product, const std::map<ProductId, SplitHistory>& splits);
 
-  // Takes every bar of the tape, in order.
+  // Call this for every recorded bar, in order.
   void take(const BarObserved& bar, const Visit& visit);
-  // Call it after the last bar of the warm-up, whose bars may have another length than the tape's.
+  // Call this after the last warm-up bar. Warm-up bars may have a different length than recorded bars.
   void end_history(Time until, const Visit& visit);
   // The indicators that are numbers. Conditions, and those that depend on a position, are left out.
   const std::vector<std::string>& names() const { return names_; }
@@ -37,10 +38,11 @@ class StrategyIndicators {
   std::uint32_t role_ = 0;
   std::vector<std::string> names_;
   std::vector<Probe> probes_;
-  std::multimap<std::int64_t, std::pair<std::uint32_t, indicators::Scale>> splits_;  // of a role, for bars that close later
-  std::vector<std::int64_t> last_bars_;                                              // by role
+  // Pending stock splits as (role, scale), by time. Each applies to the bars that close later.
+  std::multimap<std::int64_t, std::pair<std::uint32_t, indicators::Scale>> splits_;
+  std::vector<std::int64_t> last_bars_;  // the last close time, by role
   std::int64_t step_ = INT64_MIN;
-  std::size_t bars_in_step_ = 0;  // 0: it has ended
+  std::size_t bars_in_step_ = 0;  // 0 once the current time step is complete
 };
 
 }  // namespace tally

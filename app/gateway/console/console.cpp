@@ -84,7 +84,7 @@ class Console::Components {
   }
 
  private:
-  // The node, its leader or the disk may be unavailable, which the status already reports.
+  // Runs `work` and only logs a failure. The node, its leader or the disk may be unavailable, which the status already reports.
   static void attempt(const std::function<void()>& work) {
     try {
       work();
@@ -127,8 +127,8 @@ class Console::Components {
     return (tls_ ? "https://" : "http://") + host + ':' + std::to_string(server_->port()) + '/';
   }
 
-  // On record in every account of the node: whoever is let in may act on each of them. Where none takes it, it is said again
-  // later.
+  // Records an alert in every account of the node, because a logged-in user may act on any of them. Throws if no account accepts
+  // it, so that the caller retries later.
   void record(const AlertTriggered& alert) {
     const std::vector<Symbol> accounts = mirrors_.accounts();
     if (accounts.empty()) throw Unreachable("no account has been loaded from the node yet. Try again in a moment");
@@ -150,8 +150,8 @@ class Console::Components {
 
   const std::string node_;
   std::string own_url_;
-  std::string proxy_problem_;  // that has had its alert
-  Users::Directory settled_;   // it has no delivery that waits for an alert
+  std::string proxy_problem_;  // the last problem for which an alert was raised
+  Users::Directory settled_;   // the last user directory in which no signal delivery was waiting for an alert
   ProxyEndpoint proxy_;
   Mirrors mirrors_;
   Users users_;

@@ -1,5 +1,5 @@
-// The console of a running node: a process of its own, which reads the node's journal and hands it commands as anybody could.
-// Where it dies, nothing changes; where the node is away, it shows what was known last, and says so.
+// The web console's server. It is a separate process that reads the node's journal and submits commands like any other client, so
+// a crash does not affect trading. If the node is unreachable, the console shows the last known state and marks it as stale.
 #pragma once
 
 #include <memory>
@@ -10,10 +10,11 @@
 namespace tally {
 
 struct ConsoleSettings {
-  std::string listen = "127.0.0.1:9480";   // HOST:PORT
-  std::vector<std::string> names;          // by which browsers call this machine, beside its own
-  std::filesystem::path certificate, key;  // the person's own; empty: made here, where the address is not of this machine alone
-  std::vector<std::filesystem::path> data_files;  // folders whose files a backtest may name
+  std::string listen = "127.0.0.1:9480";  // HOST:PORT
+  std::vector<std::string> names;         // accepted host names, in addition to the machine's own
+  // TLS files from the user. If empty, a certificate is generated unless `listen` is a loopback address.
+  std::filesystem::path certificate, key;
+  std::vector<std::filesystem::path> data_files;  // folders whose files a backtest may read
   std::string public_origin{};                    // the address behind a reverse proxy, from canonical_origin; empty: none
 };
 
@@ -22,14 +23,14 @@ inline std::filesystem::path console_url_file(const DataDirectory& data) { retur
 
 class Console {
  public:
-  // Throws std::runtime_error where the address cannot be had.
+  // Throws std::runtime_error if it cannot listen on the address.
   Console(const DataDirectory& data, const ConsoleSettings& settings);
   ~Console();
   Console(const Console&) = delete;
   Console& operator=(const Console&) = delete;
 
-  std::string url() const;  // of the page
-  // Where there is no operator yet: where the first one is made, once, from this machine.
+  std::string url() const;
+  // The single-use link that creates the first operator. It works only from this machine. Empty if an operator exists.
   std::string first_url() const;
 
  private:

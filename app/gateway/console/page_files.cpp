@@ -15,7 +15,7 @@ TALLY_PAGE_FILE(style, "page.css")
 namespace tally {
 namespace {
 
-// Nothing from elsewhere, and nothing that is not in the three files.
+// The Content-Security-Policy. It allows no external resources and no inline scripts or styles.
 constexpr const char* policy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; base-uri 'none'; "
     "form-action 'none'; frame-ancestors 'none'";

@@ -1,4 +1,4 @@
-// The page, as it was bundled into this program.
+// The console's static files, which are embedded in the executable.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// "/", "/page.js", "/page.css"; nothing where there is no such file.
+// Serves "/", "/index.html", "/page.js" and "/page.css". Returns nullopt for any other path.
 std::optional<HttpAnswer> page_file(const std::string& path);
 
 }  // namespace tally

@@ -32,7 +32,7 @@ namespace websocket = beast::websocket;
 using tcp = asio::ip::tcp;
 using boost::system::error_code;
 
-constexpr std::size_t worth_compressing = 1'024;  // bytes
+constexpr std::size_t compression_bytes_min = 1'024;
 
 std::string gzipped(const std::string& text) {
   z_stream stream{};
@@ -50,8 +50,8 @@ std::string gzipped(const std::string& text) {
 
 using Message = http::request<http::string_body>;
 
-// Of a header that came twice nobody knows which one counts.
-std::string only(const Message& message, std::string_view name) {
+// Returns an empty string if the header is missing or repeated, because a repeated header is ambiguous.
+std::string single_http_header(const Message& message, std::string_view name) {
   const auto [first, last] = message.equal_range(name);
   return std::distance(first, last) == 1 ? std::string(first->value()) : std::string();
 }
@@ -67,18 +67,18 @@ HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure, 
   request.peer = peer.address().to_string();
   request.from_loopback = peer.address().is_loopback();
   request.secure = secure;
-  request.takes_gzip = only(message, "Accept-Encoding").find("gzip") != std::string::npos;
-  request.host = only(message, "Host");
-  request.origin = only(message, "Origin");
-  request.cookie = only(message, "Cookie");
-  request.authorization = only(message, "Authorization");
-  request.content_type = only(message, "Content-Type");
-  request.idempotency_key = only(message, "Idempotency-Key");
+  request.takes_gzip = single_http_header(message, "Accept-Encoding").find("gzip") != std::string::npos;
+  request.host = single_http_header(message, "Host");
+  request.origin = single_http_header(message, "Origin");
+  request.cookie = single_http_header(message, "Cookie");
+  request.authorization = single_http_header(message, "Authorization");
+  request.content_type = single_http_header(message, "Content-Type");
+  request.idempotency_key = single_http_header(message, "Idempotency-Key");
   for (auto [header, end] = message.equal_range("X-Forwarded-For"); header != end; ++header) {
     const std::string addresses(header->value());
     request.forwarded_for = addresses.substr(addresses.find_last_of(", ") + 1);
   }
-  request.proxy_secret = only(message, "Tally-Proxy");
+  request.proxy_secret = single_http_header(message, "Tally-Proxy");
   for (const char* name : {"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Forwarded", "Via"})
     request.is_forwarded = request.is_forwarded || message.count(name) > 0;
   request.body = std::move(message.body());
@@ -89,7 +89,7 @@ http::response<http::string_body> response_of(HttpAnswer answer, unsigned versio
   http::response<http::string_body> response{http::int_to_status(static_cast<unsigned>(answer.status)), version};
   response.set(http::field::content_type, answer.type);
   for (const auto& [name, value] : answer.headers) response.set(name, value);
-  if (takes_gzip && answer.body.size() >= worth_compressing) {
+  if (takes_gzip && answer.body.size() >= compression_bytes_min) {
     if (std::string small = gzipped(answer.body); !small.empty()) {
       answer.body = std::move(small);
       response.set(http::field::content_encoding, "gzip");
@@ -104,32 +104,32 @@ http::response<http::string_body> response_of(HttpAnswer answer, unsigned versio
 }
 
 // Everything that sessions share.
-struct Serving {
+struct HttpServerContext {
   HttpServer::Bounds bounds;
   HttpServer::Answer answer;
   HttpServer::Upgrade upgrade;
   std::atomic<std::size_t> connections{0};
 };
 
-struct Counted {
-  explicit Counted(Serving& serving) : serving_(serving) { ++serving_.connections; }
-  ~Counted() { --serving_.connections; }
-  Counted(const Counted&) = delete;
-  Counted& operator=(const Counted&) = delete;
+struct HttpConnectionSlot {
+  explicit HttpConnectionSlot(HttpServerContext& serving) : serving_(serving) { ++serving_.connections; }
+  ~HttpConnectionSlot() { --serving_.connections; }
+  HttpConnectionSlot(const HttpConnectionSlot&) = delete;
+  HttpConnectionSlot& operator=(const HttpConnectionSlot&) = delete;
 
  private:
-  Serving& serving_;
+  HttpServerContext& serving_;
 };
 
-// Rung from any thread, heard on the server's.
-struct Bell {
+// Wakes a WebSocket session from any thread. The callback runs on the server's thread.
+struct WebSocketWaker {
   asio::any_io_executor executor;
-  std::function<void()> rings{};  // the server's thread alone sees it
+  std::function<void()> on_wake{};  // accessed only on the server's thread
 
-  static HttpServer::Wake wake(const std::shared_ptr<Bell>& bell) {
-    return [bell] {
-      asio::post(bell->executor, [bell] {
-        if (bell->rings) bell->rings();
+  static HttpServer::Wake wake(const std::shared_ptr<WebSocketWaker>& waker) {
+    return [waker] {
+      asio::post(waker->executor, [waker] {
+        if (waker->on_wake) waker->on_wake();
       });
     };
   }
@@ -138,10 +138,10 @@ struct Bell {
 // A WebSocket connection. It reads continuously and writes the handler's messages one at a time.
 class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
  public:
-  WebSocketSession(ServerStream stream, Serving& serving, std::shared_ptr<Counted> counted)
-      : socket_(std::move(stream)), serving_(serving), counted_(std::move(counted)), write_timer_(socket_.get_executor()) {}
+  WebSocketSession(ServerStream stream, HttpServerContext& serving, std::shared_ptr<HttpConnectionSlot> slot)
+      : socket_(std::move(stream)), serving_(serving), slot_(std::move(slot)), write_timer_(socket_.get_executor()) {}
 
-  void begin(const Message& message, std::shared_ptr<WebSocketHandler> handler, Bell& bell) {
+  void begin(const Message& message, std::shared_ptr<WebSocketHandler> handler, WebSocketWaker& waker) {
     auto timeout = websocket::stream_base::timeout::suggested(beast::role_type::server);
     timeout.idle_timeout = std::chrono::seconds(serving_.bounds.idle_seconds);
     timeout.keep_alive_pings = true;
@@ -150,10 +150,10 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
     deflate.server_enable = true;
     deflate.server_max_window_bits = 12;
     deflate.memLevel = 5;
-    deflate.msg_size_threshold = worth_compressing;
+    deflate.msg_size_threshold = compression_bytes_min;
     socket_.set_option(deflate);
     socket_.read_message_max(serving_.bounds.text_max);
-    bell.rings = [weak = weak_from_this()] {
+    waker.on_wake = [weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->write();
     };
     handler_ = std::move(handler);
@@ -170,10 +170,10 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
     socket_.async_read(buffer_, [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return self->end();
       const bool text = self->socket_.got_text();
-      std::string heard = beast::buffers_to_string(self->buffer_.data());
+      std::string received = beast::buffers_to_string(self->buffer_.data());
       self->buffer_.consume(self->buffer_.size());
       if (!text) return self->close(websocket::close_code::unknown_data);
-      self->handler_->hear(std::move(heard));
+      self->handler_->hear(std::move(received));
       self->write();
       self->read();
     });
@@ -213,8 +213,8 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
   }
 
   websocket::stream<ServerStream> socket_;
-  Serving& serving_;
-  std::shared_ptr<Counted> counted_;
+  HttpServerContext& serving_;
+  std::shared_ptr<HttpConnectionSlot> slot_;
   asio::steady_timer write_timer_;
   beast::flat_buffer buffer_;
   std::string out_;
@@ -225,12 +225,12 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
 
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
  public:
-  HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, Serving& serving)
+  HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, HttpServerContext& serving)
       : stream_(std::move(stream)),
         peer_(std::move(peer)),
         on_second_address_(on_second_address),
         serving_(serving),
-        counted_(std::make_shared<Counted>(serving)) {}
+        slot_(std::make_shared<HttpConnectionSlot>(serving)) {}
 
   void begin() {
     if (!stream_.secure()) return read();
@@ -245,7 +245,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     parser_.emplace();
     parser_->header_limit(static_cast<std::uint32_t>(serving_.bounds.header_max));
     parser_->body_limit(serving_.bounds.body_max);
-    // A connection that says nothing is kept a while; once a request begins it has its own time.
+    // One timeout covers both waiting for the next request and reading it.
     beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
     http::async_read(stream_, buffer_, *parser_, [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return self->refuse(error);
@@ -263,7 +263,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     else if (error.category() == http::make_error_code(http::error::bad_method).category() &&
              error != http::error::partial_message)
       status = 400;
-    if (status == 0) return;  // the socket is gone, or its time was over
+    if (status == 0) return;  // the socket was closed or timed out
     write({status, "text/plain; charset=utf-8",
            status == 413   ? "the request body is too large. Send at most 1 MiB\n"
            : status == 431 ? "the request headers are too large. Send at most 16 KiB\n"
@@ -277,7 +277,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     const bool keep_alive = message.keep_alive(), head = message.method() == http::verb::head;
     HttpRequest request = request_of(std::move(message), peer_, stream_.secure(), on_second_address_);
     const bool takes_gzip = request.takes_gzip;
-    beast::get_lowest_layer(stream_).expires_never();  // whoever answers has bounds of his own
+    beast::get_lowest_layer(stream_).expires_never();  // the request handler has its own timeouts
     auto respond = [self = shared_from_this(), version, keep_alive, head, takes_gzip](HttpAnswer answer) {
       if (answer.status == HttpAnswer::hang_up) {
         asio::post(self->stream_.get_executor(), [self] { self->finish(); });
@@ -299,13 +299,14 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   }
 
   void upgrade(const Message& message) {
-    const auto bell = std::make_shared<Bell>(Bell{stream_.get_executor()});
-    auto granted = serving_.upgrade(request_of(message, peer_, stream_.secure(), on_second_address_), Bell::wake(bell));
+    const auto waker = std::make_shared<WebSocketWaker>(WebSocketWaker{stream_.get_executor()});
+    auto granted =
+        serving_.upgrade(request_of(message, peer_, stream_.secure(), on_second_address_), WebSocketWaker::wake(waker));
     if (auto* refused = std::get_if<HttpAnswer>(&granted))
       return write(std::move(*refused), message.version(), false, false, false);
     beast::get_lowest_layer(stream_).expires_never();
-    const auto session = std::make_shared<WebSocketSession>(std::move(stream_), serving_, counted_);
-    session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *bell);
+    const auto session = std::make_shared<WebSocketSession>(std::move(stream_), serving_, slot_);
+    session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *waker);
   }
 
   void write(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool takes_gzip) {
@@ -331,8 +332,8 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   ServerStream stream_;
   const tcp::endpoint peer_;
   const bool on_second_address_;
-  Serving& serving_;
-  std::shared_ptr<Counted> counted_;
+  HttpServerContext& serving_;
+  std::shared_ptr<HttpConnectionSlot> slot_;
   beast::flat_buffer buffer_;
   std::optional<http::request_parser<http::string_body>> parser_;
   http::response<http::string_body> response_;
@@ -353,11 +354,11 @@ asio::ssl::context server_tls() {
   return tls;
 }
 
-// Its sessions may outlive it, because OpenSSL counts the references to a context.
+// Accepts connections on one address. Its sessions may outlive it, because OpenSSL contexts are reference-counted.
 class HttpListener : public std::enable_shared_from_this<HttpListener> {
  public:
   HttpListener(asio::io_context& io, const std::string& address, std::optional<asio::ssl::context> tls, bool is_second,
-               Serving& serving)
+               HttpServerContext& serving)
       : serving_(serving), is_second_(is_second), tls_(std::move(tls)), acceptor_(io, endpoint_of(address)), pause_(io) {}
 
   tcp::endpoint local() const { return acceptor_.local_endpoint(); }
@@ -366,7 +367,7 @@ class HttpListener : public std::enable_shared_from_this<HttpListener> {
   void accept() {
     acceptor_.async_accept([this, self = shared_from_this()](error_code error, tcp::socket socket) {
       if (!acceptor_.is_open()) return;
-      if (error) {  // no descriptor is free: a moment later one may be
+      if (error) {  // probably out of file descriptors, so retry shortly
         pause_.expires_after(std::chrono::milliseconds(100));
         pause_.async_wait([self](error_code) { self->accept(); });
         return;
@@ -383,7 +384,7 @@ class HttpListener : public std::enable_shared_from_this<HttpListener> {
   }
 
  private:
-  Serving& serving_;
+  HttpServerContext& serving_;
   const bool is_second_;
   std::optional<asio::ssl::context> tls_;
   tcp::acceptor acceptor_;
@@ -393,7 +394,7 @@ class HttpListener : public std::enable_shared_from_this<HttpListener> {
 void explain_listen_failure(const std::string& address, const std::function<void()>& listen) {
   try {
     listen();
-  } catch (const boost::system::system_error& error) {  // what() names a line of a library, too
+  } catch (const boost::system::system_error& error) {  // what() would include a source location inside Boost
     throw std::runtime_error("cannot listen on " + address + ": " + error.code().message() + ". Choose another address or port");
   } catch (const std::exception& error) {
     throw std::runtime_error("cannot listen on " + address + " (" + error.what() + ")");
@@ -450,7 +451,7 @@ class HttpServer::Sockets {
     }
   }
 
-  Serving serving_;
+  HttpServerContext serving_;
   asio::io_context io_{1};
   std::shared_ptr<HttpListener> first_, second_;
   std::thread thread_;

@@ -30,7 +30,7 @@ struct HttpRequest {
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
   std::string forwarded_for;   // the last address in X-Forwarded-For, which the nearest proxy added; not validated
   std::string proxy_secret{};  // Tally-Proxy
-  bool is_forwarded = false;   // it has a header that proxies add
+  bool is_forwarded = false;   // the request has a header that proxies add
   bool on_second_address = false;
 
   // The API's router sets these.
@@ -51,7 +51,7 @@ struct HttpAnswer {
 class WebSocketHandler {
  public:
   virtual ~WebSocketHandler() = default;
-  virtual void hear(std::string text) = 0;
+  virtual void hear(std::string text) = 0;  // receives one text message
   // The next message to send, if any. Called again after each message that is sent or received, and after each wake().
   virtual std::optional<std::string> next() = 0;
   // True if the connection should close once next() has no more messages.
@@ -72,7 +72,7 @@ class HttpServer {
     std::size_t text_max = std::size_t{64} << 10;
     int request_seconds = 15;
     int idle_seconds = 75;
-    int deaf_seconds = 10;
+    int deaf_seconds = 10;  // the WebSocket write timeout
   };
   using Respond = std::function<void(HttpAnswer)>;  // thread-safe; only the first call on an open socket has an effect
   using Answer = std::function<void(HttpRequest, Respond)>;
@@ -90,8 +90,8 @@ class HttpServer {
   std::string address() const;  // HOST:PORT as bound
   int port() const;
 
-  // Also listens on `address`, in place of any earlier second address. `pem` has a certificate and its key. An empty address
-  // only ends the earlier one. Not for the server's own thread. Throws std::runtime_error.
+  // Opens a second listener on `address`, replacing any earlier one. `pem` holds a certificate and its key. An empty address only
+  // closes the earlier listener. Must not be called on the server's thread. Throws std::runtime_error.
   void listen_also(const std::string& address, const std::string& pem);
 
  private:

@@ -9,7 +9,7 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::seconds look_again{2};
+constexpr std::chrono::seconds metrics_listen_retry_interval{2};
 
 }  // namespace
 
@@ -42,7 +42,7 @@ std::string RetryingMetricsServer::listen() {
 }
 
 void RetryingMetricsServer::retry() {
-  if (port() == 0 && !listen().empty()) waiting_.wake_after(look_again);
+  if (port() == 0 && !listen().empty()) waiting_.wake_after(metrics_listen_retry_interval);
 }
 
 }  // namespace tally

@@ -9,7 +9,8 @@
 namespace tally {
 namespace {
 
-// It is never wider than a node's explicit --listen, unless the user chose the address.
+// The address on which the console listens for the proxy. It covers no more interfaces than the node's explicit --listen, unless
+// the user chose the address.
 std::string proxy_listen_address(const ProxiedNode& node, const std::optional<ClusterSettings>& cluster) {
   const std::string host = host_part(node.address), port = ':' + port_part(node.address);
   if (is_loopback_host(host)) return is_name(node.address) ? "127.0.0.1" + port : node.address;
@@ -29,7 +30,7 @@ void restore_relayed_webhook(HttpRequest& request) {
       static_cast<std::int64_t>(query_parameters(query.substr(0, body_at)).number("at", 0, INT64_MAX / ns_per_ms));
   try {
     request.body = query_parameters(query.substr(body_at)).text("body");
-  } catch (const BadRequest&) {  // it is not UTF-8, and its refusal must still find the token
+  } catch (const BadRequest&) {  // not UTF-8. Keep the raw text, so that the delivery log can still find the token.
     request.body = query.substr(body_at);
   }
   request.method = "POST";
@@ -52,10 +53,10 @@ bool ProxyEndpoint::admit(HttpRequest& request) {
     request.is_forwarded = true;
     restore_relayed_webhook(request);
   }
-  // Failed logins are throttled by address, so a proxy must not make all users look alike.
+  // Failed logins are throttled by address, so use the client's address instead of the proxy's.
   const bool is_trusted = request.on_second_address || (!own_origin_.empty() && request.from_loopback);
   if (is_trusted && is_ip_address(request.forwarded_for)) request.peer = request.forwarded_for;
-  if (!request.secure && request.origin.starts_with("https://")) request.is_forwarded = true;  // something ended the TLS
+  if (!request.secure && request.origin.starts_with("https://")) request.is_forwarded = true;  // a proxy has terminated TLS
   request.public_origin = origin();
   return true;
 }

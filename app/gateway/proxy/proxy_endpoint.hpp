@@ -1,4 +1,5 @@
-// A console's side of the public address: a second listener that follows the recorded settings and serves only the proxy.
+// The console's listener for the reverse proxy at the public address. It follows the recorded settings, and serves only that
+// proxy.
 #pragma once
 
 #include "app/gateway/http/http_server.hpp"
@@ -8,7 +9,8 @@ namespace tally {
 
 class ProxyEndpoint {
  public:
-  static constexpr int silent_updates_max = 150;  // five minutes. Counting them leaves out the time in which a laptop sleeps
+  // Five minutes without contact from the proxy. Counting update() calls instead of time excludes a laptop's sleep.
+  static constexpr int silent_updates_max = 150;
 
   // `own_origin` is that of another reverse proxy on this machine (console.publicOrigin), or empty.
   ProxyEndpoint(DataDirectory data, std::string own_origin) : data_(std::move(data)), own_origin_(std::move(own_origin)) {}
@@ -19,7 +21,7 @@ class ProxyEndpoint {
   // Restores the request that the client sent to the proxy. Returns false if it must be refused. Throws BadRequest.
   bool admit(HttpRequest& request);
 
-  // Call it every two seconds, from one thread. Returns why the public address does not lead here, or an empty string.
+  // Call this every two seconds, from one thread. Returns why the proxy cannot reach this console, or an empty string.
   std::string update(const UserDirectory& users, HttpServer& server);
 
  private:
@@ -28,7 +30,7 @@ class ProxyEndpoint {
   const DataDirectory data_;
   const std::string own_origin_;
   Published<ProxySettings> settings_;
-  std::string applied_;  // the id of the record for which it listens
+  std::string applied_;  // the id of the settings record that is in effect
   bool is_listening_ = false;
   std::atomic<int> silent_updates_{0};
 };

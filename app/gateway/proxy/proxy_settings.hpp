@@ -14,7 +14,7 @@ inline constexpr int webhook_retry_seconds = 60;
 struct ProxiedNode {
   std::string name{};      // empty for a single node
   std::string address{};   // HOST:PORT that the proxy dials
-  bool is_chosen = false;  // by the user, so it does not follow the cluster's address book
+  bool is_chosen = false;  // the user chose the address, so it does not follow changes of the node's cluster address
 };
 BOOST_DESCRIBE_STRUCT(ProxiedNode, (), (name, address, is_chosen))
 
@@ -29,11 +29,11 @@ struct ProxySettings {
 BOOST_DESCRIBE_STRUCT(ProxySettings, (), (origin, secret, certificate, key, nodes))
 
 ProxySettings proxy_settings(const UserDirectory& users);
-void record_proxy_settings(Users& users, const ProxySettings& settings, const std::string& by);  // unless they are unchanged
+void record_proxy_settings(Users& users, const ProxySettings& settings, const std::string& by);  // does nothing if unchanged
 void renew_proxy_credentials(ProxySettings& settings);
 
 inline std::string host_part(const std::string& address) { return address.substr(0, address.rfind(':')); }
 inline std::string port_part(const std::string& address) { return address.substr(address.rfind(':') + 1); }
-bool is_loopback_host(const std::string& host);  // resolves no name
+bool is_loopback_host(const std::string& host);  // does no DNS lookup
 
 }  // namespace tally
