@@ -316,11 +316,12 @@ Form Form::read(std::span<const std::byte> stored) {
     size += piece.size;
     const bool fits = piece.gap == Gap::open    ? !open && piece.value > 0
                       : piece.gap == Gap::close ? open
-                      : piece.gap == Gap::inner ? form.kinds_[piece.value] == As::text
+                      : piece.gap == Gap::inner ? !form.kinds_.empty() && form.kinds_[piece.value] == As::text
                                                 : true;
     if (!fits || (of_row && form.kinds_.empty())) in.refuse("inconsistent entry template");
     open = piece.gap == Gap::open || (open && piece.gap != Gap::close);
   }
+  if (open) in.refuse("inconsistent entry template");
   const auto text = in.take_bytes(size);
   const auto* const begin = reinterpret_cast<const std::uint8_t*>(text.data());
   form.text_.assign(begin, begin + text.size());
