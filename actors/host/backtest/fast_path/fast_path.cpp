@@ -180,7 +180,7 @@ bool FastPath::deadline(bool prices_held) {
   return true;
 }
 
-std::size_t FastPath::pass_quiet_days(std::span<const BarObserved> bars, Time before) {
+[[gnu::flatten]] std::size_t FastPath::pass_quiet_days(std::span<const BarObserved> bars, Time before) {
   if (writer_) return 0;
   read_newest_bars();
   const Time first_day = account_.next_deadline();
