@@ -29,7 +29,8 @@ std::vector<std::int32_t> ranks_of(std::span<const float> predictions) {
 class ShiftableTest {
  public:
   explicit ShiftableTest(const Test& test) : ranks_(ranks_of(test.said)), yes_(test.yes.begin(), test.yes.end()) {
-    ranks_.insert(ranks_.end(), ranks_.begin(), ranks_.end());
+    const auto first_cycle = ranks_;  // a vector must not insert its own range
+    ranks_.insert(ranks_.end(), first_cycle.begin(), first_cycle.end());
     count_ = std::accumulate(yes_.begin(), yes_.end(), std::int64_t{0});
   }
   std::size_t rows() const { return yes_.size(); }
