@@ -6,7 +6,7 @@
 // - Its balances mirror the ledger events, including its own. The investor entity, not the treasury, books a payout.
 // - The rows of a fact add up to the broker's amount and position. Any difference becomes a drift (reconciliation break).
 // - A fact is booked once and completely, however often it is reported. Booking a fact never sends an order.
-// - The rows of a fee add up to zero, and fee terms apply only from when they were set.
+// - The rows of a fee add up to zero, and fee terms apply only from their effective date.
 // - A payout is cleared only while no hold applies (solvency.hpp), at the latest prices.
 // - A waiting payout is reviewed after each input that can end its hold.
 // - An investor's equity turning negative is recorded once, and so is its recovery.
