@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::string_view no_break_space = "\xC2\xA0";
 
-// The first place that `find` returns for a line. Lines of a block scalar are free text, and are not searched.
+// Calls `find` on each line and returns the position of the first match. Lines of a block scalar are free text and are skipped.
 template <class Find>
 std::optional<YAML::Mark> find_in_yaml_lines(std::string_view text, Find find) {
   std::size_t block_indent = std::string_view::npos;
@@ -37,7 +37,7 @@ std::optional<YAML::Mark> find_in_yaml_lines(std::string_view text, Find find) {
   return std::nullopt;
 }
 
-// A no-break space is text to YAML. It is intended only in quotes, in a comment or between two words.
+// YAML does not treat a no-break space as whitespace. It is accepted only in quotes, in a comment or between two words.
 std::size_t misplaced_no_break_space(std::string_view line) {
   const auto is_word = [&](std::size_t at) {
     return at < line.size() && std::isalnum(static_cast<unsigned char>(line[at])) != 0;

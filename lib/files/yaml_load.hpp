@@ -1,5 +1,5 @@
-// YAML::Load with a diagnosis of the two invisible characters that editors and web pages put into a file.
-// It also bounds the nesting and the expansion of aliases.
+// A wrapper around YAML::Load that diagnoses tabs and no-break spaces, which editors and web pages put into files. It also limits
+// nesting and alias expansion.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ class Node;
 
 namespace tally {
 
-// Throws YAML::ParserException. Its place and message name a tab in the indentation or a no-break space if that is the cause.
+// Throws YAML::ParserException. If the cause is a tab in the indentation or a no-break space, the exception points to it.
 YAML::Node load_yaml(const std::string& text);
 
 }  // namespace tally

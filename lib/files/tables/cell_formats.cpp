@@ -45,7 +45,7 @@ DateOrder DateOrderEvidence::order(const TableOptions& options, const std::strin
 }
 
 void DecimalEvidence::add(std::string_view cell, std::string_view date) {
-  if (Written<Money> plain; quick_decimal(cell, plain) && plain.decimals != 3) {  // three may be a group of thousands
+  if (Written<Money> plain; quick_decimal(cell, plain) && plain.decimals != 3) {  // three digits may be a thousands group
     if (plain.decimals > 0) ++points_;
     return;
   }
@@ -61,14 +61,14 @@ void DecimalEvidence::add(std::string_view cell, std::string_view date) {
 
 char DecimalEvidence::decimal(char separator, const TableOptions& options, const std::string& file) const {
   const ColumnMapping mapping(options.columns);
-  // The option applies to all files of a command, so it does not override a file that leaves no doubt.
+  // The option applies to all files of a command, so it does not override an unambiguous file.
   const std::string* const specified = mapping.of("decimal");
   if (specified && (commas_ == 0) == (points_ == 0)) return *specified == "comma" ? ',' : '.';
   const std::string remedy = ". Pass --columns decimal=comma or --columns decimal=point";
-  // One odd cell among hundreds is an error in that cell.
+  // A few deviating cells (up to 5 %) count as errors in those cells, not as a mixed format.
   if (std::min(commas_, points_) * 20 > std::max(commas_, points_))
     throw InputError(InputProblem::doubt, file, 0, "the file mixes decimal points and decimal commas" + remedy);
-  // Programs separate cells with semicolons because the comma is taken.
+  // Semicolon-separated cells suggest that the comma is the decimal separator.
   if (commas_ > points_ || (points_ == 0 && !ambiguous_comma_.empty() && separator == ';')) return ',';
   const std::string& ambiguous = ambiguous_comma_.empty() ? ambiguous_point_ : ambiguous_comma_;
   if (points_ == 0 && !ambiguous.empty() && separator != ',')

@@ -1,4 +1,4 @@
-// The order of day and month and the decimal separator. Each is decided once for a whole file, never row by row.
+// Detection of the day/month order and of the decimal separator. Each is decided once for a whole file, never row by row.
 #pragma once
 
 #include <string>

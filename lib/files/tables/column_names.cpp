@@ -157,15 +157,15 @@ const std::string_view time_names =
 
 std::string name_key(std::string_view name) {
   std::string key;
-  bool others = false;
+  bool has_non_ascii = false;
   for (const char c : name) {
-    others |= (c & 0x80) != 0;
+    has_non_ascii |= (c & 0x80) != 0;
     if (c >= 'A' && c <= 'Z')
       key += static_cast<char>(c + 32);
     else if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'))
       key += c;
   }
-  return key.empty() && others ? lower_cyrillic(name) : key;
+  return key.empty() && has_non_ascii ? lower_cyrillic(name) : key;
 }
 
 std::size_t place_among(std::string_view names, std::string_view key) {

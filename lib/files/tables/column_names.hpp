@@ -1,4 +1,4 @@
-// What the columns of each kind of table are called: first in our own files, then in those of other programs.
+// The column names of each kind of table: the standard names, and the aliases that other programs use.
 #pragma once
 
 #include <span>
@@ -8,31 +8,32 @@
 namespace tally {
 
 struct KnownColumn {
-  std::string_view name;  // ours
-  std::string_view also;  // keys of others' names, blanks between; the best ones first
+  std::string_view name;  // the standard name
+  std::string_view also;  // space-separated aliases in name_key() form, in order of preference
   bool number = false;
 };
 
 struct TableKind {
-  std::string_view what;  // "bars"
+  std::string_view what;  // the kind's name, such as "bars"
   std::span<const KnownColumn> columns;
-  std::span<const std::string_view> needs;  // a header has all columns of one of these lines
-  bool timed = false;                       // a row has one moment
-  std::string_view date_columns{};          // of a table that is not timed, separated by blanks
+  std::span<const std::string_view> needs;  // alternative sets of required columns, each space-separated
+  bool timed = false;                       // every row has a timestamp
+  std::string_view date_columns{};          // space-separated date columns, used if `timed` is false
 };
 
 extern const TableKind bar_table, tick_table, fill_table, equity_table, weight_table;
-extern const TableKind chain_table;  // of options and futures, their prices, holidays
-extern const TableKind plain_table;  // whatever its first line names
+extern const TableKind chain_table;  // option and futures chains, their prices, and holidays
+extern const TableKind plain_table;  // any table with column names in its first line
 
-// Columns that say when, the surest first.
+// Space-separated names of time columns, the most reliable first.
 extern const std::string_view time_names;
 
-// A name without case, blanks and signs: "<Open>", "OPEN" and "open" are one. Letters outside ASCII are dropped, too, so that it
-// does not matter in which code page they were written; of a name without others they are all that counts.
+// Normalizes a name to lower case without spaces or punctuation, so that "<Open>", "OPEN" and "open" are equal. Non-ASCII letters
+// are dropped too, which makes the key independent of the code page. A non-ASCII name without any ASCII letter or digit is kept,
+// with Cyrillic letters in lower case.
 std::string name_key(std::string_view name);
 
-// The place of `key` among names with blanks between, from 0; "volume*" is any that begins so. npos: it is none of them.
+// Returns the zero-based index of `key` in the space-separated `names`, or npos. A name such as "volume*" matches by prefix.
 std::size_t place_among(std::string_view names, std::string_view key);
 
 }  // namespace tally

@@ -22,7 +22,7 @@ class FileBytes {
   FileBytes& operator=(const FileBytes&) = delete;
 
   const std::filesystem::path& path() const { return path_; }
-  std::optional<std::uint64_t> size() const { return size_; }  // when it was opened; none for a pipe
+  std::optional<std::uint64_t> size() const { return size_; }  // as of opening the file, or nullopt for a pipe
 
   // Fills `out` unless the file ends, and returns the number of bytes. A pipe ignores `offset`. Throws TextFileError.
   virtual std::size_t read(std::uint64_t offset, std::span<char> out);

@@ -51,16 +51,16 @@ const char* utf32_name(std::string_view text) {
   return text[3] != '\0' && text[7] != '\0' ? "UTF-32BE" : nullptr;
 }
 
-// The text up to its first invalid byte. It is empty if the system lacks the encoding.
+// Converts to UTF-8, up to the first invalid byte. Returns an empty string if the system lacks the encoding.
 std::string decoded_from(const char* encoding, std::string bytes) {
   iconv_t converter = iconv_open("UTF-8", encoding);
   if (reinterpret_cast<std::intptr_t>(converter) == -1) return {};
   std::string text(bytes.size() * 4, '\0');
   char *from = bytes.data(), *to = text.data();
-  std::size_t unread = bytes.size(), room = text.size();
-  iconv(converter, &from, &unread, &to, &room);
+  std::size_t unread = bytes.size(), free_bytes = text.size();
+  iconv(converter, &from, &unread, &to, &free_bytes);
   iconv_close(converter);
-  text.resize(text.size() - room);
+  text.resize(text.size() - free_bytes);
   return text;
 }
 

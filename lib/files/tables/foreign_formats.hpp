@@ -1,4 +1,4 @@
-// The formats and encodings that the table reader does not read. They are recognized so that a refusal can name the remedy.
+// Detection of file formats and encodings that the table reader does not support, so that the error can suggest a fix.
 #pragma once
 
 #include <optional>
@@ -9,10 +9,12 @@
 
 namespace tally {
 
-// The rest of a sentence that starts with the file's name, if the unpacked file begins like such a format.
+// If the unpacked file begins like an unsupported format, returns an error text to append to the file's name, such as "is a PDF
+// document. Download the data as CSV".
 std::optional<std::string> foreign_format_problem(std::string_view beginning);
 
-// For a file whose header was not found: a sentence, if the header has known names in a Cyrillic or East Asian code page.
+// Diagnoses a file whose header was not found. Returns an error message if the file has known column names in a Cyrillic or East
+// Asian code page.
 std::optional<std::string> code_page_problem(const std::string& file, const TableKind& kind);
 
 }  // namespace tally

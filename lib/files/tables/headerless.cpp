@@ -16,7 +16,7 @@ constexpr std::size_t rows_tried_max = 200;
 
 using Row = std::vector<std::string>;
 
-// The first rows, where all are of one width; else none.
+// Returns the first rows, split into cells. The result is empty unless all have the same width of at least three cells.
 std::vector<Row> first_rows(const RowTexts& rows, char separator) {
   std::vector<Row> all;
   RowCells cells(separator);
@@ -38,7 +38,7 @@ bool has_time(const std::string& cell, bool of_day_alone) {
   return time && (of_day_alone ? !time->day && time->of_day : time->day.has_value());
 }
 
-// Whether `high` and `low` are the extremes of the four columns from `from` on. One row in twenty may be invalid.
+// Whether offsets `high` and `low` hold the extremes of the four columns starting at `from`. One row in twenty may be invalid.
 bool are_bars(const std::vector<Row>& rows, std::size_t from, std::size_t high, std::size_t low) {
   if (rows[0].size() < from + 4) return false;
   const auto valid = std::ranges::count_if(rows, [&](const Row& row) {
@@ -98,7 +98,7 @@ std::optional<Row> tick_names(const std::vector<Row>& rows) {
   const auto numbers = [&](std::size_t at) {
     return std::all_of(rows.begin(), rows.end(), [&](const Row& row) { return value_of(row[at]).has_value(); });
   };
-  // A venue's own file of trades: id, price, quantity ... time, and who was the maker.
+  // An exchange's trade dump has the columns id, price, quantity, ..., time, followed by flags such as the maker side.
   const std::string last = name_key(rows[0].back());
   if (const std::size_t width = names.size(); (width == 7 || width == 8) && (last == "true" || last == "false")) {
     if (!numbers(1) || !numbers(2) || !has_time(rows[0][width - 3], false)) return std::nullopt;

@@ -1,5 +1,5 @@
-// Tables without a header whose columns tell by themselves what they are: a time, then open, high, low and close, as most
-// downloads of bars are; the other orders in which venues give them; ticks.
+// Column detection for tables without a header. It recognizes ticks, and bars that have a time followed by four prices, in OHLC
+// order or in another order that venues use.
 #pragma once
 
 #include <optional>
@@ -12,10 +12,10 @@ namespace tally {
 
 struct HeaderlessForm {
   char separator = ',';
-  std::vector<std::string> names;  // by column; empty: of no use here
+  std::vector<std::string> names;  // one name per column, empty for an unused column
 };
 
-// Nothing where the held rows are no such table of `what`, "bars" or "ticks".
+// Infers the columns from the buffered rows. `what` is "bars" or "ticks". Returns nullopt if the rows are not such a table.
 std::optional<HeaderlessForm> headerless_form(const RowTexts& rows, std::string_view what);
 
 }  // namespace tally

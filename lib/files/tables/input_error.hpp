@@ -1,4 +1,4 @@
-// What is wrong with a file, and where.
+// The exception for an invalid input file, with the kind of problem and its line.
 #pragma once
 
 #include "files/text_lines.hpp"
@@ -6,22 +6,22 @@
 namespace tally {
 
 enum class InputProblem {
-  unreadable,  // no such file, damaged, no text
-  no_header,   // empty
+  unreadable,  // the file is missing, damaged or not text
+  no_header,   // the file is empty or lacks a header
   missing_column,
   repeated_column,
   wrong_width,  // a row with more or fewer cells than the header
   broken_quotes,
-  no_number,  // a cell that is no exact decimal, or does not fit
+  no_number,  // a cell is not an exact decimal, or overflows
   no_time,
-  no_value,       // a cell that is empty, or none of the words it may be
-  out_of_range,   // a number where it must not be, such as a quantity of zero
+  no_value,       // a cell is empty, or not one of the allowed values
+  out_of_range,   // a number outside its valid range, such as a quantity of zero
   out_of_order,   // time runs backwards
-  contradiction,  // with what earlier lines said
-  doubt,          // it may mean two things; the text names the option that settles it
+  contradiction,  // a row conflicts with an earlier row
+  doubt,          // ambiguous input (the message names the option that resolves it)
 };
 
-// what() reads "FILE:LINE: CAUSE", or "FILE: CAUSE" where no line is to blame.
+// what() returns "FILE:LINE: CAUSE", or "FILE: CAUSE" if the error concerns the whole file.
 struct InputError : TextFileError {
   InputError(InputProblem its_problem, const std::string& file, std::size_t its_line, const std::string& its_cause)
       : TextFileError(file + (its_line == 0 ? "" : ":" + std::to_string(its_line)) + ": " + its_cause),
@@ -30,7 +30,7 @@ struct InputError : TextFileError {
         cause(its_cause) {}
 
   InputProblem problem;
-  std::size_t line;  // from 1; 0: the file itself
+  std::size_t line;  // one-based, or 0 for the whole file
   std::string cause;
 };
 

@@ -133,7 +133,7 @@ class JsonRecords {
 
   std::size_t fields_ = 0;
   std::vector<std::string> names_, cells_;
-  std::vector<std::pair<std::string, std::size_t>> rows_;  // with the number of columns that were known then
+  std::vector<std::pair<std::string, std::size_t>> rows_;  // each CSV row and its column count when it was added
 };
 
 std::vector<std::string> csv_cells_of(const boost::json::value& row) {

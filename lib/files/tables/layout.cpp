@@ -10,9 +10,9 @@ std::optional<std::size_t> Layout::column(std::string_view name) const {
   return static_cast<std::size_t>(found - names.begin());
 }
 
-Layout layout_of(RowTexts& rows, const TableKind& kind, const TableOptions& words, const std::string& file) {
+Layout layout_of(RowTexts& rows, const TableKind& kind, const TableOptions& options, const std::string& file) {
   constexpr std::size_t first_bytes = std::size_t{1} << 16;
-  LayoutSearch search{rows, kind, words, file, ColumnMapping(words.columns)};
+  LayoutSearch search{rows, kind, options, file, ColumnMapping(options.columns)};
   rows.hold(first_bytes);
   if (rows.held() == 0) {
     rows.next();  // throws if the file is damaged

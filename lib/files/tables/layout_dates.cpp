@@ -1,4 +1,4 @@
-// The search for the order of day and month in a table's dates.
+// Detection of the day/month order in a table's dates.
 #include <set>
 
 #include "files/tables/cell_formats.hpp"
@@ -8,7 +8,8 @@
 namespace tally {
 namespace {
 
-// Monthly rows never show the order by a day above 12. Read the wrong way, they are 1 to 12 January of each year.
+// Monthly rows have no day above 12 to reveal the order. Read the wrong way, they are 1 to 12 January of each year, so choose the
+// order that makes every date the first of a month.
 bool find_monthly_date_order(LayoutSearch& search, std::size_t column) {
   for (const DateOrder order : {DateOrder::day_first, DateOrder::month_first}) {
     std::set<std::int64_t> months;
@@ -27,7 +28,7 @@ bool find_monthly_date_order(LayoutSearch& search, std::size_t column) {
   return false;
 }
 
-// Such a date shows no order of day and month.
+// A date that starts with the year gives no evidence of the day/month order.
 bool begins_with_year(std::string_view text) {
   const auto digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9'; };
   return text.size() >= 4 && digit(0) && digit(1) && digit(2) && digit(3);
@@ -55,7 +56,7 @@ void find_date_order(LayoutSearch& search) {
       columns.push_back(i);
   DateOrderEvidence evidence = evidence_of_held_rows(search, columns);
   if (search.options.time.empty() && !columns.empty()) {
-    // All of the first rows may be of a date such as 01/01/2024, which is neither ambiguous nor shows the order.
+    // The first rows may all have a date such as 01/01/2024, which is unambiguous but does not reveal the order.
     const auto ends_in_year = [](std::string_view cell) { return cell.find_first_of("-/") <= 2; };
     const bool undecided = evidence.is_ambiguous() || (evidence.order(search.options, search.file) == DateOrder::unknown &&
                                                        search.all_cells(columns.front(), ends_in_year));

@@ -1,4 +1,4 @@
-// The search for a table's header, and the standard names of its columns.
+// Detection of a table's header, and mapping of its columns to their standard names.
 #include "files/tables/foreign_formats.hpp"
 #include "files/tables/headerless.hpp"
 #include "files/tables/layout_search.hpp"
@@ -16,45 +16,46 @@ char most_frequent_separator(std::string_view row) {
   return *std::max_element(separators.begin(), separators.end(), [&](char a, char b) { return count(a) < count(b); });
 }
 
-// Another column's own name is never taken for this one.
-bool is_named_itself(LayoutSearch& search, const std::string& key, const KnownColumn& column) {
+// The standard name of another column is never accepted as an alias of `column`.
+bool names_another_column(LayoutSearch& search, const std::string& key, const KnownColumn& column) {
   return std::any_of(search.kind.columns.begin(), search.kind.columns.end(),
                      [&](const KnownColumn& other) { return other.name != column.name && name_key(other.name) == key; });
 }
 
-// The column that is `column`: as --columns says, by our name, or by the best of others' that is not another one's already.
+// Finds `column` among the unassigned header cells. Uses the name given by --columns if there is one, otherwise the standard
+// name, otherwise the best alias.
 std::optional<std::size_t> place_of(LayoutSearch& search, const KnownColumn& column, const std::vector<std::string>& keys) {
-  const std::string ours = name_key(column.name);
-  const std::string* const told = search.mapping.of(column.name);
-  const std::string said = told ? name_key(*told) : "";
-  if (told && said == "none") return std::nullopt;
+  const std::string standard_key = name_key(column.name);
+  const std::string* const mapped = search.mapping.of(column.name);
+  const std::string mapped_key = mapped ? name_key(*mapped) : "";
+  if (mapped && mapped_key == "none") return std::nullopt;
   std::optional<std::size_t> best;
   std::size_t best_place = std::string_view::npos;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (!search.found.names[i].empty() || keys[i].empty()) continue;
-    const std::size_t place = told              ? (keys[i] == said ? 0 : std::string_view::npos)
-                              : keys[i] == ours ? 0
-                                                : place_among(column.also, keys[i]);
-    const std::size_t rank = !told && keys[i] != ours && place != std::string_view::npos ? place + 1 : place;
-    if (rank >= best_place || (!told && is_named_itself(search, keys[i], column))) continue;
+    const std::size_t place = mapped                    ? (keys[i] == mapped_key ? 0 : std::string_view::npos)
+                              : keys[i] == standard_key ? 0
+                                                        : place_among(column.also, keys[i]);
+    const std::size_t rank = !mapped && keys[i] != standard_key && place != std::string_view::npos ? place + 1 : place;
+    if (rank >= best_place || (!mapped && names_another_column(search, keys[i], column))) continue;
     best = i;
     best_place = rank;
   }
   return best;
 }
 
-// Names the columns that are known. Returns true if the header has all that this kind of table needs.
+// Gives the recognized columns their standard names. Returns true if all required columns are present.
 bool name_columns(LayoutSearch& search, const std::vector<std::string>& header) {
   const std::size_t count = header.size();
   std::vector<std::string> keys;
   keys.reserve(count);
   for (const std::string& cell : header) keys.push_back(name_key(cell));
   search.found.names.assign(count, "");
-  for (const bool told : {true, false})  // what --columns says comes first
+  for (const bool mapped : {true, false})  // columns mapped by --columns take precedence
     for (const KnownColumn& column : search.kind.columns)
-      if ((search.mapping.of(column.name) != nullptr) == told)
+      if ((search.mapping.of(column.name) != nullptr) == mapped)
         if (const auto at = place_of(search, column, keys)) search.found.names[*at] = column.name;
-  const auto there = [&](std::string_view names) {
+  const auto has_all = [&](std::string_view names) {
     while (!names.empty()) {
       const std::string_view name = names.substr(0, names.find(' '));
       if (!search.found.column(name)) return false;
@@ -62,12 +63,12 @@ bool name_columns(LayoutSearch& search, const std::vector<std::string>& header) 
     }
     return true;
   };
-  const bool complete = std::any_of(search.kind.needs.begin(), search.kind.needs.end(), there);
+  const bool complete = std::any_of(search.kind.needs.begin(), search.kind.needs.end(), has_all);
   search.found.written = header;
   for (std::size_t i = 0; i < count; ++i) {
     if (!search.found.names[i].empty()) continue;
     search.found.names[i] = header[i];
-    if (search.is_known(i)) search.found.names[i] += '*';  // our name, but --columns says another one
+    if (search.is_known(i)) search.found.names[i] += '*';  // it has a standard name that --columns maps elsewhere
   }
   return complete;
 }
@@ -170,7 +171,7 @@ bool find_headerless(LayoutSearch& search) {
   return true;
 }
 
-// As it stands: whoever asks for a column says what is missing.
+// Fallback that uses the first row as the header. A missing column is reported later, when a caller requests it.
 void take_first_row(LayoutSearch& search) {
   if (const std::string_view row = search.rows.held(0);
       row.starts_with('<') && row.find_first_of("=/!") != std::string_view::npos)

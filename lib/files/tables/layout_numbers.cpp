@@ -1,4 +1,4 @@
-// The search for a table's decimal separator, and for the unit of its prices.
+// Detection of a table's decimal separator and of the unit of its prices.
 #include "files/tables/cell_formats.hpp"
 #include "files/tables/layout_search.hpp"
 

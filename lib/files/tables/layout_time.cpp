@@ -1,4 +1,4 @@
-// The search for the columns that hold a row's date and time.
+// Detection of the columns that hold a row's date and time.
 #include <array>
 
 #include "files/tables/layout_search.hpp"
@@ -19,13 +19,13 @@ TimeContent time_content_of(LayoutSearch& search, std::size_t column) {
   return most;
 }
 
-// "Date+Time"
-std::size_t names_in(std::string_view told, std::string_view key) {
+// Returns the index of `key` in a --columns value such as "Date+Time", or npos.
+std::size_t index_in_time_mapping(std::string_view mapped, std::string_view key) {
   for (std::size_t place = 0;; ++place) {
-    const std::size_t plus = told.find('+');
-    if (name_key(told.substr(0, plus)) == key) return place;
+    const std::size_t plus = mapped.find('+');
+    if (name_key(mapped.substr(0, plus)) == key) return place;
     if (plus == std::string_view::npos) return plus;
-    told.remove_prefix(plus + 1);
+    mapped.remove_prefix(plus + 1);
   }
 }
 
@@ -36,8 +36,8 @@ void take_time(LayoutSearch& search, std::size_t column, std::optional<std::size
   const std::string key = name_key(written);
   const std::string named = written.empty() ? name_key(search.found.names[column]) : key;
   search.found.utc_named = named.find("utc") != std::string::npos || named.find("gmt") != std::string::npos;
-  const bool ours = key == "tsutc" || key == "bucketstartutc" || (key == "date" && !of_day);
-  if (ours || written.empty()) return;
+  const bool is_standard = key == "tsutc" || key == "bucketstartutc" || (key == "date" && !of_day);
+  if (is_standard || written.empty()) return;
   search.found.documented = false;
   const auto names_time = [](const std::string& name) {
     return place_among(time_names, name_key(name)) != std::string_view::npos;
@@ -63,8 +63,8 @@ bool find_serial_dates(LayoutSearch& search, const std::vector<std::size_t>& can
   return true;
 }
 
-// The first column of dates, unless its name shows that they do not mark the start of a bar. In other tables than bars, it must
-// have the name that pandas gives to an unnamed index.
+// Selects the first column that contains dates, unless its name suggests something other than the start of a bar. In tables other
+// than bars, the column must be named "index", as pandas names an unnamed index.
 bool find_time_by_content(LayoutSearch& search, std::optional<std::size_t> of_day) {
   for (std::size_t i = 0; i < search.found.names.size(); ++i) {
     const std::string key = name_key(search.found.written[i]);
@@ -73,10 +73,10 @@ bool find_time_by_content(LayoutSearch& search, std::optional<std::size_t> of_da
     if (search.is_known(i) || std::ranges::any_of(std::array{"expir", "matur", "clos", "end", "file"}, mentions)) continue;
     if (search.all_cells(i,
                          [](std::string_view cell) { return cell.find_first_not_of("0123456789.") == std::string_view::npos; }))
-      continue;  // any large number passes for a Unix time
-    const TimeContent what = time_content_of(search, i);
-    if (what < TimeContent::date) continue;
-    take_time(search, i, what == TimeContent::date ? of_day : std::nullopt);
+      continue;  // any large number would parse as a Unix time
+    const TimeContent content = time_content_of(search, i);
+    if (content < TimeContent::date) continue;
+    take_time(search, i, content == TimeContent::date ? of_day : std::nullopt);
     return true;
   }
   return false;
@@ -85,30 +85,30 @@ bool find_time_by_content(LayoutSearch& search, std::optional<std::size_t> of_da
 }  // namespace
 
 void find_time_column(LayoutSearch& search) {
-  std::vector<std::pair<std::size_t, std::size_t>> candidates;  // by place among the names
-  const std::string* const told = search.mapping.of("time");
+  std::vector<std::pair<std::size_t, std::size_t>> candidates;  // (rank of the name, column index)
+  const std::string* const mapped = search.mapping.of("time");
   for (std::size_t i = 0; i < search.found.names.size(); ++i) {
     const std::string key = name_key(search.found.written[i].empty() ? search.found.names[i] : search.found.written[i]);
     std::size_t place = place_among(time_names, key);
-    if (told)
-      place = names_in(*told, key);
+    if (mapped)
+      place = index_in_time_mapping(*mapped, key);
     else if (search.found.written[i].empty() && search.found.names[i].empty() && i == 0 && search.found.rows_before > 0)
       place = time_names.size();
-    if (place != std::string_view::npos && (told || !search.is_known(i))) candidates.emplace_back(place, i);
+    if (place != std::string_view::npos && (mapped || !search.is_known(i))) candidates.emplace_back(place, i);
   }
   std::sort(candidates.begin(), candidates.end());
   std::optional<std::size_t> date, of_day;
   for (const auto& [place, i] : candidates) {
-    const TimeContent what = time_content_of(search, i);
-    if (what == TimeContent::moment) return take_time(search, i, std::nullopt);
-    if (what == TimeContent::date && !date) date = i;
-    if (what == TimeContent::time_of_day && !of_day && place < time_names.size()) of_day = i;
+    const TimeContent content = time_content_of(search, i);
+    if (content == TimeContent::moment) return take_time(search, i, std::nullopt);
+    if (content == TimeContent::date && !date) date = i;
+    if (content == TimeContent::time_of_day && !of_day && place < time_names.size()) of_day = i;
   }
   if (date) return take_time(search, *date, of_day);
   std::vector<std::size_t> named;  // the unnamed first column may hold row numbers
   for (const auto& [place, i] : candidates)
     if (place < time_names.size()) named.push_back(i);
-  if (find_serial_dates(search, named) || (!told && find_time_by_content(search, of_day))) return;
+  if (find_serial_dates(search, named) || (!mapped && find_time_by_content(search, of_day))) return;
   if (!named.empty()) take_time(search, named.front(), std::nullopt);
 }
 

@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-constexpr int decimals_max = 18;  // of an exponent's number; what is beyond them are a binary fraction's artefacts
+constexpr int decimals_max = 18;  // further decimals after applying an exponent are floating-point noise
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
@@ -26,8 +26,8 @@ bool take_any(std::string_view& text, const std::array<std::string_view, N>& of)
 
 constexpr std::array<std::string_view, 4> currency_signs = {"$", "\xE2\x82\xAC", "\xC2\xA3", "\xC2\xA5"};  // euro, pound, yen
 constexpr std::array<std::string_view, 3> minus_signs = {"-", "\xE2\x88\x92", "\xE2\x80\x93"};
-constexpr std::array<std::string_view, 6> thousands_apart = {" ",           "'", "\xC2\xA0", "\xE2\x80\xAF", "\xE2\x80\x89",
-                                                             "\xE2\x80\x99"};
+constexpr std::array<std::string_view, 6> digit_group_separators = {
+    " ", "'", "\xC2\xA0", "\xE2\x80\xAF", "\xE2\x80\x89", "\xE2\x80\x99"};
 
 // Digits, and how many of them are decimals.
 struct Digits {
@@ -51,10 +51,11 @@ struct Digits {
   }
 };
 
-// Groups behind the first have three digits, in India two but for the last.
+// Reads digits with optional thousands separators. Every group after the first has three digits. Indian notation is accepted too,
+// in which the middle groups have two.
 bool read_digits(std::string_view& text, char decimal, Digits& digits) {
   const std::array<std::string_view, 1> other = {decimal == ',' ? "." : ","};
-  std::size_t group = 0;  // digits since the last sign
+  std::size_t group = 0;  // digits since the last separator
   bool grouped = false, pointed = false;
   while (!text.empty()) {
     if (is_digit(text.front())) {
@@ -71,7 +72,7 @@ bool read_digits(std::string_view& text, char decimal, Digits& digits) {
       continue;
     }
     std::string_view rest = text;
-    if (pointed || group == 0 || !(take_any(rest, thousands_apart) || take_any(rest, other))) break;
+    if (pointed || group == 0 || !(take_any(rest, digit_group_separators) || take_any(rest, other))) break;
     if (rest.size() < 2 || !is_digit(rest[0]) || !is_digit(rest[1])) break;
     if (grouped && group != 3 && group != 2) return false;
     if (!grouped && group > 3) return false;
@@ -82,7 +83,8 @@ bool read_digits(std::string_view& text, char decimal, Digits& digits) {
   return !digits.all.empty() && (!grouped || pointed || group == 3);
 }
 
-// Programs write an exponent with a sign or behind decimals; 1e3 is more often something else.
+// An exponent is accepted only if it is signed or follows decimals, as programs print it. A text like 1e3 is usually not a
+// number.
 void read_exponent(std::string_view& text, Digits& digits) {
   if (text.size() < 2 || (text.front() != 'e' && text.front() != 'E')) return;
   std::string_view rest = text.substr(1);
@@ -140,7 +142,7 @@ std::optional<char> decimal_sign_in(std::string_view cell) {
   if (last == std::string_view::npos || !std::any_of(cell.begin(), cell.end(), is_digit)) return std::nullopt;
   const char sign = cell[last], other = sign == '.' ? ',' : '.';
   if (cell.find(other) != std::string_view::npos) return sign;
-  if (cell.find(sign) != last)  // it is there twice: it parts thousands
+  if (cell.find(sign) != last)  // a repeated separator must be the thousands separator
     return number_text(cell, other) ? std::optional(other) : std::nullopt;
   std::size_t begin = last, end = last + 1;
   while (begin > 0 && is_digit(cell[begin - 1])) --begin;

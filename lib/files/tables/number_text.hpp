@@ -1,4 +1,4 @@
-// Numbers as people's programs write them: with thousands apart, a decimal comma, a currency, K and M, an exponent.
+// Parsing of formatted numbers: thousands separators, decimal commas, currency symbols, suffixes such as K and M, and exponents.
 #pragma once
 
 #include <optional>
@@ -8,18 +8,18 @@
 namespace tally {
 
 struct NumberText {
-  std::string text;       // "-1234.50": digits, with a point where there are decimals, as many as were written
-  std::string_view unit;  // what follows: "BTC", "%"; empty where it was a currency's sign or a thousand
+  std::string text;       // the normalized number with its written decimals, such as "-1234.50"
+  std::string_view unit;  // a suffix such as "BTC" or "%", but never a currency symbol or a magnitude such as K
 };
 
-// `decimal` is what stands before the decimals, a point or a comma; the other one parts thousands, as blanks and apostrophes do.
-// Nothing where the cell is no number.
+// `decimal` is the decimal separator, a point or a comma. The other of the two separates thousands, as spaces and apostrophes do.
+// Returns nullopt if the cell is not a number.
 std::optional<NumberText> number_text(std::string_view cell, char decimal);
 
-// Which of point and comma stands before the decimals, as far as one cell tells: "1.234,5" and "0,5" say comma, "1,234" nothing.
+// Infers the decimal separator from one cell. Returns ',' for "1.234,5" and "0,5", and nullopt for the ambiguous "1,234".
 std::optional<char> decimal_sign_in(std::string_view cell);
 
-// An empty cell, or a word for one: null, NaN, N/A, -
+// True for a missing value: an empty cell, or a placeholder such as null, NaN, N/A or "-".
 bool says_nothing(std::string_view cell);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// The problems of one file as one error text, with a line for each of the first twenty.
+// Collects a file's problems into one error message, which lists the first twenty, one per line.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// Decimals of up to eighteen digits, written plainly: what nearly every cell of numbers holds, several times faster than the
-// exact reader of any number.
+// Fast path for parsing plain decimals of up to eighteen digits. It covers nearly all numeric cells, and is several times faster
+// than the general parser.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +20,8 @@ inline constexpr auto powers_of_ten = [] {
 
 inline constexpr std::uint64_t each_byte = 0x0101'0101'0101'0101;
 
-// One to eight characters as the bytes of one word, with leading zeros. A digit becomes its value, and all else more than nine.
+// Loads one to eight characters into a 64-bit word, padded with leading zeros. Each digit becomes its value, and any other
+// character becomes a byte above nine.
 [[gnu::always_inline]] inline std::uint64_t digit_values(const char* text, std::size_t size) {
   static_assert(std::endian::native == std::endian::little);
   const auto load = [](const char* from, auto bytes) {
@@ -40,7 +41,7 @@ inline constexpr std::uint64_t each_byte = 0x0101'0101'0101'0101;
   return static_cast<std::int64_t>((digits * 10'000 + (digits >> 32)) & 0xFFFF'FFFF);
 }
 
-// False where the text is something else, which may be a number nevertheless.
+// Returns false if the text is not a plain decimal. It may still be a number in another format.
 template <class D>
 [[gnu::always_inline]] inline bool quick_decimal(std::string_view text, Written<D>& number, char decimal = '.') {
   const bool negative = text.starts_with('-');
@@ -81,7 +82,8 @@ class DecimalColumn {
     if (text.size() >= size_min_ && text.size() <= 8) {
       const std::uint64_t digits = digit_values(text.data(), text.size()) ^ point_;
       if ((((digits + limits_) | digits) & each_byte * 0x80) == 0) {
-        number = D::from_units(number_of_digits(digits + (digits & before_point_) * 0xFF) * unit_);  // moves them over the point
+        // The addition shifts the integer digits by one byte, over the decimal point.
+        number = D::from_units(number_of_digits(digits + (digits & before_point_) * 0xFF) * unit_);
         return true;
       }
     }
@@ -110,8 +112,8 @@ class DecimalColumn {
   std::size_t size_min_ = SIZE_MAX;
   std::uint64_t point_ = 0;         // turns the expected decimal point into a zero
   std::uint64_t limits_ = 0;        // sets the top bit of a byte above nine, or above zero at the point
-  std::uint64_t before_point_ = 0;  // a mask of the whole digits
-  std::int64_t unit_ = 0;           // of the last digit
+  std::uint64_t before_point_ = 0;  // mask of the integer digits
+  std::int64_t unit_ = 0;           // value of the last digit, in units of 1e-9
 };
 
 }  // namespace tally

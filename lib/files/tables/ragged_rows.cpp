@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-// The first line may be a title, so all held rows count.
+// Picks the separator that yields the most cells. All buffered rows are counted, because the first line may be a title.
 char ragged_separator(const RowTexts& rows) {
   const auto cell_count = [&](char separator) {
     RowCells cells(separator);

@@ -1,6 +1,7 @@
-// The times of a table's held rows, up to the first row that is too short or has no valid time.
+// The parsed times of a table's held (read-ahead) rows, up to the first row that is too short or has no valid time.
 //
-// Several checks look at the held rows before the first one is delivered. They share this one pass, which covers most files.
+// Several checks inspect the held rows before the first row is delivered. They share this one pass, which suffices for most
+// files.
 #pragma once
 
 #include <vector>
@@ -11,12 +12,12 @@
 namespace tally {
 
 struct RegularRows {
-  RowTime reader{};     // after the last of these rows
+  RowTime reader{};     // parser state after the last parsed row
   std::size_t end = 0;  // the index of the next held row
   std::vector<Time> times{};
   std::vector<std::int64_t> local_times{};
-  std::vector<bool> numeric{};  // by column: each of its cells begins with a digit
-  bool stopped = false;         // the next row is not regular
+  std::vector<bool> numeric{};  // per column, whether every cell begins with a digit
+  bool stopped = false;         // parsing stopped because a row is too short or has no valid time
 
   // Adds the rows that have been held since the last call.
   void extend(const RowTexts& rows, const Layout& layout);

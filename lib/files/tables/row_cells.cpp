@@ -16,7 +16,7 @@ constexpr std::size_t cell_block_bytes = 64;
 // One bit for each byte of a block.
 struct BlockMarks {
   std::uint64_t separators = 0;
-  std::uint64_t blanks = 0;  // and other bytes that may be part of one: control characters, and all beyond ASCII
+  std::uint64_t blanks = 0;  // possible whitespace: spaces, control characters and non-ASCII bytes
   bool quotes = false;
 };
 
@@ -105,7 +105,7 @@ void RowCells::pad(std::size_t size) {
   size_ = size;
 }
 
-// Cells are unquoted where they stand in the copy: that never makes them longer.
+// Cells are unquoted in place in a copy of the row. That is safe because unquoting never lengthens a cell.
 bool RowCells::split_quoted(std::string_view row) {
   std::string& text = unquoted_ = row;
   cells_.clear();

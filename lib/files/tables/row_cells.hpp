@@ -1,4 +1,4 @@
-// The cells of a row: what stands between separators, without the quotes and blanks around it.
+// Splits a CSV row into cells, removing the quotes and whitespace around each.
 #pragma once
 
 #include <string>
@@ -11,11 +11,11 @@ class RowCells {
  public:
   explicit RowCells(char separator = ',') : separator_(separator) {}
 
-  // They look into `row`, or into a copy where quotes had to be taken out. False where a quote is not closed, or text follows
-  // one.
+  // The cells are views into `row`, or into an internal copy if the row has quotes. Returns false if a quote is not closed, or if
+  // text follows a closing quote.
   bool split(std::string_view row);
 
-  void pad(std::size_t size);  // with empty cells
+  void pad(std::size_t size);  // appends empty cells up to `size`
 
   std::size_t size() const { return size_; }
   std::string_view operator[](std::size_t i) const { return cells_[i]; }
@@ -26,12 +26,12 @@ class RowCells {
   bool split_quoted(std::string_view row);
 
   char separator_;
-  std::vector<std::string_view> cells_;  // the first size_ are the row's
+  std::vector<std::string_view> cells_;  // only the first size_ elements are valid
   std::size_t size_ = 0;
   std::string unquoted_;
 };
 
-// Without blanks at either end, those that do not break a line included.
+// Strips spaces, tabs and no-break spaces from both ends.
 std::string_view trimmed(std::string_view text);
 
 }  // namespace tally

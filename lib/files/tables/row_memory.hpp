@@ -1,4 +1,4 @@
-// The rows that were read last, by their times, to know one that comes again: two downloads in one file overlap.
+// A ring buffer of the times and hashes of recent rows. It detects duplicates, as in a file made of two overlapping downloads.
 #pragma once
 
 #include <algorithm>
@@ -13,9 +13,9 @@ namespace tally {
 
 class RowMemory {
  public:
-  static constexpr std::size_t rows_max = std::size_t{1} << 17;  // nearly three months of minutes
+  static constexpr std::size_t rows_max = std::size_t{1} << 17;  // about three months of one-minute bars
 
-  // Of rows in the order of time; the oldest one is forgotten where there are too many.
+  // Rows must be added in time order. If the buffer is full, the oldest row is dropped.
   void remember(Time at, std::string_view row) {
     if (rows_.size() < rows_max)
       rows_.push_back({at, hash(row)});
@@ -29,7 +29,7 @@ class RowMemory {
     next_ = 0;
   }
 
-  // Whether a row of that time had the same text.
+  // True if a remembered row has the same time and text.
   bool knows(Time at, std::string_view row) const {
     const std::size_t begin = rows_.size() < rows_max ? 0 : next_;
     const auto nth = [&](std::size_t i) -> const Row& { return rows_[(begin + i) % rows_.size()]; };

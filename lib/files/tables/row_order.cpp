@@ -22,7 +22,7 @@ bool is_later_as_text(std::string_view stamp, std::string_view before) {
          static_cast<std::size_t>(digit - stamp.begin()) + 2 >= stamp.find(':');
 }
 
-// The previous time of one series.
+// Checks the order of one series by comparing each timestamp with the previous one.
 class StampSequence {
  public:
   // The fast path for a row whose first cell is a later time in the same ISO format. Returns false for any other row.
@@ -64,7 +64,7 @@ class StampSequence {
   std::string date_, of_day_;
 };
 
-// One cell of a row, without splitting the cells after it. `cells` is used only if there are quotes up to there.
+// Returns one cell of a row without splitting the rest. `cells` is scratch space for the slow path, such as a row with quotes.
 std::string_view cell_in_row(std::string_view row, std::size_t column, char separator, RowCells& cells) {
   std::size_t begin = 0;
   for (std::size_t i = 0; i < column; ++i) {
@@ -95,7 +95,7 @@ void RowOrderScan::for_each_row(Visit visit) const {
     for (std::string_view line; lines.next_plain(line) || lines.next(line);)
       if (lines.number() >= first_line && !line.empty() && !visit(line)) return;
   } catch (const TextFileError&) {
-    return;  // the reader reports it when it gets there
+    return;  // TableFile reports the error when it reaches that line
   }
 }
 

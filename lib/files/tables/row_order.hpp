@@ -16,15 +16,15 @@ enum class RowOrder { increasing, with_ties, unsorted };
 
 class RowOrderScan {
  public:
-  // Starts at held row `first`. Rows that are not held are read from `file` a second time, unless it is a pipe.
+  // Starts at index `first` of the held (read-ahead) rows. Other rows are read from `file` a second time, unless it is a pipe.
   RowOrderScan(const RowTexts& rows, std::size_t first, std::filesystem::path file, const Layout& layout, const RowTime& times)
       : rows_(rows), first_(first), file_(std::move(file)), layout_(layout), times_(times) {}
 
   RowOrder overall() const;
 
   struct Series {
-    bool sorted = true;             // each one by itself
-    std::set<std::string> symbols;  // in the symbol column
+    bool sorted = true;             // every series is in time order
+    std::set<std::string> symbols;  // distinct values of the symbol column
   };
   // Rows with equal cells in `columns` form a series.
   Series by_series(std::span<const std::size_t> columns) const;

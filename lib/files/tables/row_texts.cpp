@@ -9,8 +9,8 @@
 namespace tally {
 namespace {
 
-// Whether a quoted cell is open at the end of a line, and was at its beginning. A quote opens a cell only where one begins: 5" is
-// a length.
+// Returns whether a quoted cell is still open at the end of `line`. `open` is the state at its start. A quote counts only at the
+// beginning of a cell, so the inch mark in 5" does not open one.
 bool open_after(std::string_view line, bool open) {
   for (std::size_t i = 0; i < line.size(); ++i) {
     if (line[i] != '"') continue;
@@ -38,7 +38,7 @@ RowTexts::RowTexts(const std::shared_ptr<FileBytes>& file) : file_(file), lines_
 }
 
 bool RowTexts::read_any() {
-  if (after_held_) std::rethrow_exception(std::exchange(after_held_, nullptr));
+  if (deferred_error_) std::rethrow_exception(std::exchange(deferred_error_, nullptr));
   do {
     if (!lines_.next(text_)) return false;
     line_ = lines_.number();
@@ -62,7 +62,7 @@ void RowTexts::join() {
 }
 
 bool RowTexts::hold(std::size_t bytes) {
-  if (after_held_) return false;
+  if (deferred_error_) return false;
   const std::size_t before = held_.size();
   constexpr std::size_t reserved_bytes_max = std::size_t{1} << 17, usual_row_bytes = 40;
   const std::size_t expected = std::min<std::uint64_t>(file_->size().value_or(0), reserved_bytes_max);
@@ -77,7 +77,7 @@ bool RowTexts::hold(std::size_t bytes) {
       kept_ += text_;
     }
   } catch (const TextFileError&) {
-    after_held_ = std::current_exception();
+    deferred_error_ = std::current_exception();
   }
   return held_.size() > before;
 }

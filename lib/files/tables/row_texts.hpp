@@ -1,7 +1,7 @@
-// The rows of a table as text: a line each, or several where a quoted cell goes on over the end of its line. Blank lines are
-// none.
+// Reads the rows of a table as text. A row is one line, or several if a quoted cell contains line breaks. Blank lines are
+// skipped.
 //
-// Rows can be held: to be looked at before they come, and to come in another order.
+// Rows can be held (read ahead into a buffer), so that they can be inspected or reordered before next() delivers them.
 #pragma once
 
 #include <exception>
@@ -16,25 +16,25 @@ class RowTexts {
   explicit RowTexts(const std::filesystem::path& file);  // JSON is converted and held at once, and its rows count as lines
   explicit RowTexts(const std::shared_ptr<FileBytes>& file);
 
-  // The next row; false after the last. Throws TextFileError, as TextLines does, and where a quote is never closed.
+  // Advances to the next row. Returns false at the end. Throws TextFileError on a read error or an unclosed quote.
   [[gnu::always_inline]] bool next() {
     if (next_held_ >= held_.size()) return read();
     text_ = held(next_held_);
     line_ = held_[next_held_++].line;
     return true;
   }
-  std::string_view text() const { return text_; }  // until the next one
-  std::size_t line() const { return line_; }       // on which it begins, from 1
+  std::string_view text() const { return text_; }  // valid until the next row is read
+  std::size_t line() const { return line_; }       // the row's first line, one-based
 
-  // Reads ahead until so many bytes are held or the file ends; false where nothing was left to be read. What cannot be read is
-  // thrown when its turn comes.
+  // Reads ahead until at least `bytes` are held or the file ends. Returns false if no row was added. A read error is deferred
+  // until next() reaches it.
   bool hold(std::size_t bytes);
   std::size_t held() const { return held_.size(); }
   bool holds_all() const { return holds_all_; }  // no row of the file is unread
   std::string_view held(std::size_t i) const { return {kept_.data() + held_[i].at, held_[i].size}; }
   std::size_t held_line(std::size_t i) const { return held_[i].line; }
-  void skip(std::size_t first) { next_held_ = first; }  // held rows that do not come
-  // Of the held rows these come next, in this order; the others never.
+  void skip(std::size_t first) { next_held_ = first; }  // makes next() resume at held row `first`
+  // Makes next() deliver the held rows with these indexes, in this order. The other held rows are dropped.
   void arrange(const std::vector<std::uint32_t>& order);
 
   const TextLines& lines() const { return lines_; }
@@ -47,7 +47,7 @@ class RowTexts {
     std::size_t at, size, line;
   };
   [[gnu::always_inline]] bool read() {
-    if (after_held_ || !lines_.next_plain(text_)) return read_any();
+    if (deferred_error_ || !lines_.next_plain(text_)) return read_any();
     line_ = lines_.number();
     return true;
   }
@@ -62,7 +62,7 @@ class RowTexts {
   std::string kept_;  // the text of all held rows
   std::vector<Place> held_;
   std::size_t next_held_ = 0;
-  std::exception_ptr after_held_;
+  std::exception_ptr deferred_error_;
   bool holds_all_ = false;
 };
 

@@ -9,7 +9,7 @@
 namespace tally {
 namespace {
 
-// 99 if they are not two digits.
+// Parses two digits. Returns 99 if either character is not a digit.
 [[gnu::always_inline]] inline unsigned two_digit_value(const char* text) {
   const unsigned tens = static_cast<unsigned char>(text[0] - '0'), ones = static_cast<unsigned char>(text[1] - '0');
   return tens > 9 || ones > 9 ? 99 : tens * 10 + ones;
@@ -25,12 +25,13 @@ namespace {
 }  // namespace
 
 void RowTime::refuse(std::string_view cell) const {
-  const bool epoch_meant = habit_.epochs && !cell.ends_with('Z');
+  const bool epoch_meant = settings_.epochs && !cell.ends_with('Z');
   throw TimeError("'" + std::string(cell.substr(0, 48)) + "' is not a valid UTC time" +
                   (epoch_meant ? " or Unix timestamp" : ""));
 }
 
-// "2024-01-02T14:30:00Z" in our own files, perhaps with a fraction; most rows are of the day of the row before.
+// Fast path for the standard format "2024-01-02T14:30:00Z", with an optional fraction. The date is cached, because most rows have
+// the same date as the previous row.
 bool RowTime::read_documented(std::string_view cell) {
   if (cell.size() < 20 || cell.size() > 30 || cell.back() != 'Z' || cell[10] != 'T' || cell[13] != ':' || cell[16] != ':')
     return false;
@@ -59,9 +60,9 @@ bool RowTime::read_documented(std::string_view cell) {
   return true;
 }
 
-// Most dates are in the month of the previous one, and every month has 28 days.
+// Fast path for a date in the same month as the previous one. Days up to 28 exist in every month, so they need no further check.
 [[gnu::always_inline]] inline bool RowTime::read_iso_date(std::string_view cell) {
-  if (cell.size() != 10 || habit_.instants_only || habit_.serial_dates || habit_.serial_times) return false;
+  if (cell.size() != 10 || settings_.instants_only || settings_.serial_dates || settings_.serial_times) return false;
   const std::int64_t of_month = two_digit_value(&cell[8]);
   if (!day_before_month_ || of_month < 1 || of_month > 28 || std::memcmp(cell.data(), month_.data(), month_.size()) != 0) {
     const auto day = iso_day_of(cell);
@@ -85,7 +86,7 @@ bool RowTime::read_documented(std::string_view cell) {
   return true;
 }
 
-// For the time that was just read, if its offset from UTC holds for the whole day.
+// Caches the timestamp just parsed as the pattern for read_like_model(). Call only if its UTC offset is fixed for the whole day.
 void RowTime::remember_as_model(std::string_view cell, std::int64_t of_day_ns) {
   const std::size_t colon = cell.find(':');
   if (colon == std::string_view::npos || colon < 2 || colon + 3 > cell.size()) return;
@@ -102,42 +103,42 @@ Time RowTime::at(std::string_view cell, std::string_view of_day) {
 
 Time RowTime::read_any(std::string_view cell, std::string_view of_day) {
   model_.cell.clear();
-  auto time = habit_.serial_dates ? serial_date(cell) : written_time(cell, habit_.dates);
+  auto time = settings_.serial_dates ? serial_date(cell) : written_time(cell, settings_.dates);
   if (!time || !time->day || (zoned_ && !time->east_ns && time->zone.empty())) refuse(cell);
   day_first_ |= time->order == DateOrder::day_first;
   month_first_ |= time->order == DateOrder::month_first;
-  if (habit_.dates == DateOrder::unknown) habit_.dates = time->order;
-  if (time->order != DateOrder::unknown && time->order != habit_.dates)
+  if (settings_.dates == DateOrder::unknown) settings_.dates = time->order;
+  if (time->order != DateOrder::unknown && time->order != settings_.dates)
     throw TimeError("'" + std::string(cell.substr(0, 48)) + "': " + mixed_date_orders_text);
   if (time->doubtful)
     throw TimeError("'" + std::string(cell.substr(0, 48)) +
                     "' is an ambiguous date. Pass --time day-first or --time month-first");
-  if (habit_.serial_times && !time->of_day) time->of_day = 0;
+  if (settings_.serial_times && !time->of_day) time->of_day = 0;
   if (!of_day.empty()) {
-    auto second = habit_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;
-    if (!second) second = written_time(of_day, habit_.dates);
+    auto second = settings_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;
+    if (!second) second = written_time(of_day, settings_.dates);
     if (!second || !second->of_day || second->day) refuse(of_day);
     time->of_day = second->of_day;
     time->east_ns = second->east_ns;
     time->zone = second->zone;
   }
-  if (!time->of_day && (habit_.instants_only || !dated_)) refuse(cell);
+  if (!time->of_day && (settings_.instants_only || !dated_)) refuse(cell);
   local_ns_ = *time->day * ns_per_day + time->of_day.value_or(0);
   if (!time->of_day) return {last_ns_ = local_ns_};
   dated_ = false;
   last_ns_ = utc_of(*time, local_ns_, cell);
-  const bool fixed_offset = time->east_ns || (!habit_.zone && time->zone.empty());
+  const bool fixed_offset = time->east_ns || (!settings_.zone && time->zone.empty());
   if (of_day.empty() && fixed_offset) remember_as_model(cell, *time->of_day);
   return {last_ns_};
 }
 
-// The hour that comes twice in autumn is told by the order of the rows.
+// The hour that repeats when daylight saving time ends is disambiguated by the order of the rows.
 std::int64_t RowTime::utc_of(const WrittenTime& time, std::int64_t local_ns, std::string_view cell) {
   if (time.east_ns) {
     zoned_ = true;
     return local_ns - *time.east_ns;
   }
-  std::optional<Zone> zone = habit_.zone;
+  std::optional<Zone> zone = settings_.zone;
   try {
     if (!time.zone.empty()) zone.emplace(time.zone);
   } catch (const ZoneError&) {
@@ -146,7 +147,7 @@ std::int64_t RowTime::utc_of(const WrittenTime& time, std::int64_t local_ns, std
                       "' is an ambiguous time zone. Specify one with --file-zone, e.g. America/Chicago");
   }
   if (!zone) {
-    assumed_ = !habit_.utc_known;
+    assumed_ = !settings_.utc_known;
     return local_ns;
   }
   const LocalInstants found = instants_of(*zone, local_ns);

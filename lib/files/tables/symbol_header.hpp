@@ -16,20 +16,20 @@ namespace tally {
 struct SymbolHeader {
   struct Column {
     std::string name;    // without the symbol
-    std::string symbol;  // empty if the column belongs to none, like the time
+    std::string symbol;  // empty for a shared column, such as the time
   };
   std::vector<Column> columns;
-  std::vector<std::string> symbols;  // those that have an open, a high, a low and a close
+  std::vector<std::string> symbols;  // symbols that have all four OHLC columns
   std::size_t rows_after = 0;        // header rows that follow the row of names
 
   // The column names, with empty ones for the columns of other symbols.
   std::vector<std::string> names_for(const std::string& symbol) const;
 };
 
-// Held row `row` has the names, and the row before or after it has the symbols.
+// Parses a header whose column names are in buffered row `row`, and whose symbols are in the row before or after it.
 std::optional<SymbolHeader> multi_row_header(const RowTexts& rows, std::size_t row, char separator);
 
-// Each name contains its symbol.
+// Parses a header in which each column name contains its symbol, such as AAPL.Open.
 std::optional<SymbolHeader> flattened_header(const std::vector<std::string>& names);
 
 }  // namespace tally

@@ -24,17 +24,17 @@ RowTexts opened(const std::filesystem::path& file, const std::shared_ptr<FileByt
   }
 }
 
-RowTime::Habit habit_of(const Layout& layout, const TableKind& kind, const TableOptions& words) {
-  RowTime::Habit habit;
-  habit.dates = layout.dates;
-  habit.epochs = &kind == &tick_table;
-  if (!words.file_zone.empty()) habit.zone.emplace(words.file_zone);
-  habit.utc_known = layout.utc_named;
+RowTime::Habit row_time_settings_of(const Layout& layout, const TableKind& kind, const TableOptions& table_options) {
+  RowTime::Habit settings;
+  settings.dates = layout.dates;
+  settings.epochs = &kind == &tick_table;
+  if (!table_options.file_zone.empty()) settings.zone.emplace(table_options.file_zone);
+  settings.utc_known = layout.utc_named;
   const bool events = &kind == &tick_table || &kind == &fill_table;
-  habit.instants_only = events && layout.time && layout.written[*layout.time] == "ts_utc" && !layout.time_of_day;
-  habit.serial_dates = layout.serial_dates;
-  habit.serial_times = layout.serial_times;
-  return habit;
+  settings.instants_only = events && layout.time && layout.written[*layout.time] == "ts_utc" && !layout.time_of_day;
+  settings.serial_dates = layout.serial_dates;
+  settings.serial_times = layout.serial_times;
+  return settings;
 }
 
 std::string counted(std::size_t count, const char* what, const char* many) {
@@ -50,12 +50,12 @@ std::string missing_column_text(std::string_view name, const std::vector<std::st
 
 }  // namespace
 
-TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& words,
+TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& table_options,
                      const std::shared_ptr<FileBytes>& bytes)
-    : name_(file.string()), words_(words), kind_(kind), rows_(opened(file, bytes)) {
+    : name_(file.string()), options_(table_options), kind_(kind), rows_(opened(file, bytes)) {
   try {
-    layout_ = layout_of(rows_, kind, words, name_);
-    times_ = RowTime(habit_of(layout_, kind, words));
+    layout_ = layout_of(rows_, kind, table_options, name_);
+    times_ = RowTime(row_time_settings_of(layout_, kind, table_options));
   } catch (const ZoneError& error) {
     throw InputError(InputProblem::no_value, name_, 0, std::string("--file-zone: ") + error.what());
   } catch (const InputError&) {
@@ -64,13 +64,13 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
     throw InputError(InputProblem::unreadable, name_, rows_.lines().number() + 1, error.what());
   }
   cells_ = RowCells(layout_.separator);
-  taken_ = layout_.taken;
+  notes_ = layout_.taken;
   first_held_ = layout_.rows_before;
   rows_.skip(first_held_);
   regular_ = {times_, first_held_};
   decimals_.resize(layout_.names.size());
   symbol_ = column("symbol");
-  if (!words.symbol.empty() && !symbol_ && !layout_.symbol_in_header)
+  if (!table_options.symbol.empty() && !symbol_ && !layout_.symbol_in_header)
     throw InputError(InputProblem::missing_column, name_, layout_.header_line,
                      "cannot apply --symbol: the file has no symbol column. Omit --symbol");
   if (layout_.time) find_order();
@@ -98,7 +98,7 @@ void TableFile::expect_order(bool twice, bool late) {
   late_ = late;
 }
 
-void TableFile::expect_one_symbol() { one_symbol_ = symbol_ && words_.symbol.empty(); }
+void TableFile::expect_one_symbol() { one_symbol_ = symbol_ && options_.symbol.empty(); }
 
 void TableFile::take_column(std::size_t column, const char* name) {
   layout_.names[column] = name;
@@ -109,7 +109,7 @@ void TableFile::fail(InputProblem problem, const std::string& text) const { thro
 
 // ---- the order of the rows
 
-// Of the held rows; of what is no row that of the one before it.
+// Returns the time of each held (read-ahead) row. A row without a valid time gets the time of the previous row.
 std::vector<Time> TableFile::held_times() {
   regular_.extend(rows_, layout_);
   std::vector<Time> times = regular_.times;
@@ -120,7 +120,7 @@ std::vector<Time> TableFile::held_times() {
       continue;
     try {
       times.back() = reading.at(cells_[*layout_.time], layout_.time_of_day ? cells_[*layout_.time_of_day] : std::string_view());
-    } catch (const TimeError&) {  // said when its turn comes
+    } catch (const TimeError&) {  // reported when the row is read
     }
   }
   const bool any = !times.empty() && times.back() != Time{INT64_MIN};
@@ -129,17 +129,17 @@ std::vector<Time> TableFile::held_times() {
   return times;
 }
 
-// Two rows are too few to tell a file that begins with its newest row from one that is wrong.
+// Reverses a file that is sorted newest first. This takes at least two backward steps, because a single one may be a data error.
 void TableFile::find_order() {
   const std::vector<Time> times = held_times();
-  std::size_t back = 0, on = 0;
+  std::size_t backward_steps = 0, forward_steps = 0;
   for (std::size_t i = 1; i < times.size(); ++i) {
     if (times[i - 1] == Time{INT64_MIN}) continue;
-    back += times[i] < times[i - 1];
-    on += times[i] > times[i - 1];
+    backward_steps += times[i] < times[i - 1];
+    forward_steps += times[i] > times[i - 1];
   }
-  if (back >= 2 && on == 0)
-    turn_round();
+  if (backward_steps >= 2 && forward_steps == 0)
+    reverse_rows();
   else
     measure_step(times);
 }
@@ -150,7 +150,7 @@ void TableFile::arrange(const std::vector<std::uint32_t>& order) {
   regular_ = {times_};
 }
 
-void TableFile::turn_round() {
+void TableFile::reverse_rows() {
   rows_.hold(RowTexts::held_bytes_max);
   if (rows_.hold(SIZE_MAX))
     throw InputError(InputProblem::out_of_order, name_, 0,
@@ -158,7 +158,7 @@ void TableFile::turn_round() {
   std::vector<std::uint32_t> order(rows_.held() - first_held_);
   std::iota(order.rbegin(), order.rend(), static_cast<std::uint32_t>(first_held_));
   arrange(order);
-  taken_.emplace_back("rows reversed (the file is sorted newest first)");
+  notes_.emplace_back("rows reversed (the file is sorted newest first)");
   measure_step(held_times());
 }
 
@@ -182,14 +182,14 @@ void TableFile::sort_if_needed() {
   increasing_ = order == RowOrder::increasing && (rows_.holds_all() || std::filesystem::is_regular_file(name_));
   if (order == RowOrder::increasing) return;
   bool sorted = order != RowOrder::unsorted;
-  const bool product_selects = symbol_ && words_.symbol.empty() && !words_.product.empty();
+  const bool product_selects = symbol_ && options_.symbol.empty() && !options_.product.empty();
   if (!series_columns_.empty() && (!sorted || product_selects)) {
     const RowOrderScan::Series series = scan.by_series(series_columns_);
     sorted = series.sorted;
-    const auto named = std::ranges::find(series.symbols, words_.product, product_name_of);
+    const auto named = std::ranges::find(series.symbols, options_.product, product_name_of);
     if (product_selects && series.symbols.size() > 1 && named != series.symbols.end()) {
-      words_.symbol = series.symbols.contains(words_.product) ? words_.product : *named;
-      also_say("only the rows of " + words_.symbol + " read");
+      options_.symbol = series.symbols.contains(options_.product) ? options_.product : *named;
+      also_say("only the rows of " + options_.symbol + " read");
     }
   }
   if (sorted) return;
@@ -277,7 +277,7 @@ bool TableFile::in_order() {
   return true;
 }
 
-// A separator too many at the end of each row does no harm.
+// Checks the row's number of cells, ignoring trailing separators. Returns false if the row is to be skipped.
 bool TableFile::has_width() {
   const std::size_t width = layout_.names.size();
   if (cells_.size() == width) return layout_.time || cells_[0] != layout_.written[0] || !is_no_row();
@@ -308,7 +308,7 @@ bool TableFile::has_width() {
 // Throws `problem` if the row must not be skipped.
 void TableFile::skip_row_without_time(const char* problem) {
   if (is_no_row()) return;
-  // Nasdaq.com adds the running session to its daily bars.
+  // Nasdaq.com adds the current session to its daily bars, with a time instead of a date.
   const std::string_view cell = cells_[*layout_.time];
   const auto time = written_time(cell);
   const bool running = &kind_ == &bar_table && dated_ && time && !time->day && cell.size() > 2 && cell[2] == ':';
@@ -329,13 +329,13 @@ bool TableFile::next() {
     if (assumes_increasing_) check_increasing();
     if ((!symbol_ || is_wanted_symbol()) && (!ordered_ || in_order())) return true;
   }
-  if (symbol_ && !words_.symbol.empty() && !symbol_found_)
-    throw InputError(InputProblem::no_value, name_, 0, "the file has no rows of symbol " + words_.symbol + ". Check --symbol");
+  if (symbol_ && !options_.symbol.empty() && !symbol_found_)
+    throw InputError(InputProblem::no_value, name_, 0, "the file has no rows of symbol " + options_.symbol + ". Check --symbol");
   say_taken();
   return false;
 }
 
-// What people's files have between their rows and behind them. Counted, but for blank ones.
+// Recognizes blank rows, repeated headers, totals and comments. All except blank rows are counted for the note to the user.
 bool TableFile::is_no_row() {
   const auto full =
       static_cast<std::size_t>(std::count_if(cells_.begin(), cells_.end(), [](std::string_view cell) { return !cell.empty(); }));
@@ -362,9 +362,9 @@ bool TableFile::is_no_row() {
 
 bool TableFile::is_wanted_symbol() {
   const std::string_view symbol = cells_[*symbol_];
-  if (!words_.symbol.empty()) {
-    symbol_found_ |= symbol == words_.symbol;
-    return symbol == words_.symbol;
+  if (!options_.symbol.empty()) {
+    symbol_found_ |= symbol == options_.symbol;
+    return symbol == options_.symbol;
   }
   if (!one_symbol_ || symbol == first_symbol_) return true;
   if (!first_symbol_.empty())
@@ -376,7 +376,7 @@ bool TableFile::is_wanted_symbol() {
 
 // ---- cells
 
-// The cell itself where it is no number: then the error shows it.
+// Returns the normalized number. A cell that is not a number is returned unchanged, so that the parse error can quote it.
 std::string TableFile::number_text_of(std::size_t column) const {
   const bool scaled = std::ranges::find(layout_.scaled_columns, column) != layout_.scaled_columns.end();
   const std::string with_exponent = scaled ? std::string(cells_[column]) + "e-" + std::to_string(layout_.scale_digits) : "";
@@ -402,13 +402,13 @@ NumberText TableFile::amount(std::size_t column) const {
 Time TableFile::time_of(std::size_t column) const {
   try {
     if (cells_[column].ends_with('Z')) return time_of_iso(cells_[column]);
-  } catch (const TimeError&) {  // some other writing
+  } catch (const TimeError&) {  // try the other formats below
   }
-  RowTime::Habit habit;
-  habit.dates = layout_.dates;
-  if (!words_.file_zone.empty()) habit.zone.emplace(words_.file_zone);
+  RowTime::Habit settings;
+  settings.dates = layout_.dates;
+  if (!options_.file_zone.empty()) settings.zone.emplace(options_.file_zone);
   try {
-    return RowTime(habit).at(cells_[column]);
+    return RowTime(settings).at(cells_[column]);
   } catch (const TimeError& error) {
     fail(InputProblem::no_time, layout_.names[column] + ": " + error.what());
   }
@@ -427,12 +427,12 @@ std::int64_t TableFile::day_of(std::size_t column) const {
   return *time->day;
 }
 
-// ---- what was taken for what
+// ---- notes on assumptions and skipped rows
 
 void TableFile::say_taken() {
-  if (said_) return;
-  said_ = true;
-  if (const std::string text = note(); !text.empty() && words_.say) words_.say(name_ + ": " + text);
+  if (notes_reported_) return;
+  notes_reported_ = true;
+  if (const std::string text = note(); !text.empty() && options_.say) options_.say(name_ + ": " + text);
 }
 
 void TableFile::count_row(const std::string& what) {
@@ -441,7 +441,7 @@ void TableFile::count_row(const std::string& what) {
 }
 
 std::string TableFile::note() const {
-  std::vector<std::string> parts = taken_;
+  std::vector<std::string> parts = notes_;
   if (times_.assumed()) parts.emplace_back("times read as UTC (use --file-zone for another time zone)");
   if (repeats_ > 0) parts.push_back(counted(repeats_, "duplicate row", "duplicate rows") + " skipped");
   if (headers_ > 0) parts.push_back(counted(headers_, "repeated header", "repeated headers") + " skipped");

@@ -1,12 +1,11 @@
-// The one reader of tables that people have: CSV of any program or JSON, packed or not, a row at a time.
+// The reader for all tabular input. It reads CSV from any program or JSON, compressed or not, one row at a time.
 //
-// It finds out how the file is written (layout.hpp), names its columns as our own files do, and gives every row's time and
-// numbers whatever their writing. A file in the documented form is streamed; memory is that of a row and of the rows that it is
-// judged by.
+// It detects the file's layout (layout.hpp), gives the columns their standard names, and parses times and numbers in the detected
+// format. A file in the documented format is streamed. Only the current row and the rows used to check it are kept in memory.
 //
-// What is left out, because it is no row: titles, blank rows, the header again, totals, remarks at the end. A file that begins
-// with the newest row is turned round. What cannot be read, or may mean two things, is an InputError with file and line. Once the
-// last row is read, TableOptions::say gets one sentence of what was taken for what, where there was anything to be taken.
+// Titles, blank rows, repeated headers, totals and comments are skipped. A file that is sorted newest first is reversed. Invalid
+// or ambiguous input throws InputError with file and line. After the last row, TableOptions::say receives a one-line note if the
+// reader made assumptions or skipped rows.
 #pragma once
 
 #include <map>
@@ -29,44 +28,44 @@ struct OrderNotIncreasing : std::exception {};
 class TableFile {
  public:
   // If `bytes` is given, they are read instead of opening the file.
-  explicit TableFile(const std::filesystem::path& file, const TableKind& kind = plain_table, const TableOptions& words = {},
-                     const std::shared_ptr<FileBytes>& bytes = nullptr);
+  explicit TableFile(const std::filesystem::path& file, const TableKind& kind = plain_table,
+                     const TableOptions& table_options = {}, const std::shared_ptr<FileBytes>& bytes = nullptr);
   TableFile(const TableFile&) = delete;
 
-  const std::vector<std::string>& header() const { return layout_.names; }     // by our names where they are known
-  const std::vector<std::string>& written() const { return layout_.written; }  // as the file has it
+  const std::vector<std::string>& header() const { return layout_.names; }     // recognized columns have their standard names
+  const std::vector<std::string>& written() const { return layout_.written; }  // the header as written in the file
   std::optional<std::size_t> column(std::string_view name) const { return layout_.column(name); }
   std::size_t required_column(std::string_view name) const;
-  bool documented() const { return layout_.documented; }  // its columns go by our names
-  const TableOptions& options() const { return words_; }
-  char decimal() const { return layout_.decimal; }  // what stands before decimals
+  bool documented() const { return layout_.documented; }  // the file uses the standard column names
+  const TableOptions& options() const { return options_; }
+  char decimal() const { return layout_.decimal; }  // the decimal separator
 
-  // ---- what the caller knows of such tables, before the first row
+  // ---- setup, before the first call to next()
 
-  void require_time(const char* column) const;  // there is a column that says when; it is missed under this name
+  void require_time(const char* column) const;  // throws if there is no time column, reporting `column` as missing
   // Rows with equal cells in these columns form a series. Without this call, all rows form one.
   void group_by(std::vector<std::size_t> columns);
   // Sorts the rows in memory, with a note, if a series is out of order.
   void sort_if_needed();
-  // The same, and a repeated row is skipped. Two different rows of one series and time are refused, unless the caller accepts
-  // `late` rows or a time `twice`.
+  // Like sort_if_needed(), and also skips duplicate rows. Two different rows of one series with the same time are an error,
+  // unless `twice` allows equal times or `late` allows out-of-order rows.
   void expect_order(bool twice = false, bool late = false);
-  // Instead of expect_order(), which scans the file first: next() throws OrderNotIncreasing as soon as that scan could have made
-  // a difference. The caller then starts again.
+  // A faster alternative to expect_order() that does not scan the file first. next() throws OrderNotIncreasing as soon as that
+  // scan could have made a difference. The caller must then read the file again.
   void assume_increasing() { assumes_increasing_ = true; }
   // Rows may end after this column. Their other cells are empty.
   void allow_short_rows(std::size_t last_required) { width_min_ = last_required + 1; }
-  void expect_one_symbol();  // else --symbol must say which
-  void sort_by_time();       // statements go by symbol; the whole file is held
-  // A column that goes by no name we know, but whose cells say what it is.
+  void expect_one_symbol();  // several symbols are an error unless --symbol selects one
+  void sort_by_time();       // loads the whole file, e.g. a statement that is grouped by symbol
+  // Assigns a standard name to a column that the caller has identified by its content.
   void take_column(std::size_t column, const char* name);
 
-  bool next();  // to the next row; false after the last
+  bool next();  // advances to the next row, or returns false at the end
 
-  // ---- the row
+  // ---- the current row
 
   std::string_view cell(std::size_t column) const { return cells_[column]; }
-  // Empty, or a word for nothing.
+  // True if the cell is empty or a placeholder such as N/A.
   bool blank(std::size_t column) const {
     const std::string_view cell = cells_[column];
     return cell.empty() || ((cell.front() < '0' || cell.front() > '9') && says_nothing(cell));
@@ -94,48 +93,50 @@ class TableFile {
     if (blank(column)) return std::nullopt;
     return number<D>(column).value;
   }
-  NumberText amount(std::size_t column) const;                      // with the coin or currency behind it: "0.5BTC"
-  Time time() const { return at_; }                                 // of the column that says when
+  NumberText amount(std::size_t column) const;                      // a number with an optional unit, such as "0.5BTC"
+  Time time() const { return at_; }                                 // the row's timestamp
   std::int64_t local_time_ns() const { return times_.local_ns(); }  // as the file shows it, before conversion to UTC
-  bool dated() const { return dated_; }                             // it holds dates alone: time() is where the day begins in UTC
+  bool dated() const { return dated_; }                             // the file has only dates, so time() is midnight UTC
   std::optional<std::size_t> time_column() const { return layout_.time; }
-  Time time_of(std::size_t column) const;         // of another column, which tells its zone or is in UTC
-  std::int64_t day_of(std::size_t column) const;  // since 1970
+  Time time_of(std::size_t column) const;         // parses another column, by default in --file-zone or UTC
+  std::int64_t day_of(std::size_t column) const;  // days since 1970
 
   // For a row without a valid date: whether it is blank, a repeated header, a total or a comment. If so, it is counted as
   // skipped.
   bool is_no_row();
 
   std::size_t line() const { return started_ ? rows_.line() : layout_.header_line; }
-  // For a reader that finds a row wrong.
+  // Throws InputError with the current line.
   [[noreturn]] void fail(InputProblem problem, const std::string& text) const;
 
-  // ---- before and after
+  // ---- look-ahead and notes
 
-  // `see` gets the first rows, which come again by next().
-  template <class See>
-  void look_ahead(See see, std::size_t rows_max = SIZE_MAX) {
+  // Calls `visit` with the cells of the first rows, without consuming them.
+  template <class Visit>
+  void look_ahead(Visit visit, std::size_t rows_max = SIZE_MAX) {
     RowCells cells(layout_.separator);
     for (std::size_t i = first_held_; i < rows_.held() && i - first_held_ < rows_max; ++i)
-      if (cells.split(rows_.held(i)) && cells.size() >= layout_.names.size() && in_section(cells)) see(cells);
+      if (cells.split(rows_.held(i)) && cells.size() >= layout_.names.size() && in_section(cells)) visit(cells);
   }
-  // True if it is already known that each of those rows has a cell in `column` that begins with a digit.
+  // True if the cell in `column` is already known to begin with a digit in every row that look_ahead() visits.
   bool begins_with_digits(std::size_t column) const {
     return layout_.time && regular_.end == rows_.held() && regular_.numeric[column];
   }
   // The times of the first rows that have a value in `column`, as the file shows them. Reads ahead by at least `bytes`.
   std::vector<std::int64_t> first_local_times(std::size_t column, std::size_t bytes = 0);
-  // How long the bars of a file are: the step between most of its first rows; nothing where they are too few to tell.
+  // The bar interval, which is the step between most of the first rows. Returns nullopt if there are too few rows to determine
+  // it.
   std::optional<std::int64_t> usual_step_ns() const { return usual_step_ns_; }
-  // For a reader that takes something for something, or makes nothing of the row: "without a price".
-  void also_say(const std::string& what) { taken_.push_back(what); }
+  // These add to the note for the user. also_say() adds an assumption. leave_out() counts the current row as skipped, with a
+  // reason such as "without a price".
+  void also_say(const std::string& what) { notes_.push_back(what); }
   void leave_out(const std::string& which) { count_row(which + " skipped"); }
-  void count_row(const std::string& what);  // "repaired"
-  void say_taken();                         // once; next() does so after the last row
+  void count_row(const std::string& what);  // counts the row under a label such as "repaired"
+  void say_taken();                         // reports the note once (next() calls it after the last row)
   // The note so far, without the file's name, and a number that grows whenever it changes.
   std::string note() const;
   std::size_t note_version() const {
-    return taken_.size() + (times_.assumed() ? 1 : 0) + repeats_ + headers_ + totals_ + remarks_ + rows_counted_;
+    return notes_.size() + (times_.assumed() ? 1 : 0) + repeats_ + headers_ + totals_ + remarks_ + rows_counted_;
   }
 
  private:
@@ -154,7 +155,7 @@ class TableFile {
   void track_series();
   std::vector<Time> held_times();
   void find_order();
-  void turn_round();
+  void reverse_rows();
   void measure_step(const std::vector<Time>& times);
   bool read_row();
   void arrange(const std::vector<std::uint32_t>& order);
@@ -166,7 +167,7 @@ class TableFile {
   bool in_order();
 
   std::string name_;
-  TableOptions words_;
+  TableOptions options_;
   const TableKind& kind_;
   RowTexts rows_;
   Layout layout_;
@@ -181,11 +182,11 @@ class TableFile {
   std::optional<std::int64_t> usual_step_ns_;
   std::size_t repeats_ = 0, headers_ = 0, totals_ = 0, remarks_ = 0;
   std::map<std::string, std::size_t> counted_rows_;
-  std::vector<std::string> taken_;
+  std::vector<std::string> notes_;
   bool dated_ = false;
-  bool started_ = false, said_ = false;
+  bool started_ = false, notes_reported_ = false;
   std::vector<std::size_t> series_columns_;
-  std::vector<std::string> series_;  // their cells in the previous row
+  std::vector<std::string> series_;  // the previous row's cells in series_columns_
   std::size_t width_min_ = SIZE_MAX;
   bool increasing_ = false;  // no time repeats, so no row has to be remembered
   bool mixed_date_orders_ = false, symbol_found_ = false;

@@ -24,6 +24,6 @@ struct TableOptions {
   // its interval.
   std::string product = {};
 };
-using TableWords = TableOptions;  // released name
+using TableWords = TableOptions;  // former name, kept for compatibility
 
 }  // namespace tally

@@ -15,11 +15,11 @@
 
 namespace tally {
 
-// The file's own bytes, a piece at a time. By itself: the way of packing that is none.
+// Base class of the decompressors. Used directly, it returns an uncompressed file chunk by chunk.
 class UnpackedBytes::Unpacker {
  public:
   explicit Unpacker(std::shared_ptr<FileBytes> file) : file_(std::move(file)), raw_(std::size_t{1} << 16, '\0') { read(); }
-  Unpacker(Unpacker&&) = default;  // what was read stays where it is
+  Unpacker(Unpacker&&) = default;  // the buffer keeps its address, so left_ stays valid
   virtual ~Unpacker() = default;
 
   virtual std::string_view more() {
@@ -37,7 +37,7 @@ class UnpackedBytes::Unpacker {
   }
   [[noreturn]] void damaged(const std::string& why) const { refuse("is corrupt: " + why); }
 
-  // `size` bytes from `at` on, fewer where the file ends.
+  // Reads `size` bytes at offset `at`, or fewer if the file ends.
   std::string bytes_at(std::uint64_t at, std::size_t size) {
     std::string bytes(size, '\0');
     bytes.resize(file_->read(at, bytes));
@@ -57,7 +57,7 @@ class UnpackedBytes::Unpacker {
   std::uint64_t offset_ = 0;
   bool at_end_ = false;
   std::string raw_;
-  std::string_view left_;  // of raw_
+  std::string_view left_;  // the unconsumed part of raw_
 };
 
 namespace {
@@ -66,7 +66,7 @@ using Unpacker = UnpackedBytes::Unpacker;
 
 constexpr std::size_t unpacked_piece = std::size_t{1} << 17;
 
-// zlib's stream, for gzip (whose members it knows) and for what a zip holds.
+// Wrapper around a zlib inflate stream, for gzip members and zip entries.
 class Inflater {
  public:
   explicit Inflater(int window_bits) : unpacked_(unpacked_piece, '\0') {
@@ -76,7 +76,8 @@ class Inflater {
   Inflater(const Inflater&) = delete;
 
   void begin() { inflateReset(&stream_); }
-  // Takes from `packed` what it needs; `ended` where this was the last of its stream. Nothing where the bytes are none.
+  // Consumes input from `packed` and returns the decompressed bytes, or nullopt if the data is corrupt. Sets `ended` at the end
+  // of the stream.
   std::optional<std::string_view> unpack(std::string_view& packed, bool& ended) {
     stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data()));
     stream_.avail_in = static_cast<uInt>(packed.size());
@@ -95,7 +96,7 @@ class Inflater {
   std::string unpacked_;
 };
 
-// Not by zlib's gzread, which takes a member whose head is damaged for the end of the file, without a word.
+// zlib's gzread is not used, because it silently treats a member with a corrupt header as the end of the file.
 class Gzip final : public Unpacker {
  public:
   explicit Gzip(Unpacker&& opened) : Unpacker(std::move(opened)) {}
@@ -119,7 +120,7 @@ class Gzip final : public Unpacker {
   }
 
  private:
-  // False at the end. Zeros may follow the last member: what was on a tape has them.
+  // Returns false at the end of the file. Zero padding after the last member is allowed, as in files from tape.
   bool begin_member() {
     if (left_.front() != '\0') {
       inflater_.begin();
@@ -131,7 +132,7 @@ class Gzip final : public Unpacker {
   }
 
   Inflater inflater_{16 + MAX_WBITS};
-  bool within_ = false;  // a member
+  bool within_ = false;  // inside a gzip member
 };
 
 class Zstd final : public Unpacker {
@@ -163,10 +164,10 @@ class Zstd final : public Unpacker {
  private:
   std::unique_ptr<ZSTD_DStream, std::size_t (*)(ZSTD_DStream*)> stream_;
   std::string unpacked_;
-  bool within_ = false;  // a frame
+  bool within_ = false;  // inside a zstd frame
 };
 
-// Little-endian, of a zip's directory. What is beyond the end is zero: then something else does not fit.
+// Reads a little-endian integer from a zip structure. Bytes past the end read as zero, and a later check then fails.
 std::uint32_t number_at(std::string_view bytes, std::size_t at, std::size_t size) {
   std::uint32_t value = 0;
   for (std::size_t i = 0; i < size && at + i < bytes.size(); ++i)
@@ -174,7 +175,7 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at, std::size_t size
   return value;
 }
 
-// A zip's one file, found by the directory at its end.
+// Reads the only file in a zip archive, which it locates through the central directory.
 class Zip final : public Unpacker {
  public:
   explicit Zip(Unpacker&& opened) : Unpacker(std::move(opened)) {

@@ -1,4 +1,4 @@
-// What a file holds, unpacked where it begins as gzip, zstd or zip does. A zip must hold one file.
+// A file reader that decompresses gzip, zstd and zip, detected by their magic bytes. A zip archive must contain exactly one file.
 #pragma once
 
 #include <filesystem>
@@ -11,16 +11,17 @@ class FileBytes;
 
 class UnpackedBytes {
  public:
-  // Throws TextFileError where the file cannot be opened, is a zip of several files, or one that only other programs read.
+  // Throws TextFileError if the file cannot be opened, or is a zip archive with several files or an unsupported feature.
   explicit UnpackedBytes(const std::filesystem::path& file);
   explicit UnpackedBytes(const std::shared_ptr<FileBytes>& file);
   ~UnpackedBytes();
   UnpackedBytes(UnpackedBytes&&) noexcept;
 
-  // The next piece, valid until the one after it; empty at the end. Throws TextFileError where the file is damaged or cut off.
+  // Returns the next chunk, which is valid until the next call, or an empty view at the end. Throws TextFileError if the file is
+  // corrupt or truncated.
   std::string_view more();
 
-  class Unpacker;  // one for each way of packing
+  class Unpacker;  // has one subclass per compression format
 
  private:
   std::unique_ptr<Unpacker> unpacker_;

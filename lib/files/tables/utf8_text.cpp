@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::string_view utf8_mark = "\xEF\xBB\xBF", little_mark = "\xFF\xFE", big_mark = "\xFE\xFF";
 
-// What Windows-1252 has where Latin-1 has control characters; 0: nothing.
-constexpr std::array<char16_t, 32> between = {
+// Code points of the Windows-1252 bytes 0x80 to 0x9F, which are control characters in Latin-1. Zero marks an unassigned byte.
+constexpr std::array<char16_t, 32> cp1252_code_points = {
     0x20AC, 0,      0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0, 0x017D, 0,
     0,      0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014, 0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0, 0x017E, 0x0178};
 
@@ -40,7 +40,8 @@ bool is_utf8(std::string_view text) {
   return true;
 }
 
-// Text in Latin letters has every other byte zero. Where is said by the remainder of its place.
+// Detects UTF-16 without a byte order mark: in Latin text, every other byte is zero. `remainder` selects even (0) or odd (1)
+// offsets.
 bool zeros_at(std::string_view text, std::size_t remainder) {
   std::size_t zeros = 0, others = 0;
   for (std::size_t i = 0; i < std::min<std::size_t>(text.size(), 1'024); ++i)
@@ -103,7 +104,7 @@ void Utf8Text::put(char32_t letter) {
 void Utf8Text::decode_1252(std::string_view piece) {
   for (const char c : piece) {
     const auto byte = static_cast<unsigned char>(c);
-    put(byte >= 0x80 && byte < 0xA0 ? between[byte - 0x80] != 0 ? between[byte - 0x80] : U'\uFFFD' : byte);
+    put(byte >= 0x80 && byte < 0xA0 ? cp1252_code_points[byte - 0x80] != 0 ? cp1252_code_points[byte - 0x80] : U'\uFFFD' : byte);
   }
 }
 

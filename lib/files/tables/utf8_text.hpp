@@ -1,5 +1,5 @@
-// A file's text as UTF-8, whatever it is written in: UTF-8, UTF-16 of either order, or a code page of one byte a letter, which is
-// taken to be Windows-1252. A byte order mark is dropped.
+// A file reader that converts text to UTF-8. The input may be UTF-8, UTF-16 in either byte order, or a single-byte code page,
+// which is assumed to be Windows-1252. A byte order mark is dropped.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ class Utf8Text {
   explicit Utf8Text(const std::filesystem::path& file);
   explicit Utf8Text(const std::shared_ptr<FileBytes>& file);
 
-  std::string_view more();  // as UnpackedBytes gives it
+  std::string_view more();  // the next chunk, with the same contract as UnpackedBytes::more()
   Encoding encoding() const { return encoding_; }
 
  private:
@@ -25,13 +25,13 @@ class Utf8Text {
 
   UnpackedBytes bytes_;
   Encoding encoding_ = Encoding::utf8;
-  std::string_view first_;  // read to find out, not yet given
-  std::string text_;        // of a piece that had to be decoded
-  std::string half_;        // of a letter that the next piece ends
+  std::string_view first_;  // the chunk read to detect the encoding, until more() returns it
+  std::string text_;        // the current decoded chunk
+  std::string half_;        // a partial UTF-16 code unit that the next chunk completes
   char32_t first_surrogate_ = 0;
 };
 
-// Of a text's beginning, which may end within a letter.
+// Detects the encoding from the start of a text, which may be cut off in the middle of a character.
 Utf8Text::Encoding encoding_of(std::string_view beginning);
 
 }  // namespace tally

@@ -29,10 +29,10 @@ std::optional<std::int64_t> time_of_day(std::int64_t hour, std::int64_t minute, 
   return ((hour * 60 + minute) * 60 + second) * ns_per_s;
 }
 
-// What is left of a text that is taken from its front.
-class Reading {
+// A cursor that consumes a text from the front.
+class TimeTextCursor {
  public:
-  explicit Reading(std::string_view text) : rest_(text) {}
+  explicit TimeTextCursor(std::string_view text) : rest_(text) {}
 
   bool done() const { return rest_.empty(); }
   std::string_view rest() const { return rest_; }
@@ -80,7 +80,7 @@ std::string lower(std::string_view word) {
   return text;
 }
 
-// By its first letters, in the languages that exports are made in. 0: none.
+// Returns the month (1 to 12) by the first letters of its name in the common export languages, or 0 if it is unknown.
 int month_named(std::string_view word) {
   constexpr std::pair<std::string_view, int> names[] = {
       {"jan", 1},  {"ene", 1},  {"gen", 1},  {"feb", 2},  {"fev", 2},  {"fév", 2},  {"mar", 3},  {"mär", 3},
@@ -94,8 +94,8 @@ int month_named(std::string_view word) {
   return 0;
 }
 
-// A date of three numbers, the year in front or at the end.
-bool read_numbered_date(std::string_view first, char separator, Reading& text, DateOrder order, WrittenTime& time) {
+// Parses a date of three numbers, with the year first or last.
+bool read_numbered_date(std::string_view first, char separator, TimeTextCursor& text, DateOrder order, WrittenTime& time) {
   const std::string_view second = text.digits();
   if (first.size() == 4 && second.size() == 2 && separator == '-' && text.done()) {
     time.day = day_number(number(first), number(second), 1);
@@ -121,8 +121,8 @@ bool read_numbered_date(std::string_view first, char separator, Reading& text, D
   return time.day.has_value();
 }
 
-// 31-Jan-2024, 31 January 2024, Jan 31, 2024; a weekday may stand before it.
-bool read_named_date(Reading& text, WrittenTime& time) {
+// Parses "31-Jan-2024", "31 January 2024" or "Jan 31, 2024", optionally preceded by a weekday.
+bool read_named_date(TimeTextCursor& text, WrittenTime& time) {
   std::string_view day = text.digits();
   text.skip(" -./,");
   std::string_view word = text.letters();
@@ -147,7 +147,7 @@ bool read_named_date(Reading& text, WrittenTime& time) {
   return time.day.has_value();
 }
 
-// 1430, 143005, 143005123; a zero in front may be lost.
+// Parses a time of day such as 1430, 143005 or 143005123. A leading zero may be missing.
 std::optional<std::int64_t> compact_time(std::string_view digits) {
   std::string padded(digits);
   if (padded.size() % 2 == 1 && padded.size() < 7) padded.insert(0, "0");
@@ -164,7 +164,7 @@ std::int64_t fraction_ns(std::string_view digits) {
   return value;
 }
 
-bool read_time_of_day(Reading& text, WrittenTime& time) {
+bool read_time_of_day(TimeTextCursor& text, WrittenTime& time) {
   const std::string_view first = text.digits();
   if (!text.take(':')) {
     time.of_day = compact_time(first);
@@ -180,7 +180,7 @@ bool read_time_of_day(Reading& text, WrittenTime& time) {
     if (digits.empty()) return false;
     *time.of_day += fraction_ns(digits);
   }
-  Reading after = text;
+  TimeTextCursor after = text;
   after.skip(" ");
   const std::string half = lower(after.letters().substr(0, 2));
   if (time.of_day && (half == "am" || half == "pm")) {
@@ -192,8 +192,9 @@ bool read_time_of_day(Reading& text, WrittenTime& time) {
   return time.of_day.has_value();
 }
 
-// Short names that mean one thing wherever they are used; CST, IST and BST do not.
-std::optional<std::int64_t> east_of(std::string_view word) {
+// Returns the UTC offset of an unambiguous zone abbreviation, in nanoseconds. CST, IST and BST are omitted because each has
+// several meanings.
+std::optional<std::int64_t> zone_abbreviation_offset(std::string_view word) {
   constexpr std::pair<std::string_view, int> hours[] = {
       {"z", 0},    {"utc", 0}, {"gmt", 0},  {"est", -5}, {"edt", -4}, {"cdt", -5}, {"mst", -7}, {"mdt", -6}, {"pst", -8},
       {"pdt", -7}, {"cet", 1}, {"cest", 2}, {"eet", 2},  {"eest", 3}, {"msk", 3},  {"jst", 9},  {"kst", 9},  {"hkt", 8}};
@@ -203,18 +204,18 @@ std::optional<std::int64_t> east_of(std::string_view word) {
   return std::nullopt;
 }
 
-bool read_zone(Reading& text, WrittenTime& time) {
+bool read_zone(TimeTextCursor& text, WrittenTime& time) {
   text.skip(" ");
   if (text.done()) return true;
   if (text.next() != '+' && text.next() != '-') {
-    Reading word = text;
+    TimeTextCursor word = text;
     const std::string_view name = word.letters();
     if (name.empty()) return false;
-    if (word.next() == '/' || word.next() == '_' || !east_of(name)) {
+    if (word.next() == '/' || word.next() == '_' || !zone_abbreviation_offset(name)) {
       time.zone = text.all();
       return true;
     }
-    time.east_ns = east_of(name);
+    time.east_ns = zone_abbreviation_offset(name);
     text = word;
     text.skip(" ");
   }
@@ -228,7 +229,7 @@ bool read_zone(Reading& text, WrittenTime& time) {
     time.east_ns = (west ? -1 : 1) * (hours * hour_ns + number(minutes) * minute_ns);
   }
   text.skip(" ");
-  return text.done() || text.next() == '[';  // a name in brackets repeats what the offset told
+  return text.done() || text.next() == '[';  // a zone name in brackets is redundant after the offset
 }
 
 std::optional<WrittenTime> since_1970(std::int64_t ns) {
@@ -242,12 +243,12 @@ std::optional<WrittenTime> since_1970(std::int64_t ns) {
   return time;
 }
 
-// From 1973 on: smaller numbers are something else.
+// Parses a Unix timestamp. A number with fewer than nine digits (before 1973) is not treated as one.
 std::optional<WrittenTime> epoch(std::string_view digits, std::string_view fraction) {
   if (digits.size() < 9 || digits.size() > 19 || (digits.size() == 19 && digits > "9223372036854775807")) return std::nullopt;
   std::int64_t value = 0;
   for (const char c : digits) value = value * 10 + (c - '0');
-  // By size: as seconds the others lie thousands of years ahead.
+  // The digit count gives the unit. Read as seconds, the longer numbers would be thousands of years in the future.
   const std::int64_t unit = digits.size() <= 11 ? ns_per_s : digits.size() <= 14 ? ns_per_ms : digits.size() <= 17 ? 1'000 : 1;
   std::int64_t ns = 0;
   if (__builtin_mul_overflow(value, unit, &ns)) return std::nullopt;
@@ -255,7 +256,7 @@ std::optional<WrittenTime> epoch(std::string_view digits, std::string_view fract
   return since_1970(ns);
 }
 
-// A number alone: a date, a date and a time, a time of day, or an epoch.
+// Parses a bare number as a date, a date with a time, a time of day, or a Unix timestamp.
 std::optional<WrittenTime> written_number(std::string_view digits, std::string_view fraction) {
   const std::size_t size = digits.size();
   const bool dated = size >= 8 && (digits.starts_with("19") || digits.starts_with("20"));
@@ -277,7 +278,8 @@ std::optional<WrittenTime> written_number(std::string_view digits, std::string_v
   return epoch(digits, fraction);
 }
 
-// "10/14/2024 as of 10/10/2024" was posted on the first date and took effect on the second. Either may show the order.
+// "10/14/2024 as of 10/10/2024" was posted on the first date and took effect on the second. Either date may reveal the day/month
+// order.
 std::optional<WrittenTime> as_of_time(std::string_view posted_text, std::string_view effective_text, DateOrder order) {
   const auto posted = written_time(posted_text, order);
   if (!posted || !posted->day) return std::nullopt;
@@ -287,7 +289,7 @@ std::optional<WrittenTime> as_of_time(std::string_view posted_text, std::string_
 }
 
 // Reads the rest of a serial number after its whole days. The result is at most one day.
-std::optional<std::int64_t> read_day_fraction(Reading& text) {
+std::optional<std::int64_t> read_day_fraction(TimeTextCursor& text) {
   if (text.done()) return 0;
   if (!text.take_one_of(".,")) return std::nullopt;
   const std::string_view digits = text.digits();
@@ -310,7 +312,7 @@ std::optional<std::int64_t> iso_day_of(std::string_view text) {
 
 std::optional<WrittenTime> serial_date(std::string_view whole) {
   constexpr std::int64_t first = 10'000, last = 73'050, of_1970 = 25'569;
-  Reading text(whole);
+  TimeTextCursor text(whole);
   const std::int64_t days = number(text.digits());
   const auto fraction = read_day_fraction(text);
   if (!fraction || days < first || days > last) return std::nullopt;
@@ -321,7 +323,7 @@ std::optional<WrittenTime> serial_date(std::string_view whole) {
 }
 
 std::optional<WrittenTime> serial_time_of_day(std::string_view whole) {
-  Reading text(whole);
+  TimeTextCursor text(whole);
   if (text.digits() != "0") return std::nullopt;
   WrittenTime time;
   time.of_day = read_day_fraction(text);
@@ -333,14 +335,14 @@ std::optional<WrittenTime> written_time(std::string_view whole, DateOrder order)
   if (whole.size() < 64 && std::ranges::any_of(whole, [](char c) { return c == 'f' || c == 'F'; }))
     if (const std::size_t at = lower(whole).find(as_of); at != std::string::npos)
       return as_of_time(whole.substr(0, at), whole.substr(at + as_of.size()), order);
-  Reading text(whole);
+  TimeTextCursor text(whole);
   text.skip(" ");
-  const Reading beginning = text;
+  const TimeTextCursor beginning = text;
   const std::string_view first = text.digits();
   if (!first.empty()) {
     if (text.done()) return written_number(first, {});
     if (text.next() == '.') {
-      Reading after = text;
+      TimeTextCursor after = text;
       after.take('.');
       const std::string_view fraction = after.digits();
       if (after.done() && !fraction.empty()) return written_number(first, fraction);
@@ -357,7 +359,7 @@ std::optional<WrittenTime> written_time(std::string_view whole, DateOrder order)
     time.day = day_number(number(first, 0, 4), number(first, 4, 2), number(first, 6, 2));
     if (!time.day) return std::nullopt;
   } else {
-    Reading after = text;
+    TimeTextCursor after = text;
     if (!first.empty() && after.take_one_of("-/.") && after.next() >= '0' && after.next() <= '9') {
       text = after;
       if (!read_numbered_date(first, separator, text, order, time)) return std::nullopt;

@@ -1,11 +1,11 @@
-// A moment, a date or a time of day in any of the writings that programs have for them.
+// Parsing of timestamps, dates and times of day in the formats that common programs write.
 //
 //   dates        2024-01-31  2024/01/31  20240131  31.01.2024  31/01/2024  01/31/2024  31-Jan-2024  January 31, 2024
-//   months       2024-01  Jan 2024, for their first day
+//   months       2024-01  Jan 2024 (read as the first day of the month)
 //   times        14:30  14:30:05.123  9:30:00 PM  143005
-//   both         with a blank, a comma, a semicolon or T between
-//   zones        behind a time: Z  UTC  +01:00  GMT-0500  EST  America/New_York
-//   epochs       seconds, milli-, micro- or nanoseconds since 1970, told apart by their size
+//   timestamps   a date and a time, separated by a space, a comma, a semicolon or T
+//   zones        after a time: Z  UTC  +01:00  GMT-0500  EST  America/New_York
+//   Unix times   seconds, milli-, micro- or nanoseconds since 1970, distinguished by their number of digits
 #pragma once
 
 #include <cstdint>
@@ -14,18 +14,18 @@
 
 namespace tally {
 
-enum class DateOrder { unknown, day_first, month_first };  // of 02/01/2024
+enum class DateOrder { unknown, day_first, month_first };  // how to read a date such as 02/01/2024
 
 struct WrittenTime {
-  std::optional<std::int64_t> day;       // since 1970
+  std::optional<std::int64_t> day;       // days since 1970
   std::optional<std::int64_t> of_day;    // ns since midnight
-  std::optional<std::int64_t> east_ns;   // of the zone that is told: local time is ahead of UTC by so much
-  std::string_view zone;                 // or its name, where it is one of tzdata's or may be several
-  DateOrder order = DateOrder::unknown;  // what the date itself tells, as 31/01 does
-  bool doubtful = false;                 // day and month may be the other way round, and nothing was known
+  std::optional<std::int64_t> east_ns;   // the specified UTC offset (local time minus UTC)
+  std::string_view zone;                 // set instead of the offset for a tzdata name or an ambiguous abbreviation
+  DateOrder order = DateOrder::unknown;  // the order that the date itself reveals, as 31/01 does
+  bool doubtful = false;                 // day and month are ambiguous, and no order was given
 };
 
-// Nothing where `text` is none of them. `order` is used where the date does not tell.
+// Returns nullopt if `text` has none of the formats above. `order` applies only to ambiguous dates.
 std::optional<WrittenTime> written_time(std::string_view text, DateOrder order = DateOrder::unknown);
 
 // The day since 1970 of a valid date in the form 2024-01-31. It is much faster than written_time().
