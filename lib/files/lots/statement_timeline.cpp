@@ -29,7 +29,7 @@ class TimelineBuilder {
  private:
   struct Movement {
     Quantity change{};
-    int first_side = 0;  // of the first trade, if no opposite position can have preceded it
+    int first_side = 0;  // sign of the first trade, or 0 if that trade may have closed an earlier position
     bool is_cash = false;
     bool started = false;
   };
@@ -40,7 +40,7 @@ class TimelineBuilder {
     return found->second;
   }
 
-  // The row needs a position of at least `needed`.
+  // Enlarges the inferred opening position so that at least `needed` is held when the row at `line` is booked.
   void require(const BookKey& key, Quantity needed, std::size_t line) {
     StatementHolding& held = timeline_.holdings[key];
     const Quantity position = held.opening + moved_[key].change;
@@ -51,7 +51,8 @@ class TimelineBuilder {
     held.evidence = "this row needs " + needed.text() + ", and the rows before it give " + moved_[key].change.text();
   }
 
-  // The broker books a delivery in the evening, but the new shares can be sold during that day.
+  // Returns the corporate action that must be booked before this trade, or null. The broker books a delivery of shares in the
+  // evening, but the new shares can be sold during that day.
   const ImportedAction* awaited_delivery(const ImportedTrade& one) {
     const BookKey& key = one.trade.key;
     for (auto action = next_action_;
@@ -100,7 +101,8 @@ class TimelineBuilder {
     }
   }
 
-  // A consolidated statement lists positions without their account. Nothing if several accounts have traded the symbol.
+  // A consolidated statement lists positions without their account, so the account is inferred from the trades. Returns nullopt
+  // if several accounts have traded the symbol.
   std::optional<BookKey> key_of(const ImportedPosition& position) {
     if (accounts_.empty())
       for (const auto& [key, held] : timeline_.holdings) accounts_.emplace(key.symbol, key.account);
@@ -157,7 +159,7 @@ class TimelineBuilder {
   std::map<const ImportedAction*, std::vector<const ImportedTrade*>> waiting_;
   std::multimap<std::string, std::string> accounts_;  // by symbol
   Time instant_;
-  std::set<std::tuple<BookKey, std::string, std::string>> seen_;  // the trades of that instant
+  std::set<std::tuple<BookKey, std::string, std::string>> seen_;  // trades at `instant_`, to detect duplicates
 };
 
 }  // namespace

@@ -19,7 +19,7 @@ const TableKind signal_table{"signals", signal_columns, signal_needs, true};
 
 Direction direction_in(const TableFile& rows, std::size_t column) {
   std::string_view cell = rows.cell(column);
-  if (cell.ends_with(".0")) cell.remove_suffix(2);  // as pandas writes a column that has gaps
+  if (cell.ends_with(".0")) cell.remove_suffix(2);  // pandas writes integers as floats if the column has gaps
   const std::string word = name_key(cell);
   if (cell == "1" || cell == "+1" || word == "long" || word == "true") return {1};
   if (cell == "-1" || word == "short") return {-1};

@@ -22,11 +22,11 @@ struct SignalFileRow {
   Direction direction;
   std::optional<Ratio> stop_loss_ratio;
   std::size_t line = 0;
-  std::optional<std::int64_t> day{};  // since 1970, if the row has only a date
+  std::optional<std::int64_t> day{};  // days since 1970, set if the row has only a date
   // The local date of a timestamp at midnight, as in a daily index of pandas. A column named ts_utc holds instants, never dates.
   std::optional<std::int64_t> midnight_of{};
-  bool is_instant = false;   // it has a time in a column named ts_utc
-  std::int64_t east_ns = 0;  // the offset from UTC of its time as written
+  bool is_instant = false;   // the row has a time of day in a column named ts_utc
+  std::int64_t east_ns = 0;  // UTC offset of the timestamp as written
 };
 
 // Returns the rows in time order, exits first within one time. Rows have the product `only_product` if the file has no product
@@ -34,7 +34,7 @@ struct SignalFileRow {
 std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, const TableOptions& options = {},
                                             ProductId only_product = {});
 
-// The name of the column of times, as written. Throws InputError.
+// Returns the name of the time column as written in the header. Throws InputError.
 std::string signal_time_column(const std::filesystem::path& file, TableOptions options);
 
 }  // namespace tally

@@ -36,7 +36,7 @@ struct CoinAmount {
   std::string coin;
 };
 
-// "0.5BTC". A coin's name may begin with a digit, as 1INCH does, so the expected coins are tried first.
+// Parses a cell such as "0.5BTC". A coin's name may begin with a digit, as 1INCH does, so the expected coins are tried first.
 CoinAmount coin_amount(const ExportRow& row, const std::string& cell, std::initializer_list<std::string_view> expected) {
   std::size_t end = std::min(cell.find_first_not_of("0123456789.,- "), cell.size());
   if (end + 1 < cell.size() && cell[end] == 'E' && cell[end + 1] == '-')  // an exponent

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t export_probe_bytes = std::size_t{1} << 16;
 
-// Words of which every supported export has one near its start. Other files are not read into memory.
+// Checks the start of a file for keywords of the supported exports, so that other files are not read into memory.
 bool may_be_export(std::string_view start) {
   const std::string key = name_key(start.substr(0, export_probe_bytes));
   return std::ranges::any_of(std::array{"flexstatement", "header", "clientaccountid", "currencyprimary", "ibcommission",
@@ -23,7 +23,7 @@ bool may_be_export(std::string_view start) {
                              [&](const char* word) { return key.find(word) != std::string::npos; });
 }
 
-// Empty if the file cannot be an export.
+// Returns the start of the file, or an empty string if the file cannot be an export.
 std::string export_start(const std::filesystem::path& file) {
   std::string text;
   try {
@@ -34,7 +34,7 @@ std::string export_start(const std::filesystem::path& file) {
       if (text.size() >= export_probe_bytes) return may_be_export(text) ? text : std::string();
     }
   } catch (const TextFileError&) {
-    return {};  // the reader of fills reports the cause with its line
+    return {};  // FillFile reports the error later, with its line number
   }
   return text;
 }
@@ -62,7 +62,8 @@ std::optional<BrokerStatement> read_export(const std::filesystem::path& file, co
   return std::nullopt;
 }
 
-// One symbol may be listed in several currencies, and a book has only one.
+// A symbol may be listed in several currencies, but a lot book has a single currency. Further listings are therefore renamed to
+// SYMBOL.CURRENCY.
 void separate_listings(BrokerStatement& statement) {
   std::map<BookKey, std::string> currencies;
   std::set<std::string> renamed;
@@ -73,7 +74,7 @@ void separate_listings(BrokerStatement& statement) {
     ++statement.notes["in a second currency booked as " + trade.key.symbol];
     renamed.insert(trade.key.symbol);
   }
-  std::erase_if(statement.opening, [&](const ImportedPosition& one) {  // it has no currency
+  std::erase_if(statement.opening, [&](const ImportedPosition& one) {  // opening positions do not specify a currency
     return std::ranges::any_of(renamed, [&](const std::string& name) { return name.starts_with(one.symbol + '.'); });
   });
   if (!statement.positions) return;
@@ -81,7 +82,8 @@ void separate_listings(BrokerStatement& statement) {
     if (renamed.contains(one.symbol + '.' + one.currency)) one.symbol += '.' + one.currency;
 }
 
-// Equal descriptions are numbered in the order of their amounts, which every statement of that day shares.
+// Generates a reference for each cash row without an id. Rows with equal descriptions are numbered in order of amount, so every
+// statement that covers the day yields the same references.
 void identify_rows(BrokerStatement& statement) {
   constexpr std::size_t description_bytes_max = 110;
   std::map<std::pair<std::string, std::string>, std::multimap<Money, AccountFact*>> rows;

@@ -1,8 +1,9 @@
 // The content of a broker's statement or export, in one form for all brokers. docs/reference/broker-statements.md lists the
 // formats.
 //
-// Symbols and currencies are the broker's own. Each list is in order of time. A row that changes money or a position and is not
-// understood is an error or is listed in `unread`; it is never dropped silently.
+// Symbols and currencies are the broker's own. Each list is in time order. A "fact" is a corporate action or a payment that is
+// not a trade. An unrecognized row that changes money or a position is never dropped silently. It raises an error or is listed in
+// `unread`.
 #pragma once
 
 #include <filesystem>
@@ -30,7 +31,7 @@ struct ImportedTrade {
   Trade trade;  // its quantity is net of a fee in the traded coin
   std::size_t line = 0;
   TradeOrigin origin = TradeOrigin::execution;
-  std::string fee_asset{};  // of `asset_fee`, a fee that is in neither the trade's currency nor the traded coin
+  std::string fee_asset{};  // denominates `asset_fee`, a fee that is in neither the trade's currency nor the traded coin
   Money asset_fee{};
   std::optional<Money> closed_basis{};  // the broker's cost basis (>= 0), if the whole trade closes a position
   std::optional<Money> realized{};      // the broker's P&L
@@ -48,18 +49,18 @@ struct ImportedTrade {
 // A broker may round the result of a corporate action to whole shares.
 inline constexpr Quantity below_one_share = Quantity::from_units(999'999'999);
 
-// A split (`into` equals `symbol`), a share exchange or a spin-off, as it changes lots.
+// The effect on lots of a stock split (`into` equals `symbol`), a share exchange or a spin-off.
 struct ImportedAction {
   FactKind kind = FactKind::split;
   Time at;
   std::size_t line = 0;
   std::string account, symbol, into, currency;
-  Quantity before;  // of `symbol`; zero if the statement does not show it
-  Quantity after;   // of `into`
+  Quantity before;  // quantity of `symbol`, or zero if the statement does not show it
+  Quantity after;   // quantity of `into`
   std::int64_t new_shares = 1, old_shares = 1;
   Money cash{};
   std::optional<Money> realized{};  // the broker's P&L
-  Money value{};                    // of the delivered shares
+  Money value{};                    // market value of the delivered shares
   bool partial = false;             // `before` is only a part of the position
   bool derived = false;             // the row has only the change, and `before` is computed from the ratio
 };
@@ -70,7 +71,7 @@ constexpr bool is_single_row(FactKind kind) {
          is_holding_income(kind);
 }
 
-// It starts the reference of a row that has no id. The rest is made from the row's date and description.
+// Prefix of the reference generated for a row without an id. The rest is made from the row's date and description.
 inline constexpr std::string_view described_row_prefix = "row:";
 
 // The fill that a cash row refers to, as far as the row shows it.
@@ -82,18 +83,18 @@ struct TradeHint {
 };
 
 struct ImportedFact {
-  AccountFact fact;  // without `product` and `into`, which only an account knows
+  AccountFact fact;  // `product` and `into` are unset until the symbols are mapped to an account's products
   std::size_t line = 0;
   std::string account, symbol;
   std::string into{};
-  bool ex_date_unknown = false;  // a dividend's effective time is its pay date
-  Quantity removed{};            // by a cash offer or a delisting
-  // The rest is for a single row.
-  std::string description{};  // starts with its date
-  std::string section{};      // an account may have a section's rows of one day or month as one sum
+  bool ex_date_unknown = false;  // if true, the dividend's pay date is used as its effective time
+  Quantity removed{};            // quantity removed by a cash offer or a delisting
+  // The remaining fields apply only to the kinds that is_single_row() accepts.
+  std::string description{};  // starts with the row's date
+  std::string section{};      // the account may have booked a section's rows as one daily or monthly sum
   std::optional<TradeHint> trade{};
-  bool owner_unknown = false;               // its kind is a guess, so it is never booked
-  std::optional<int> transfer_direction{};  // of a fee for a deposit (1), a withdrawal (-1) or either (0)
+  bool owner_unknown = false;               // the row's kind is a guess, so it is never booked
+  std::optional<int> transfer_direction{};  // for a transfer fee: deposit (1), withdrawal (-1) or unknown (0)
 };
 
 // A deposit (positive) or a withdrawal of cash, without its fee.
@@ -117,7 +118,7 @@ struct ImportedCash {
   std::string account, currency;  // an empty currency is the account's
   Money amount;
   std::size_t line = 0;
-  Money unexplained{};  // by the starting cash and the rows; zero if it is small or unknown
+  Money unexplained{};  // the part that the starting cash and the rows do not explain, or zero if small or unknown
 
   std::string subject() const { return currency.empty() ? "the ending cash" : "the ending cash in " + currency; }
 };
@@ -128,17 +129,17 @@ struct UnreadRow {
   bool moves_position = true;
 };
 
-// A dividend that the broker took back.
+// A dividend that the broker reversed.
 struct ImportedReversal {
   ImportedFact payment;
   bool payment_listed = false;  // the statement has the original row too
 };
 
-// A figure of the statement that its own rows do not give, or that they leave open.
+// A figure in the statement that its own rows contradict or are insufficient to verify.
 struct StatementMismatch {
   std::size_t line = 0;
   std::string text;
-  bool only_lots = false;  // history from before the statement is missing, which an account has in its own books
+  bool only_lots = false;  // only earlier lot history is missing, which an account has in its own books
 };
 
 template <class Figure>
@@ -155,27 +156,27 @@ inline constexpr const char* orders_without_executions_text =
 
 struct BrokerStatement {
   std::string format;            // "Interactive Brokers activity statement"
-  std::optional<Time> from, to;  // the period that it declares; `to` is exclusive
+  std::optional<Time> from, to;  // the declared period (`to` is exclusive)
   std::vector<ImportedTrade> trades;
   std::vector<ImportedAction> actions;
   std::vector<ImportedFact> facts;
-  std::optional<std::vector<ImportedPosition>> positions;  // none: it has no such section
+  std::optional<std::vector<ImportedPosition>> positions;  // closing positions, or nullopt if the section is absent
   std::vector<ImportedCash> cash;
   std::map<std::string, std::string> isins;  // by symbol
   std::vector<UnreadRow> unread;
   std::map<std::string, std::size_t> notes;  // assumptions and skipped rows, with the number of rows
-  bool has_trades = false;                   // it has a section for trades, even if that is empty
+  bool has_trades = false;                   // the statement has a trades section, which may be empty
   bool has_cash_facts = false;
-  std::vector<ImportedPosition> opening{};  // a symbol that is not listed may have been held too
+  std::vector<ImportedPosition> opening{};  // opening positions, possibly incomplete
   std::vector<ImportedReversal> reversals{};
   std::vector<StatementMismatch> mismatches{};
-  std::size_t checked = 0;              // figures that were compared with the rows
+  std::size_t checked = 0;              // number of figures that were verified against the rows
   bool fifo = false;                    // the broker's P&L is FIFO. Otherwise it can be compared only when a position is flat
   bool spot = false;                    // no position can be short
   std::vector<std::string> accepted{};  // small differences, with their sizes
-  std::vector<ImportedCashTransfer> cash_transfers{};  // in any order. They only identify the owners of their fees
+  std::vector<ImportedCashTransfer> cash_transfers{};  // unordered, used only to attribute transfer fees to investors
 
-  // Lists the difference as accepted if it is as small as a fee that the broker adjusted later.
+  // Returns true and records the difference in `accepted` if it is small enough to be a later fee adjustment by the broker.
   bool accepts(const std::string& subject, Money difference, Money turnover);
 
   template <class Figure>
@@ -185,11 +186,11 @@ struct BrokerStatement {
   }
 };
 
-// Reads a file of Interactive Brokers, Coinbase or Binance into memory. Returns nothing for any other file, and if
+// Reads an Interactive Brokers, Coinbase or Binance export into memory. Returns nullopt for any other file, or if
 // `options.columns` maps a column. Throws InputError.
 std::optional<BrokerStatement> read_broker_statement(const std::filesystem::path& file, const TableOptions& options = {});
 
-// The same, but any other file is read as a list of fills (files/lots/fill_file.hpp).
+// Like read_broker_statement(), but reads any other file as a list of fills (files/lots/fill_file.hpp).
 BrokerStatement read_statement_or_fills(const std::filesystem::path& file, const TableOptions& options = {});
 
 // Passes the format, the notes, the unread rows and the mismatches to `options.say`.

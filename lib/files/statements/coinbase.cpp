@@ -14,7 +14,7 @@ bool is_coinbase_type(const std::string& type, std::string_view names) {
   return place_among(names, type) != std::string_view::npos;
 }
 
-// The layout of 2020 has the currency in its column names: "EUR Subtotal". Removes it from them, and returns it.
+// The 2020 layout prefixes column names with the currency, as in "EUR Subtotal". Strips the prefix and returns the currency.
 std::string strip_currency(std::vector<std::string>& names) {
   const auto subtotal = std::ranges::find_if(names, [](const std::string& name) { return name.ends_with(" Subtotal"); });
   if (subtotal == names.end()) return {};
@@ -73,7 +73,8 @@ void add_coinbase_trade(const ExportRow& row, ImportedTerms terms, bool buy, Bro
     add_other_coin(row, terms, words[5], words[4], *terms.paid + (buy ? abs(fee.value) : -abs(fee.value)), statement);
 }
 
-// The subtotal and the total differ by the fee. The bank sent the larger one, or received the smaller one.
+// The subtotal and the total differ by the fee. The bank transfer is the larger amount for a deposit, and the smaller amount for
+// a withdrawal.
 void add_coinbase_transfer_fee(const ExportRow& row, const ImportedTerms& terms, bool is_deposit, BrokerStatement& statement) {
   const Money fee = abs(row.amount_if("fees*").value_or(Written<Money>{}).value);
   if (fee == Money{}) return;

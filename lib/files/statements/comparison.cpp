@@ -148,7 +148,7 @@ class StatementComparer {
     }
   }
 
-  // The time between two reports, or nothing if they cannot be of the same fact.
+  // Returns the time between our record and the broker's, or nullopt if they cannot describe the same event.
   std::optional<std::int64_t> time_apart(const AccountFact& ours, const AccountFact& theirs, bool ex_date_unknown) const {
     const bool same_kind = ours.kind == theirs.kind || (ends_contract(ours.kind) && ends_contract(theirs.kind));
     if (!same_kind || ours.product != theirs.product) return std::nullopt;
@@ -164,7 +164,8 @@ class StatementComparer {
     return paid_later ? std::optional(apart) : std::nullopt;
   }
 
-  // The account's fact is reversed only if the statement identifies it and has all that replaces it. Otherwise the user decides.
+  // Handles a payment that the broker reversed. Our record is reversed only if the statement identifies it and contains its
+  // complete replacement. Otherwise the user decides.
   void take_reversal(const ImportedReversal& reversal, std::vector<ComparedFact>& rows) {
     ComparedFact row = resolved(reversal.payment);
     const AccountFact payment = row.fact;
@@ -184,7 +185,7 @@ class StatementComparer {
       return !other.reversed && is_distribution(other.fact.kind) && other.fact.product == payment.product &&
              other.fact.effective_at == known.fact.effective_at;
     };
-    // A longer statement has booked the correction at the original date.
+    // The correction was already booked at the original date, from a statement with a longer period.
     if (known.reversed && !std::get<0>(best_rank) && std::ranges::any_of(books_.facts, replaces_it))
       undecided_.push_back(payment);
     if (known.reversed) return;
@@ -205,7 +206,7 @@ class StatementComparer {
     rows.push_back(std::move(row));
   }
 
-  // Whether the account still has the payment that `fact` corrects, or has it under the other kind.
+  // True if the account still has the payment that `fact` corrects, or booked a dividend as a return of capital or vice versa.
   bool would_pay_twice(AccountFact fact, bool ex_date_unknown) const {
     const FactKind kind = fact.kind;
     for (const AccountFact& payment : undecided_) {
@@ -218,7 +219,7 @@ class StatementComparer {
     return false;
   }
 
-  // A depositary's fee is borne by those who received the dividend.
+  // A depositary fee is charged to the holders who received the dividend, so it gets the dividend's effective date.
   void date_like_dividend(AccountFact& fee) const {
     const Time paid_at = paid_time_of(fee);
     for (std::size_t i = 0; i < statement_.facts.size(); ++i) {
@@ -240,7 +241,7 @@ class StatementComparer {
       row.note =
           "the account has this payment with other terms or another date. If that fact is wrong, reverse it with `tally undo`";
     }
-    // A statement without positions does not show that shares remain.
+    // A statement without positions does not show whether a cash offer was partial, so our own position decides.
     const auto held = books_.positions.find(fact.product);
     if (imported.removed > Quantity{} && fact.kind == FactKind::cash_offer && !statement_.positions &&
         held != books_.positions.end() && held->second > imported.removed)
@@ -250,7 +251,7 @@ class StatementComparer {
       fact.broker_amount = notional(*fact.price, imported.removed, multiplier_of(books_.products.at(fact.product)));
   }
 
-  // Without closing positions, nothing else would show them.
+  // Reports transferred positions, which would go unnoticed in a statement without closing positions.
   void list_transfers() {
     std::map<std::string, Quantity> moved;
     for (const ImportedTrade& one : statement_.trades)
@@ -299,7 +300,8 @@ class StatementComparer {
     }
   }
 
-  // Facts that moved no cash at the broker, and commissions, have no row of their own in a statement.
+  // Lists our corporate actions and payments that the statement lacks. Commissions and events that moved no cash at the broker
+  // are skipped, because they have no row of their own.
   void list_own_facts() {
     const ComparedPeriod period = compared_period(statement_);
     for (std::size_t i = 0; i < books_.facts.size(); ++i) {
@@ -315,7 +317,7 @@ class StatementComparer {
     result_.amounts.push_back({item, name, ours.text(), theirs.text(), (theirs - ours).text(), abs(theirs - ours) <= tolerance});
   }
 
-  // A statement adds the fills of an order, and may date them in another time zone, so totals are compared.
+  // A statement aggregates the fills of an order, and may date them in another time zone, so totals are compared.
   void compare_trades() {
     std::map<std::string, std::pair<TradeTotals, TradeTotals>> totals;
     for (const auto& [product, ours] : books_.trades) totals[std::string(product.text())].first = ours;
@@ -370,7 +372,8 @@ class StatementComparer {
     return sum;
   }
 
-  // An export may leave out rows that the account has, such as trades or deposits. The books then prove its ending cash.
+  // An export may omit rows that the account has, such as trades or deposits. Its ending cash is then verified against our books
+  // instead of its rows.
   void compare_cash() {
     if (statement_.cash.empty()) return;
     std::map<std::string, std::pair<Money, Money>> balances;
@@ -379,7 +382,7 @@ class StatementComparer {
       balances[cash.currency.empty() ? books_.currency : cash.currency].second += cash.amount;
     const Money rounding = Money::from_units(books_.minimum_unit.units() / 2);
     for (const auto& [currency, both] : balances) add_amount("cash", currency, both.first, both.second, rounding);
-    if (!statement_.has_trades && !books_.trades.empty()) return;  // its rows cannot add up
+    if (!statement_.has_trades && !books_.trades.empty()) return;  // without the trades, the rows cannot add up
     for (const ImportedCash& cash : statement_.cash) {
       const std::string& currency = cash.currency.empty() ? books_.currency : cash.currency;
       const auto& [ours, theirs] = balances[currency];
@@ -391,7 +394,7 @@ class StatementComparer {
   const BrokerStatement& statement_;
   const ComparedBooks& books_;
   SymbolProducts products_;
-  std::vector<bool> matched_;  // by the account's facts
+  std::vector<bool> matched_;  // parallel to books_.facts
   std::set<const ImportedTrade*> fraction_sales_;
   std::vector<AccountFact> undecided_;  // reversed payments that the user must resolve
   StatementComparison result_;
@@ -424,7 +427,7 @@ ComparedPeriod compared_period(const BrokerStatement& statement) {
   if (times.empty()) return {Time{INT64_MAX}, Time{INT64_MAX}};
   const auto [first, last] = std::ranges::minmax(times);
   const Time from{first.ns / ns_per_day * ns_per_day};
-  // Balances without a date are those of the present.
+  // Balances without a date are treated as current.
   if (statement.positions || !statement.cash.empty()) return {from, Time{INT64_MAX}};
   return {from, Time{(last.ns / ns_per_day + 1) * ns_per_day}};
 }

@@ -1,6 +1,8 @@
-// The comparison of a broker's statement with an account's books. It is pure: it reports what to book, and books nothing.
+// Reconciliation of a broker's statement with an account's books. It reports the bookings that are needed and has no side
+// effects.
 //
-// Once the missing and unconfirmed facts are booked, comparing the same statement again finds nothing to book.
+// A "fact" is a corporate action or a payment that is not a trade. Once the missing and unconfirmed facts are booked, comparing
+// the same statement again finds nothing to book.
 #pragma once
 
 #include "files/statements/broker_statement.hpp"
@@ -9,7 +11,7 @@
 
 namespace tally {
 
-// Trades, in the product's currency.
+// The totals of one product's trades, in the product's currency.
 struct TradeTotals {
   Quantity bought, sold;
   Money amount;  // received minus paid, before fees
@@ -22,16 +24,16 @@ struct TradeTotals {
 struct RegisteredFact {
   AccountFact fact;
   bool reversed = false;
-  Money broker_cash{};  // the sum of its events
+  Money broker_cash{};  // total cash that the fact's events moved at the broker
   std::uint64_t number = 0;
-  bool from_broker = false;  // its adapter reported it
+  bool from_broker = false;  // reported by the broker adapter
 };
 
 // A broker dates a fact in its own time zone, and may date it on the business day before or after.
 inline constexpr std::int64_t fact_dates_apart_max = 4 * ns_per_day;
 
 inline Time paid_time_of(const AccountFact& fact) { return fact.pay_at.value_or(fact.effective_at); }
-// Between the effective times or between the payments, whichever is less.
+// Returns the nanoseconds between the effective times or between the payment times, whichever is less.
 std::int64_t fact_dates_apart(const AccountFact& a, const AccountFact& b);
 
 struct ComparedFill {
@@ -40,11 +42,11 @@ struct ComparedFill {
   Quantity change;
 };
 
-// One product's past in the account.
+// One product's history in the account.
 struct ComparedHistory {
   std::vector<ComparedFill> fills{};
-  std::map<Time, Quantity> changes{};  // of the net position
-  std::map<Time, Price> marks{};       // the last of each day
+  std::map<Time, Quantity> changes{};  // changes of the net position
+  std::map<Time, Price> marks{};       // the last mark of each day
 };
 
 // The account at the end of the statement's period, and its activity within it.
@@ -55,9 +57,9 @@ struct ComparedBooks {
   std::map<ProductId, Quantity> positions;
   std::map<std::string, Money> cash;  // by currency
   std::map<ProductId, TradeTotals> trades;
-  std::vector<RegisteredFact> facts;  // of all time
+  std::vector<RegisteredFact> facts;  // not limited to the period
   std::map<ProductId, ComparedHistory> histories{};
-  std::vector<BookedTransfer> transfers{};  // of all time, unless they were reversed
+  std::vector<BookedTransfer> transfers{};  // not limited to the period, excluding reversed transfers
 
   std::string currency_of(const AccountFact& fact) const;  // never empty
 };
@@ -91,7 +93,7 @@ struct ComparedFact {
   std::size_t line = 0;
   std::string symbol{};
   std::string note{};
-  std::uint64_t number = 0;          // of a superseded fact
+  std::uint64_t number = 0;          // the fact's number in the account, if it is superseded
   std::vector<AccountFact> parts{};  // if there are any, they are booked instead of `fact`
 
   bool is_bookable() const {
@@ -107,15 +109,15 @@ struct ComparedAmount {
 };
 
 struct StatementComparison {
-  std::vector<ComparedFact> facts;  // superseded ones, the statement's in order of time, then the account's own
+  std::vector<ComparedFact> facts;  // superseded facts, then the statement's in time order, then those only in the account
   std::vector<ComparedAmount> amounts;
   std::vector<StatementMismatch> unproven_cash{};  // ending cash that neither the statement's rows nor the books explain
 
   std::size_t differences() const;
 };
 
-// A symbol is the product that `symbols` gives it, or else the one with the same name (ignoring case and separators, and with or
-// without the account's currency), ISIN or new ticker.
+// `symbols` maps the broker's symbols to products. An unmapped symbol is matched by ISIN, name or new ticker. Name matching
+// ignores case and separators, and also tries the symbol with the account's currency appended.
 StatementComparison compare_statement(const BrokerStatement& statement, const ComparedBooks& books,
                                       const std::map<std::string, ProductId>& symbols = {});
 

@@ -25,14 +25,15 @@ class ExportProgress {
   std::size_t reported_bytes_ = 0;
 };
 
-// Column names as name_key writes them.
+// Column names, normalized by name_key().
 using ExportHeader = std::shared_ptr<const std::vector<std::string>>;
 ExportHeader export_header(const std::vector<std::string>& names);
 
-// `names` has alternatives with blanks between, the best first, as for place_among.
+// `names` is a space-separated list of alternative column names, in order of preference. See place_among().
 bool has_column(const ExportHeader& header, std::string_view names);
 
-// A reader calls decide_formats() once it has recognized the file, and before it parses a cell.
+// An export file with its date and number formats. A reader calls decide_formats() once it has recognized the file, and before it
+// parses a cell.
 struct ExportSource {
   std::string file;
   RowTime::Habit times;
@@ -55,20 +56,21 @@ class ExportRow {
   const ExportHeader& header() const { return header_; }
   const ExportSource& source() const { return *source_; }
 
-  // The first of the named cells that has a value, or an empty text.
+  // Returns the first of the named cells that has a value, or an empty string.
   std::string text(std::string_view names) const;
   std::string required(std::string_view names) const;
   std::optional<Written<Money>> amount_if(std::string_view names) const;
   Written<Money> amount(std::string_view names) const { return parse_amount(required(names)); }
   Money amount_or_zero(std::string_view names) const { return amount_if(names).value_or(Written<Money>{}).value; }
   Written<Money> parse_amount(std::string_view cell) const { return parse_amount(cell, source_->decimal); }
-  Written<Money> parse_amount(std::string_view cell, char decimal) const;  // a description keeps its own decimal separator
+  // For numbers in descriptions, whose decimal separator may differ from the file's.
+  Written<Money> parse_amount(std::string_view cell, char decimal) const;
   std::optional<Money> money_if(std::string_view names) const;
   Quantity quantity(std::string_view names) const;
   Time time(std::string_view names) const { return parse_time(required(names)); }
   Time parse_time(std::string_view cell, std::string_view of_day = {}) const;  // a date is the start of that day
 
-  void require_width() const;  // as many cells as the header
+  void require_width() const;  // throws unless the row has as many cells as the header
   [[noreturn]] void fail(InputProblem problem, const std::string& cause) const;
 
  private:
@@ -80,7 +82,7 @@ class ExportRow {
 // These throw DecimalError if the value does not fit.
 Written<Quantity> nearest_written_quantity(const Written<Money>& number);
 Written<Price> nearest_written_price(const Written<Money>& number);
-Price price_per_unit(Money amount, Quantity quantity);  // zero if the quantity is
+Price price_per_unit(Money amount, Quantity quantity);  // returns zero for a zero quantity
 
 // A trade without a fee. If `paid` (unsigned) is given and not zero, it replaces price x quantity x multiplier. A trade without
 // an id is named after its line.
@@ -103,7 +105,7 @@ void charge_fee(ImportedTrade& imported, const Written<Money>& fee, const std::s
 // Lists a mismatch if the amount that was paid is far from price x quantity.
 void check_trade_amount(const ImportedTrade& imported, BrokerStatement& statement);
 
-// One reader per broker. Each returns nothing if the file is not its own.
+// One reader per export format. Each returns nullopt if it does not recognize the file.
 std::optional<BrokerStatement> read_ibkr_csv(ExportSource& source, const std::vector<RaggedRow>& lines);
 std::optional<BrokerStatement> read_ibkr_xml(ExportSource& source);
 std::optional<BrokerStatement> read_coinbase(ExportSource& source, const std::vector<RaggedRow>& lines);

@@ -7,7 +7,7 @@
 namespace tally {
 
 struct IbkrCashRow {
-  std::string type;  // as name_key writes it: the section of an activity statement, or the type of a Flex cash transaction
+  std::string type;  // the activity statement section or Flex cash transaction type, normalized by name_key()
   ExportRow row;
 
   std::string_view amount_columns() const { return type == "salestax" ? "salestax amount" : "amount"; }
@@ -26,7 +26,7 @@ Time ibkr_time(const ExportRow& row);
 std::string ibkr_codes(const ExportRow& row);  // such as ";C;Ep;"
 bool has_ibkr_code(const ExportRow& row, std::string_view code);
 
-bool is_ibkr_summary(const ExportRow& row);  // it repeats other rows, if the section has any
+bool is_ibkr_summary(const ExportRow& row);  // a summary row duplicates the section's detail rows, if there are any
 bool is_ibkr_forex(const ExportRow& row);
 Multiplier declared_ibkr_multiplier(const ExportRow& row, std::optional<Written<Money>> number);
 
@@ -35,17 +35,17 @@ std::string current_ibkr_symbol(std::string symbol);
 // Replaces symbols in the trades and positions.
 void rename_symbols(const std::map<std::string, std::string>& names, BrokerStatement& statement);
 
-// The symbol at the start of a description such as "ACME(US0000000001) Cash Dividend", or an empty text.
+// Returns the symbol at the start of a description such as "ACME(US0000000001) Cash Dividend", or an empty string.
 std::string described_symbol(std::string_view description);
 std::string upper_case_text(std::string text);
 
 void read_ibkr_trades(const IbkrSections& sections, BrokerStatement& statement);
 void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement);
-// Needs the trades of `statement`.
+// Call after read_ibkr_trades().
 void read_ibkr_balances(const IbkrSections& sections, BrokerStatement& statement);
-// Needs the trades and balances of `statement`, before corporate actions add their trades.
+// Call after read_ibkr_balances() and before read_ibkr_actions(), which adds further trades.
 void prove_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement);
-// Needs the trades and positions of `statement`.
+// Call after read_ibkr_trades() and read_ibkr_balances().
 void read_ibkr_actions(const IbkrSections& sections, BrokerStatement& statement);
 
 }  // namespace tally

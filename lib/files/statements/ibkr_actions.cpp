@@ -37,7 +37,7 @@ struct ActionLegs {
   }
 };
 
-// The start of the final "(SYMBOL, NAME, ISIN)".
+// Returns the offset of the trailing "(SYMBOL, NAME, ISIN)", or the length of the description if it is absent.
 std::size_t leg_details_at(const std::string& description) {
   int depth = 0;
   for (std::size_t i = description.size(); i-- > 0;) {
@@ -105,7 +105,7 @@ std::optional<ShareRatio> lowest_terms(Quantity received, Quantity given) {
   return ratio.new_shares == 0 || ratio.old_shares == 0 ? std::nullopt : std::optional(ratio);
 }
 
-// "10 FOR 1"
+// Parses a ratio such as "10 FOR 1" from the terms.
 std::optional<ShareRatio> described_ratio(const ActionLegs& action) {
   const std::string& terms = action.terms;
   const ExportRow& row = *action.legs.front().row;
@@ -151,7 +151,7 @@ bool is_held_after(const BrokerStatement& statement, const ActionLeg& leg) {
          (statement.positions && std::ranges::any_of(*statement.positions, held));
 }
 
-// Shares leave after their last trade of that day.
+// Dates the removal of shares after their last trade of that day.
 Time removal_time(const BrokerStatement& statement, const ActionLeg& leg) {
   const BookKey key{ibkr_account(*leg.row), {}, leg.symbol};
   Time at = ibkr_time(*leg.row);
@@ -200,7 +200,8 @@ void describe_exchange(const ActionLegs& legs, const ImportedAction& action, Acc
   if (const Price price = price_per_unit(offered, action.before); price > Price{}) fact.price = price;
 }
 
-// One leg is given up. The most valuable of the others takes its place, and the rest are booked like spin-offs.
+// Books an action with several legs. One leg is the surrendered position. The most valuable other leg replaces it, and the rest
+// are booked like spin-offs. Returns false if the legs do not fit this pattern.
 bool add_exchange(ActionLegs action, BrokerStatement& statement) {
   std::vector<ActionLeg>& legs = action.legs;
   const bool subscribes = action.mentions("SUBSCRIBE");
@@ -235,7 +236,7 @@ bool add_exchange(ActionLegs action, BrokerStatement& statement) {
     add_conversion(extra, *legs[i].row, statement);
   }
   const bool unchanged = exchange.before == exchange.after && exchange.cash == Money{};
-  if (unchanged && same) return true;  // a new ISIN
+  if (unchanged && same) return true;  // only the ISIN changed
   if (unchanged && action.mentions("CHANGE") && !action.mentions("EXCHANGE")) {
     statement.actions.push_back(exchange);
     add_action_fact(FactKind::ticker_change, *received.row, given.symbol, statement).fact.symbol = received.symbol;
@@ -246,7 +247,7 @@ bool add_exchange(ActionLegs action, BrokerStatement& statement) {
   return true;
 }
 
-// Shares that leave for cash or for nothing, or that are bought in an offering.
+// Adds a trade for shares that are cashed out, written off, or bought in an offering.
 void add_action_trade(const ActionLegs& action, const ActionLeg& leg, BrokerStatement& statement) {
   const ExportRow& row = *leg.row;
   const BookKey key{ibkr_account(row), {}, leg.symbol};
@@ -305,7 +306,8 @@ bool add_one_leg(const ActionLegs& action, BrokerStatement& statement) {
   return true;
 }
 
-// Tendered and subscribed shares wait under a temporary symbol, such as ACME.TEN or ACME.EX. Returns their real symbols.
+// Tendered and subscribed shares are held under a temporary symbol, such as ACME.TEN or ACME.EX. Returns a map from temporary to
+// real symbols.
 std::map<std::string, std::string> temporary_symbols(const std::vector<ActionLegs>& actions) {
   std::map<std::string, std::string> names;
   for (const ActionLegs& action : actions) {
@@ -320,7 +322,7 @@ std::map<std::string, std::string> temporary_symbols(const std::vector<ActionLeg
   return names;
 }
 
-// Shares that an offer returns were never given up, so its legs in one symbol are netted.
+// Replaces temporary symbols. An offer may return some of the tendered shares, so its legs in the same symbol are netted.
 void use_real_symbols(const std::map<std::string, std::string>& names, ActionLegs& action) {
   if (names.contains(action.subject)) {
     action.subject = names.at(action.subject);

@@ -56,7 +56,8 @@ void read_closing_positions(const IbkrSections& sections, BrokerStatement& state
   }
 }
 
-// The mark-to-market summary has both quantities. A statement that ends flat has no other section for its positions.
+// The mark-to-market summary has both the opening and the closing quantity. If the account ends flat, no other section lists its
+// positions.
 void read_opening_positions(const IbkrSections& sections, BrokerStatement& statement) {
   const bool has_positions = statement.positions.has_value();
   for (const ExportRow& row : sections.opening) {
@@ -68,7 +69,7 @@ void read_opening_positions(const IbkrSections& sections, BrokerStatement& state
   }
 }
 
-// A new ticker is not a corporate action, but the contract keeps its id.
+// A ticker change is not listed as a corporate action. It is detected by the unchanged contract id (conid).
 std::map<std::string, std::string> changed_tickers(const IbkrSections& sections) {
   std::map<std::string, std::string> first, names;
   std::set<std::string> converted;

@@ -1,5 +1,5 @@
-// Cash transactions. A dividend, its payment in lieu and its tax are added to one fact. A reversal cancels its payment first.
-// Every other row is a fact of its own.
+// The cash transactions of an Interactive Brokers statement. A dividend, its payment in lieu and its tax are combined into one
+// AccountFact, after reversed payments have been removed. Every other row becomes an AccountFact of its own.
 #include <algorithm>
 #include <tuple>
 
@@ -28,7 +28,7 @@ std::optional<CashMeaning> cash_meaning(const std::string& type, const std::stri
   return std::nullopt;
 }
 
-// "USD 0.24 PER SHARE" or "0.24 USD PER SHARE"
+// Parses a rate such as "USD 0.24 PER SHARE" or "0.24 USD PER SHARE".
 std::optional<Money> described_rate(const ExportRow& row, const std::string& description) {
   std::size_t end = description.find(" PER SHARE");
   for (int word = 0; word < 2 && end != std::string::npos && end > 0; ++word) {
@@ -170,7 +170,8 @@ ImportedFact cash_fact(const IbkrSections& sections, const CashKey& key, const C
   return added;
 }
 
-// The newest payment that `reversal` may take back. Without the broker's mark, a later debit may be a short's next dividend.
+// Returns the latest payment that `reversal` may reverse, or null. If the broker has not `marked` the row as a reversal, matching
+// is stricter, because the debit may be the next dividend owed on a short position.
 CashEntry* reversed_payment(std::vector<CashEntry>& entries, const CashEntry& reversal, bool marked) {
   constexpr std::int64_t unmarked_delay_max = 20 * ns_per_day;
   CashEntry* newest = nullptr;
@@ -184,7 +185,8 @@ CashEntry* reversed_payment(std::vector<CashEntry>& entries, const CashEntry& re
   return newest;
 }
 
-// Takes the rows of one security. The other rows of a reversal's day are the correction, and get the date of the payment.
+// Cancels reversed payments among the rows of one security. Other rows on the day of a reversal are the corrected payment, and
+// get the original payment's date.
 void cancel_reversals(const IbkrSections& sections, std::vector<CashEntry>& entries, BrokerStatement& statement) {
   std::ranges::stable_sort(entries, {}, &CashEntry::paid_at);
   std::map<Time, Time> original_days;

@@ -1,7 +1,7 @@
-// The proof of a statement's ending cash by its starting cash and its rows.
+// Verification of an Interactive Brokers statement's ending cash against its starting cash and its rows.
 //
-// Some cash has no rows, such as the daily settlement of futures or a section that was not exported. If the rows fall short, the
-// lines of the cash report may still prove the rows that an import books.
+// Some cash movements have no rows, such as the daily settlement of futures or a section that was not exported. If the rows do
+// not explain the ending cash, the rows that an import books are checked against the line items of the cash report instead.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -14,8 +14,8 @@ namespace tally {
 namespace {
 
 struct CashReportItem {
-  std::string_view word;   // in the type of its rows
-  std::string_view lines;  // of an activity statement, or columns of a Flex query
+  std::string_view word;   // a substring of the type of the matching cash rows
+  std::string_view lines;  // line names in an activity statement, or column names in a Flex query
 };
 constexpr std::array<CashReportItem, 4> cash_report_items{{
     {"withholding", "withholdingtax 871mwithholding withholding871m"},
@@ -29,7 +29,7 @@ using CashByItem = std::map<std::string_view, Money>;
 struct CashReportSums {
   int starts = 0, ends = 0;
   Money change{};
-  std::optional<Money> listed{};  // an activity statement's lines between the two balances
+  std::optional<Money> listed{};  // sum of an activity statement's lines between starting and ending cash
   CashByItem items{};
 
   void add(const std::string& name, const ExportRow& row, const std::string& column) {
@@ -66,9 +66,9 @@ class EndingCashProof {
   }
 
   void prove(ImportedCash& cash) {
-    BrokerBalanceKey own = place(cash.account, cash.currency);
+    BrokerBalanceKey own = balance_key(cash.account, cash.currency);
     const bool is_summary = cash.currency.empty() || !reports_.contains(own);
-    const CashReportSums report = std::exchange(reports_[is_summary ? place(cash.account, "") : own], {});
+    const CashReportSums report = std::exchange(reports_[is_summary ? balance_key(cash.account, "") : own], {});
     if (report.starts == 0 || report.starts != report.ends) return;
     if (is_summary) {
       if (cash.currency.empty() && !rows_.empty()) own.second = rows_.begin()->first.second;
@@ -76,7 +76,7 @@ class EndingCashProof {
     }
     const CashRowSums& rows = rows_[own];
     const Money rest = report.change - rows.change;
-    Money turnover = Money::whole(20);  // so that less than 1.00 is always small
+    Money turnover = Money::whole(20);  // this floor makes any difference below 1.00 acceptable
     for (const auto& [item, amount] : rows.items) turnover += abs(amount);
     const auto is_small = [&](Money difference) {
       return abs(difference) <= one_cent || statement_.accepts(cash.subject(), difference, turnover);
@@ -93,7 +93,8 @@ class EndingCashProof {
   }
 
  private:
-  // None if the report lacks a line for some of the rows. An activity statement omits only the lines that are zero.
+  // Compares the report's line items with the rows. Returns nullopt if the report lacks a line for some of the rows. An activity
+  // statement omits only the lines that are zero.
   static std::optional<Money> difference_of_items(const CashReportSums& report, const CashRowSums& rows) {
     if (!report.listed && report.items.empty()) return std::nullopt;
     Money difference = report.change - report.listed.value_or(report.change), without_rows;
@@ -102,20 +103,20 @@ class EndingCashProof {
       difference -= amount;
     }
     for (const auto& [item, amount] : report.items) (rows.items.contains(item) ? difference : without_rows) += amount;
-    // A row may count towards another line than that of its section.
+    // The report may count a row under a line other than its section's.
     return abs(difference + without_rows) < abs(difference) ? difference + without_rows : difference;
   }
 
-  // Not every section names the account.
-  BrokerBalanceKey place(const std::string& account, const std::string& currency) const {
+  // Not every section names the account, so a statement with a single account uses it as the default.
+  BrokerBalanceKey balance_key(const std::string& account, const std::string& currency) const {
     const bool is_only = accounts_.size() == 1 && (account.empty() || accounts_.contains(""));
     return {is_only ? *accounts_.begin() : account, name_key(currency).starts_with("base") ? "" : currency};
   }
 
-  CashRowSums& sums_of(const ExportRow& row) { return rows_[place(ibkr_account(row), ibkr_currency(row))]; }
+  CashRowSums& sums_of(const ExportRow& row) { return rows_[balance_key(ibkr_account(row), ibkr_currency(row))]; }
 
   void add_report(const ExportRow& row) {
-    CashReportSums& report = reports_[place(ibkr_account(row), ibkr_currency(row))];
+    CashReportSums& report = reports_[balance_key(ibkr_account(row), ibkr_currency(row))];
     if (const std::string label = row.text("currencysummary"); !label.empty()) return report.add(name_key(label), row, "total");
     for (const std::string& column : *row.header()) report.add(column, row, column);
   }
@@ -124,14 +125,14 @@ class EndingCashProof {
     for (const ImportedTrade& one : statement_.trades) {
       if (one.origin == TradeOrigin::transfer) continue;
       const auto& [account, strategy, symbol] = one.trade.key;
-      rows_[place(account, one.trade.currency)].change -= one.paid() + one.trade.fee.value;
-      if (!one.fee_asset.empty()) rows_[place(account, one.fee_asset)].change -= one.asset_fee;
+      rows_[balance_key(account, one.trade.currency)].change -= one.paid() + one.trade.fee.value;
+      if (!one.fee_asset.empty()) rows_[balance_key(account, one.fee_asset)].change -= one.asset_fee;
       if (!one.exchanges_cash) continue;
-      Money& first = rows_[place(account, symbol.substr(0, symbol.find('.')))].change;
+      Money& first = rows_[balance_key(account, symbol.substr(0, symbol.find('.')))].change;
       first += notional(Price::whole(1), one.change());
       if (one.first_currency_fee == Money{}) continue;
       first -= one.first_currency_fee;
-      rows_[place(account, one.trade.currency)].change += one.trade.fee.value;
+      rows_[balance_key(account, one.trade.currency)].change += one.trade.fee.value;
     }
     for (const auto* list : {&sections.trades, &sections.positions, &sections.opening})
       for (const ExportRow& row : *list)

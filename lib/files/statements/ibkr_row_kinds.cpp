@@ -13,7 +13,7 @@ bool mentions_any(const std::string& text, std::initializer_list<std::string_vie
   return std::ranges::any_of(words, [&](std::string_view word) { return text.find(word) != std::string::npos; });
 }
 
-// "FOR NOV-2022" as its first day and the first day of the next month.
+// Parses a month such as "FOR NOV-2022". Returns its first day and the first day of the next month.
 std::optional<std::pair<Time, Time>> described_month(const ExportSource& source, const std::string& description) {
   const std::size_t at = description.rfind(" FOR ");
   std::string text = at == std::string::npos ? "" : description.substr(at + 5, 8);
@@ -31,7 +31,7 @@ std::string parenthesized_text(const std::string& description) {
   return close == std::string::npos || open > close ? "" : description.substr(open + 1, close - open - 1);
 }
 
-// "Refund (ACME, -200, 2024-02-07)" or "Commission Computed After Trade Reported (ACME)"
+// Parses a description such as "Refund (ACME, -200, 2024-02-07)" or "Commission Computed After Trade Reported (ACME)".
 void describe_commission(const ExportRow& row, ImportedFact& added) {
   const std::string terms = parenthesized_text(row.text("description"));
   const std::size_t comma = terms.find(',');
@@ -48,7 +48,7 @@ void describe_commission(const ExportRow& row, ImportedFact& added) {
   added.trade->side = sign(added.trade->quantity);
 }
 
-// "Bond Coupon Payment (ACME 5 2030 - its name)" or "Purchase Accrued Interest ACME 5 2030"
+// Parses a description such as "Bond Coupon Payment (ACME 5 2030 - bond name)" or "Purchase Accrued Interest ACME 5 2030".
 void describe_bond_interest(const ExportRow& row, const std::string& description, ImportedFact& added) {
   added.fact.kind = FactKind::coupon;
   std::string name = parenthesized_text(row.text("description"));
@@ -61,7 +61,7 @@ void describe_bond_interest(const ExportRow& row, const std::string& description
   if (added.symbol.empty()) added.symbol = name.substr(0, name.find(" - "));
 }
 
-// A tax or a refund belongs to the side that it corrects.
+// A tax or a refund has the opposite sign of the interest that it corrects, so it is tagged as debit or credit interest.
 void describe_cash_interest(const std::string& description, bool is_tax, ImportedFact& added) {
   AccountFact& fact = added.fact;
   const bool debit = mentions_any(description, {"DEBIT INT", "LOAN INT", "MARGIN INT"});
@@ -74,7 +74,8 @@ void describe_cash_interest(const std::string& description, bool is_tax, Importe
   added.owner_unknown = !added.symbol.empty() || (!debit && !credit && !plain);
 }
 
-// Whole words count, because a depositary and a newswire charge fees too.
+// Returns 1 for a deposit fee, -1 for a withdrawal fee, 0 for a transfer fee of unknown direction, and nullopt for other fees.
+// Matches whole words, so that DEPOSITARY and NEWSWIRE fees are not mistaken for transfer fees.
 std::optional<int> described_transfer_direction(const std::string& description) {
   std::string words = ' ' + description + ' ';
   std::ranges::replace_if(
@@ -133,7 +134,7 @@ std::optional<ImportedFact> ibkr_row_fact(const IbkrCashRow& cash, const std::st
     added.owner_unknown = added.symbol.empty();
     if (!added.trade && !row.text("exdate").empty()) fact.effective_at = std::min(paid_at, row.time("exdate"));
   } else if (const auto month = described_month(row.source(), description); month && month->first < paid_at) {
-    // A charge for the running month is paid in advance.
+    // A charge for the current month is paid in advance.
     if (month->second <= paid_at || fact.kind != FactKind::account_charge) fact.period_from = month->first;
     fact.effective_at = std::min(month->second, paid_at);
   }

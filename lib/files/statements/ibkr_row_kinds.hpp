@@ -1,12 +1,12 @@
-// The kind of each cash row of Interactive Brokers, which decides its owners. The broker's type alone does not show it: coupons
-// and lending income are listed as interest.
+// Classification of Interactive Brokers cash rows. A row's kind determines which investors it is allocated to. The broker's own
+// type is not enough, because coupons and lending income are both listed as interest.
 #pragma once
 
 #include "files/statements/ibkr.hpp"
 
 namespace tally {
 
-// The fact of a row that is neither a dividend nor its tax. None if the broker's type is not known.
+// Classifies a row that is neither a dividend nor a dividend tax. Returns nullopt if the broker's type is unknown.
 std::optional<ImportedFact> ibkr_row_fact(const IbkrCashRow& cash, const std::string& symbol, Time paid_at, Money amount);
 
 }  // namespace tally

@@ -47,7 +47,7 @@ void ActivityTotals::take_cash(const std::string& section, const ExportRow& row,
 
 void check_realized_summary(const IbkrSections& sections, BrokerStatement& statement) {
   if (sections.performance.empty()) return;
-  std::map<std::string, std::pair<Money, Money>> sums;  // with their rounding
+  std::map<std::string, std::pair<Money, Money>> sums;  // symbol -> realized P&L and rounding tolerance
   std::map<std::string, Money> turnovers;
   std::set<std::string> incomparable;
   for (const ImportedTrade& one : statement.trades) {
@@ -59,7 +59,7 @@ void check_realized_summary(const IbkrSections& sections, BrokerStatement& state
     rounding += row_rounding;
   }
   for (const ImportedAction& action : statement.actions) incomparable.insert({action.symbol, action.into});
-  std::map<std::string, std::pair<Money, std::size_t>> stated;  // with a line
+  std::map<std::string, std::pair<Money, std::size_t>> stated;  // symbol -> realized P&L and line number
   for (const ExportRow& row : sections.performance) {
     if (is_ibkr_forex(row) || !row.money_if("realizedtotal")) continue;
     if (row.amount_or_zero("costadj") != Money{}) incomparable.insert(row.text("symbol"));

@@ -1,11 +1,11 @@
-// The total rows of an activity statement, compared with the rows that they sum. They reveal a row that was lost or misread.
+// Checks of an activity statement's totals against the rows that they sum. A mismatch reveals a lost or misread row.
 #pragma once
 
 #include "files/statements/ibkr.hpp"
 
 namespace tally {
 
-// Takes the rows in the order of the file.
+// Rows must be passed in file order.
 class ActivityTotals {
  public:
   void add_trade(const ExportRow& row);
@@ -20,7 +20,8 @@ class ActivityTotals {
   std::map<std::string, std::map<std::string, Sum>> cash_;  // by section and currency, since the last total
 };
 
-// The summary is in the base currency, so only symbols that trade in it are compared. Needs the trades and actions.
+// Checks the realized P&L summary against the trades. The summary is in the base currency, so only symbols that trade in that
+// currency are compared. Call after the trades and corporate actions have been read.
 void check_realized_summary(const IbkrSections& sections, BrokerStatement& statement);
 
 }  // namespace tally

@@ -106,7 +106,8 @@ std::map<std::string, Multiplier> ibkr_multipliers(const std::vector<const Expor
   return multipliers;
 }
 
-// Commissions are amounts of the account: a cost is negative. A commission in a pair's first currency is valued at the price.
+// The broker reports a commission as a negative amount. A commission in a currency pair's base currency is converted at the trade
+// price.
 void charge_commission(ImportedTrade& imported, const ExportRow& row) {
   std::string currency = row.text("ibcommissioncurrency commissioncurrency");
   for (const std::string& key : *row.header())
@@ -122,7 +123,7 @@ void charge_commission(ImportedTrade& imported, const ExportRow& row) {
   if (const auto tax = row.amount_if("taxes tax"); tax && tax->value != Money{}) trade.fee -= *tax;
 }
 
-// The fact behind a row that closes a contract without an order.
+// Records the expiry, exercise or assignment for a row that closes a contract without an order.
 void add_contract_fact(const ExportRow& row, const ImportedTrade& imported, BrokerStatement& statement) {
   const Trade& trade = imported.trade;
   ImportedFact added{{}, row.line(), trade.key.account, trade.key.symbol};
@@ -135,7 +136,7 @@ void add_contract_fact(const ExportRow& row, const ImportedTrade& imported, Brok
     added.fact.kind = trade.side == Side::sell ? FactKind::exercise : FactKind::assignment;
     added.fact.quantity = trade.quantity.value;
   } else {
-    return;  // the delivery
+    return;  // this row is the delivery of the underlying
   }
   statement.facts.push_back(std::move(added));
 }
@@ -155,21 +156,20 @@ void price_exercises(const std::vector<const ExportRow*>& rows, BrokerStatement&
 }
 
 // The broker moves the premium of an exercised option to the delivered shares, so only the cost basis of such rows is comparable.
-void read_broker_result(const ExportRow& row, ImportedTrade& imported) {
+void read_broker_pnl(const ExportRow& row, ImportedTrade& imported) {
   const std::string codes = ibkr_codes(row);
   const auto has = [&](const std::string& code) { return codes.find(';' + code + ';') != std::string::npos; };
   using enum TradeEffect;
   imported.effect = has("C") ? (has("O") ? flips : closes) : has("O") ? opens : unknown;
   const bool exercised = has("A") || has("Ex");
   const auto basis = row.money_if("basis cost costbasis"), realized = row.money_if("realizedpl fifopnlrealized");
-  const bool has_result = realized.value_or(Money{}) != Money{};
-  if (imported.effect == unknown && has_result && codes.find_first_not_of(';') == std::string::npos && basis &&
+  const bool has_pnl = realized.value_or(Money{}) != Money{};
+  if (imported.effect == unknown && has_pnl && codes.find_first_not_of(';') == std::string::npos && basis &&
       abs(-imported.paid() - imported.trade.fee.value + *basis - *realized) < Money::parse("0.02"))
     imported.effect = closes;
-  if (!exercised && (has_result || (imported.effect != unknown && basis.value_or(Money{}) != Money{})))
-    imported.realized = realized;
+  if (!exercised && (has_pnl || (imported.effect != unknown && basis.value_or(Money{}) != Money{}))) imported.realized = realized;
   if (basis && *basis != Money{} && imported.effect == closes) imported.closed_basis = abs(*basis);
-  // Wash sales, and the ways of choosing lots other than FIFO.
+  // These codes mark wash sales and lot selection methods other than FIFO.
   imported.other_method = std::ranges::any_of(std::array{"LD", "LI", "HC", "SL", "ML", "MLG", "MLL", "MSG", "MSL"}, has) ||
                           (exercised && !is_ibkr_option(row) && imported.effect != closes) || !imported.fee_asset.empty();
 }
@@ -191,7 +191,7 @@ ImportedTrade ibkr_trade(const ExportRow& row, Multiplier multiplier) {
   if (is_ibkr_forex(row))
     imported.exchanges_cash = true;
   else
-    read_broker_result(row, imported);
+    read_broker_pnl(row, imported);
   return imported;
 }
 

@@ -8,7 +8,8 @@
 namespace tally {
 namespace {
 
-// One fact of the account, or the parts of one row. Its currency is never empty.
+// A cash payment (a "fact") that the account has booked. If a statement row was booked in parts, this is their sum. The currency
+// is never empty.
 struct BookedRow : RegisteredFact {
   std::vector<std::size_t> facts{};
   bool in_parts = false;
@@ -53,7 +54,7 @@ class RowMatcher {
       if (is_single_row(rows[i].fact.kind)) open_.push_back(i);
   }
 
-  // From the strongest evidence to the weakest, so that a weak match never takes another row's fact.
+  // Passes run from the strongest evidence to the weakest, so that a weak match never claims another row's fact.
   void match() {
     for (const std::size_t row : open_) note_accruals(rows_[row]);
     for (const bool reversed : {false, true}) {
@@ -80,8 +81,9 @@ class RowMatcher {
 
   static bool is_imported(const BookedRow& known) { return !known.from_broker && !known.fact.reference.empty(); }
 
-  // A fact that was reversed because it had the wrong owners does not stand for its row.
-  bool may_be(const BookedRow& known, const AccountFact& fact) const {
+  // Whether `known` may be the booking of `fact`. A reversed fact of another kind does not match, because it was reversed for
+  // being allocated to the wrong investors.
+  bool may_match(const BookedRow& known, const AccountFact& fact) const {
     const std::string& reference = known.fact.reference;
     const bool is_another_row = is_imported(known) && reference != fact.reference &&
                                 reference.starts_with(described_row_prefix) == fact.reference.starts_with(described_row_prefix);
@@ -113,7 +115,7 @@ class RowMatcher {
   bool take_reference(std::size_t row, bool equal) {
     const AccountFact& fact = rows_[row].fact;
     for (const BookedRow& known : booked_) {
-      if (known.fact.reference != fact.reference || !may_be(known, fact)) continue;
+      if (known.fact.reference != fact.reference || !may_match(known, fact)) continue;
       if (equal ? known.fact.broker_amount != fact.broker_amount : known.reversed && !known.in_parts) continue;
       take(known, row, equal ? "" : " is this row with another amount. If it is wrong, reverse it with `tally undo`");
       if (known.in_parts && !known.reversed && abs(*known.fact.broker_amount) < abs(*fact.broker_amount)) {
@@ -140,7 +142,7 @@ class RowMatcher {
     for (const std::size_t row : group) sum += *rows_[row].fact.broker_amount;
     for (const BookedRow& known : booked_) {
       const auto fits = [&](std::size_t row) {
-        return may_be(known, rows_[row].fact) && has_near_date(known.fact, rows_[row].fact, ns_per_day);
+        return may_match(known, rows_[row].fact) && has_near_date(known.fact, rows_[row].fact, ns_per_day);
       };
       const auto has_its_kind = [&](std::size_t row) { return rows_[row].fact.kind == known.fact.kind; };
       if (known.fact.broker_amount != sum || std::ranges::none_of(group, fits)) continue;
@@ -161,7 +163,7 @@ class RowMatcher {
       return std::pair(known.fact.kind != fact.kind, fact_dates_apart(known.fact, fact));
     };
     for (const BookedRow& known : booked_) {
-      if (known.fact.broker_amount != fact.broker_amount || !may_be(known, fact) || !has_near_date(known.fact, fact, limit))
+      if (known.fact.broker_amount != fact.broker_amount || !may_match(known, fact) || !has_near_date(known.fact, fact, limit))
         continue;
       const bool other_kind = known.fact.kind != fact.kind && !statement_.facts[row].owner_unknown;
       if (other_kind && (!same_day || known.fact.kind == FactKind::broker_fee)) continue;
@@ -181,7 +183,7 @@ class RowMatcher {
     std::vector<const BookedRow*> parts;
     Money sum;
     for (const BookedRow& known : booked_) {
-      if (known.fact.kind != fact.kind || !may_be(known, fact) || (known.from_broker && !known.fact.trade.empty())) continue;
+      if (known.fact.kind != fact.kind || !may_match(known, fact) || (known.from_broker && !known.fact.trade.empty())) continue;
       const bool is_within = fact.kind != FactKind::account_charge && fact.period_from &&
                              known.fact.period_from >= fact.period_from && known.fact.effective_at <= fact.effective_at;
       if (!is_within && !has_near_date(known.fact, fact, ns_per_day)) continue;
@@ -198,7 +200,7 @@ class RowMatcher {
   std::vector<bool>& matched_;
   std::vector<BookedRow> booked_;
   std::vector<std::size_t> open_;  // the rows without a match so far
-  bool reversed_ = false;          // which facts are searched
+  bool reversed_ = false;          // whether the current pass searches reversed facts
 };
 
 }  // namespace

@@ -1,14 +1,16 @@
-// The search for a statement's fees, interest and other single rows among an account's facts.
+// Matching of a statement's fees, interest and similar cash rows (see is_single_row) with the payments that an account has
+// booked.
 //
-// Equal rows recur, so a row is identified by its reference. Amounts and dates decide only for a fact from another source: an
-// operator, the broker's adapter, another kind of export, or a release that added up a day's rows.
+// Identical rows can recur, so a row is identified by its reference. Amounts and dates are used only for a payment from another
+// source: an operator, the broker adapter, another export format, or an older Tallystick release that summed a day's rows.
 #pragma once
 
 #include "files/statements/comparison.hpp"
 
 namespace tally {
 
-// Sets the status of each such row that the account has. `rows` are the statement's facts, and `matched` marks the account's.
+// Sets the status of each row that is already booked. `rows` is parallel to `statement.facts`. `matched` is parallel to
+// `books.facts`, and marks the entries that have been matched.
 void match_single_rows(const BrokerStatement& statement, const ComparedBooks& books, std::vector<ComparedFact>& rows,
                        std::vector<bool>& matched);
 

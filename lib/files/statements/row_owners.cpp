@@ -10,7 +10,7 @@ namespace {
 
 using PartWeights = std::map<std::string, Money>;  // by product or execution id
 
-// The sum over the days' ends.
+// Sums the end-of-day market values of a short position over the period.
 Money short_value_days(const ComparedHistory& history, Time from, Time to, Multiplier multiplier) {
   Money sum;
   Quantity position;
@@ -25,7 +25,8 @@ Money short_value_days(const ComparedHistory& history, Time from, Time to, Multi
   return sum;
 }
 
-// A product with a borrow rate weighs as much as that rate gives. The others share the rest by market value.
+// Weights for allocating a borrow fee. A product with a borrow rate is weighted by the fee that this rate implies. The other
+// products share the remainder by market value.
 PartWeights borrowed_products(const AccountFact& fee, const ComparedBooks& books) {
   const Time from = fee.period_from.value_or(fee.effective_at + -31 * ns_per_day);
   PartWeights weights, unrated;
@@ -49,7 +50,8 @@ PartWeights borrowed_products(const AccountFact& fee, const ComparedBooks& books
   return weights;
 }
 
-// The fill with the row's trade id, or else those of the day that it names, or else those of the last day with any.
+// Returns the fills that a row refers to, weighted by quantity. Matches by trade id if possible. Otherwise uses the day that the
+// row names or, if it names none, the latest day with fills up to the row's date.
 PartWeights hinted_fills(const TradeHint& hint, const ComparedBooks& books, ComparedFact& row) {
   const auto history = books.histories.find(row.fact.product);
   if (history == books.histories.end()) return {};
@@ -75,7 +77,7 @@ PartWeights hinted_fills(const TradeHint& hint, const ComparedBooks& books, Comp
   return weights;
 }
 
-// The statement's transfers that are nearest in time to their fee.
+// Returns the amounts of the statement's transfers that are nearest in time to `fee`.
 std::vector<Money> transfers_beside(const ImportedFact& fee, const BrokerStatement& statement) {
   std::map<std::int64_t, std::vector<Money>> by_distance;
   for (const ImportedCashTransfer& transfer : statement.cash_transfers) {
@@ -87,7 +89,8 @@ std::vector<Money> transfers_beside(const ImportedFact& fee, const BrokerStateme
   return by_distance.empty() ? std::vector<Money>() : by_distance.begin()->second;
 }
 
-// The reference keeps equal fees apart. It comes from the file, so it is left out if a shell would interpret it.
+// Builds the command that books the fee manually. The reference distinguishes equal fees. It comes from the file, so it is
+// omitted if it contains shell metacharacters.
 std::string charge_command(const AccountFact& fee, const ComparedBooks& books) {
   const auto is_word = [](const std::string& text) {
     return !text.empty() && std::ranges::all_of(text, [](unsigned char c) {
@@ -103,7 +106,7 @@ void find_fee_investor(const ImportedFact& imported, const BrokerStatement& stat
                        ComparedFact& row) {
   const TransferFee fee{*row.fact.broker_amount, paid_time_of(row.fact), *imported.transfer_direction,
                         transfers_beside(imported, statement)};
-  // If nobody has ever withdrawn, no investor can have caused it, so it is an ordinary charge.
+  // Without any withdrawal, no investor can have caused a withdrawal fee, so it is an ordinary account charge.
   const auto is_withdrawal = [](const auto& transfer) { return transfer.amount < Money{}; };
   if (*imported.transfer_direction < 0 && std::ranges::none_of(books.transfers, is_withdrawal) &&
       std::ranges::none_of(statement.cash_transfers, is_withdrawal))
@@ -143,7 +146,7 @@ void find_row_owners(const ImportedFact& imported, const BrokerStatement& statem
   PartWeights weights = imported.trade ? hinted_fills(*imported.trade, books, row) : borrowed_products(row.fact, books);
   const std::string prefix = row.fact.reference + std::string(row_part_mark);
   Money rest = *row.fact.broker_amount, total;
-  for (const RegisteredFact& known : books.facts) {  // from a run that was interrupted
+  for (const RegisteredFact& known : books.facts) {  // skip parts that an interrupted import already booked
     if (known.reversed || !known.fact.reference.starts_with(prefix)) continue;
     weights.erase(known.fact.reference.substr(prefix.size()));
     rest -= known.fact.broker_amount.value_or(Money{});
