@@ -2,7 +2,7 @@ if(NOT BUILDS_actors)
   return()
 endif()
 
-# A library of its own, so that the date library's definitions reach no other source.
+# A separate library, so that the date library's compile definitions do not affect other sources.
 tally_library(calendar calendar/*.cpp)
 target_link_libraries(tally_calendar PRIVATE date::date-tz)
 

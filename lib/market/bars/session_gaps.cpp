@@ -13,16 +13,17 @@ constexpr std::int64_t day = 24 * hour;
 constexpr std::int64_t week = 7 * day;
 constexpr std::int64_t longest_holidays = 11 * day;
 constexpr std::int64_t two_holidays = 2 * day + 6 * hour;
-constexpr std::int64_t shortest_night = 3 * hour;  // where nothing tells a night from a gap
-constexpr std::size_t few = 20;                    // gaps by which no product is called thin
+// Without other days to compare, a break this long counts as an overnight close.
+constexpr std::int64_t shortest_night = 3 * hour;
+constexpr std::size_t liquid_product_gaps_max = 20;  // a product with at most this many gaps is never treated as thinly traded
 
-// 1970 began with a Thursday.
+// 1 January 1970 was a Thursday.
 std::int64_t saturday_before(std::int64_t at) {
   const std::int64_t since = ((at - 2 * day) % week + week) % week;
   return at - since;
 }
 
-// On which almost nothing is traded but what trades always.
+// On these days, nearly all markets are closed except those that trade around the clock.
 bool on_christmas_or_new_year(std::int64_t from, std::int64_t until) {
   for (std::int64_t at = from / day; at * day < until; ++at) {
     const CivilDay date = civil_day(at);
@@ -44,12 +45,12 @@ std::optional<bool> SessionGaps::has_bar(std::int64_t at) const {
   return after == stretches_.begin() || at >= std::prev(after)->until;
 }
 
-// At the same time of the two nearest days, or weeks, before the stretch and of the two after it.
-SessionGaps::Votes SessionGaps::around(const Stretch& stretch, std::int64_t at, std::int64_t rhythm) const {
-  const std::int64_t before = at - ((at - stretch.from) / rhythm + 1) * rhythm;
-  const std::int64_t after = at + (stretch.until - at + rhythm - 1) / rhythm * rhythm;
+// Counts the bars at the same time as `at` in the two days (or weeks) before the stretch without bars, and in the two after it.
+SessionGaps::Votes SessionGaps::around(const Stretch& stretch, std::int64_t at, std::int64_t cycle_ns) const {
+  const std::int64_t before = at - ((at - stretch.from) / cycle_ns + 1) * cycle_ns;
+  const std::int64_t after = at + (stretch.until - at + cycle_ns - 1) / cycle_ns * cycle_ns;
   Votes votes;
-  for (const std::int64_t same : {before, before - rhythm, after, after + rhythm})
+  for (const std::int64_t same : {before, before - cycle_ns, after, after + cycle_ns})
     if (const auto present = has_bar(same)) ++votes.seen, votes.present += *present ? 1 : 0;
   return votes;
 }
@@ -70,7 +71,7 @@ bool SessionGaps::rests_at_weekends(const Stretch& stretch) const {
   return true;
 }
 
-// None where it is no gap.
+// Returns the number of missing bars, or 0 if the market was probably closed.
 std::uint64_t SessionGaps::missing_in(const Stretch& stretch) const {
   const std::int64_t length = stretch.until - stretch.from;
   for (std::int64_t at = stretch.from; at < stretch.until; at += length_)
@@ -84,7 +85,7 @@ SessionGapsFound SessionGaps::found() const {
   std::int64_t covered = last_ - first_;
   for (const Stretch& stretch : stretches_)
     if (is_long(stretch)) covered -= stretch.until - stretch.from;
-  // As many bars as there are elsewhere in such a time, nights and weekends included.
+  // Estimates the missing bars from the average bar rate of the remaining data, nights and weekends included.
   const auto usual_in = [&](const Stretch& stretch) {
     const auto length = static_cast<std::uint64_t>((stretch.until - stretch.from) / second);
     return bars_ * length / static_cast<std::uint64_t>(std::max<std::int64_t>(1, covered / second));
@@ -96,7 +97,7 @@ SessionGapsFound SessionGaps::found() const {
       gaps.push_back({stretch.from, stretch.until, bars});
       missing += bars;
     }
-  if (gaps.size() > few && gaps.size() > bars_ / 50) {
+  if (gaps.size() > liquid_product_gaps_max && gaps.size() > bars_ / 50) {
     const std::uint64_t usual = missing / gaps.size();
     std::erase_if(gaps, [&](const SessionGap& gap) { return gap.missing <= 10 * usual; });
   }

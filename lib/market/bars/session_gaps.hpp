@@ -1,14 +1,15 @@
-// Bars that are missing where the product usually trades. No calendar is asked: when it trades is told by its own bars at the
-// same time of the weeks around.
+// Detection of bars that are missing during a product's usual trading hours. No calendar is used. The trading hours are inferred
+// from the product's own bars at the same time in neighbouring weeks.
 //
-//   a gap   a stretch without a bar in which every moment is one at which the product usually trades
-//   no gap  what holds, or borders on, a time at which it rests: nights, breaks, weekends, and the holidays and short days
-//           beside them; a day or two of a product that rests at weekends, and less at Christmas and New Year. Up to eleven days:
-//           no holiday is longer
-//   thin    where more than one bar in fifty is missing by itself the product does not trade in every bar: then only what is
-//           ten times as long as usual is a gap
+// - A stretch without bars is a gap if the product usually trades throughout it.
+// - It is not a gap if it includes or adjoins a regular closure: a night, a session break or a weekend, with any adjacent
+//   holidays and half days. For a product that closes at weekends, a day or two without bars counts as a holiday, as does a
+//   shorter stretch at Christmas or New Year.
+// - A stretch of more than eleven days is never a holiday.
+// - A product with more than one gap per fifty bars is thinly traded. Only gaps of more than ten times its average size are
+//   reported.
 //
-// Times are nanoseconds UTC since 1970. Memory: two numbers a stretch without a bar, of at most stretches_max.
+// Times are nanoseconds since 1970, in UTC. Memory use is two integers per stretch, for at most stretches_max stretches.
 #pragma once
 
 #include <cstddef>
@@ -19,25 +20,25 @@
 namespace tally::bars {
 
 struct SessionGap {
-  std::int64_t from_ns = 0;   // when the bar before it closed
-  std::int64_t until_ns = 0;  // when the next one opened
-  std::uint64_t missing = 0;  // bars
+  std::int64_t from_ns = 0;   // close time of the previous bar
+  std::int64_t until_ns = 0;  // open time of the next bar
+  std::uint64_t missing = 0;  // number of missing bars
 };
 
 struct SessionGapsFound {
-  std::uint64_t places = 0;
-  std::uint64_t missing = 0;        // bars, in all of them
+  std::uint64_t places = 0;         // number of gaps
+  std::uint64_t missing = 0;        // missing bars in all gaps
   std::vector<SessionGap> longest;  // at most longest_max, the longest first
 };
 
 class SessionGaps {
  public:
-  static constexpr std::size_t stretches_max = 1'000'000;  // what comes later is not looked at
+  static constexpr std::size_t stretches_max = 1'000'000;  // later stretches are ignored
   static constexpr std::size_t longest_max = 10;
 
   explicit SessionGaps(std::int64_t bar_length_ns) : length_(bar_length_ns) {}
 
-  // The next bar, in order of time; or so many, of which each opens when the one before it closes.
+  // Adds the next bar in time order, or a run of `bars` contiguous bars.
   void see(std::int64_t opened_ns, std::int64_t closed_ns, std::uint64_t bars = 1) {
     if (bars_ == 0)
       first_ = opened_ns;
@@ -59,8 +60,8 @@ class SessionGaps {
     int seen = 0, present = 0;
   };
 
-  std::optional<bool> has_bar(std::int64_t at) const;  // none before the first and after the last
-  Votes around(const Stretch& stretch, std::int64_t at, std::int64_t rhythm) const;
+  std::optional<bool> has_bar(std::int64_t at) const;  // nullopt outside the range of the data
+  Votes around(const Stretch& stretch, std::int64_t at, std::int64_t cycle_ns) const;
   bool trades_usually(const Stretch& stretch, std::int64_t at) const;
   bool rests_at_weekends(const Stretch& stretch) const;
   std::uint64_t missing_in(const Stretch& stretch) const;

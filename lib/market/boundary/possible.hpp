@@ -4,8 +4,8 @@
 // An input is refused, with a reason, if no market could have produced it. Examples are a non-positive price in a product that
 // does not allow one, a trade of zero quantity, a high below the close, a timestamp in the future, and a number out of range.
 //
-// A plausible input that matches no record is accepted, and the entities book it as drift. Examples are an odd lot, an overfill,
-// an unknown order or product, and a fee in another currency.
+// A plausible input that matches no record is accepted, and booked as drift (a reconciliation break). Examples are an odd lot, an
+// overfill, an unknown order or product, and a fee in another currency.
 //
 // The functions are pure: the caller passes the machine's clock. The first failure is reported, in this order: time, price,
 // shape, size.
@@ -27,8 +27,9 @@ namespace tally::boundary {
 inline constexpr std::int64_t skew_ns = 300 * ns_per_s;
 constexpr bool is_future(Time at, Time machine) { return machine != Time{} && at > machine + skew_ns; }
 
-// A journal may contain a future time that was once accepted. At the next start, the shard's clock is reset to a plausible time
-// and the affected deadlines move to this one. The host and the entities both derive it from ShardStarted, so they agree.
+// The replacement time for deadlines that stem from a future timestamp in the journal. At the next start, the shard's clock is
+// reset to a plausible time and those deadlines move here. The host and the entities both derive it from ShardStarted, so they
+// agree.
 constexpr Time woken_instead(Time started) { return started + skew_ns; }
 
 // Upper bounds far above any real quantity or amount. Their sums and products fit in 128 bits.
@@ -57,12 +58,12 @@ struct Context {
 
   const ProductDefined* find(ProductId product) const;
 };
-using Ground = Context;  // released name
+using Ground = Context;  // former name, kept for compatibility
 
 struct Refusal {
   RuleId rule;          // IMPOSSIBLE_TIME, _PRICE, _BAR, _QUANTITY, _AMOUNT, _REPORT
   std::string subject;  // what was refused, e.g. a product or an execution
-  std::string reason;   // English, for a person
+  std::string reason;   // a human-readable explanation
   std::string text() const { return std::string(rule.text()) + ": " + reason; }
 };
 
@@ -90,7 +91,8 @@ struct Judged {
   bool goes_on = true;
   std::vector<Refusal> refused;
 };
-Judged validate(Message& said, const Context& context, Time now);
-inline Judged judge(Message& said, const Context& context, Time now) { return validate(said, context, now); }  // released name
+Judged validate(Message& input, const Context& context, Time now);
+// Former name, kept for compatibility.
+inline Judged judge(Message& input, const Context& context, Time now) { return validate(input, context, now); }
 
 }  // namespace tally::boundary

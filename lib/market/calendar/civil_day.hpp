@@ -1,4 +1,4 @@
-// Year, month and day of a day since 1970.
+// Conversion of a day number (days since 1970-01-01) to year, month and day.
 #pragma once
 
 #include <cstdint>

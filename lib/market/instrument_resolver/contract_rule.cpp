@@ -32,39 +32,39 @@ FutureContracts::FutureContracts(std::string underlying, std::string text, Futur
   for (FutureChain& chain : chains) chains_.insert_or_assign(chain.today, std::move(chain));
   if (chains_.empty()) return;
 
-  FutureRule front = rule_;  // what leads, whatever the contract behind it is like
+  FutureRule front = rule_;  // selects the front contract, ignoring the offset and the liquidity filters
   front.behind = 0;
   front.volume_min.reset();
   front.open_interest_min.reset();
   const Day last = chains_.rbegin()->first + chain_days_max;
   for (Day day = chains_.begin()->first; day <= last; ++day) {
     const auto& [dated, chain] = *std::prev(chains_.upper_bound(day));
-    DayMeant meant{day - dated <= chain_days_max ? &chain : nullptr, front.held, {}};
-    if (const auto lead = resolve(chain_on(meant, day), front, holidays_).chosen) front.held = lead->row.expiry;
-    if (const auto found = resolve_on(meant, day).chosen) meant.name = name_of(chain, found->row);
-    days_.emplace_hint(days_.end(), day, std::move(meant));
+    DaySelection selected{day - dated <= chain_days_max ? &chain : nullptr, front.held, {}};
+    if (const auto lead = resolve(chain_on(selected, day), front, holidays_).chosen) front.held = lead->row.expiry;
+    if (const auto found = resolve_on(selected, day).chosen) selected.name = name_of(chain, found->row);
+    days_.emplace_hint(days_.end(), day, std::move(selected));
   }
 }
 
-// That day's contracts without those that end on it.
-FutureChain FutureContracts::chain_on(const DayMeant& meant, Day today) const {
+// Returns the chain for `today`, without contracts that have reached their last trading day.
+FutureChain FutureContracts::chain_on(const DaySelection& selected, Day today) const {
   FutureChain chain{underlying_, today, {}};
-  if (!meant.chain) return chain;
-  for (const FutureRow& row : meant.chain->rows)
+  if (!selected.chain) return chain;
+  for (const FutureRow& row : selected.chain->rows)
     if (!ends_on(row.expiry, today)) chain.rows.push_back(row);
   return chain;
 }
 
-FutureResolution FutureContracts::resolve_on(const DayMeant& meant, Day today) const {
+FutureResolution FutureContracts::resolve_on(const DaySelection& selected, Day today) const {
   FutureRule rule = rule_;
-  rule.held = meant.held;
-  return resolve(chain_on(meant, today), rule, holidays_);
+  rule.held = selected.held;
+  return resolve(chain_on(selected, today), rule, holidays_);
 }
 
 Answer FutureContracts::meant(Time at) const {
   const auto day = days_.find(today(at));
-  const DayMeant meant = day == days_.end() ? DayMeant{} : day->second;
-  return answer_of(chain_on(meant, today(at)), at, resolve_on(meant, today(at)), text_);
+  const DaySelection selected = day == days_.end() ? DaySelection{} : day->second;
+  return answer_of(chain_on(selected, today(at)), at, resolve_on(selected, today(at)), text_);
 }
 
 std::optional<std::string> FutureContracts::read_at(Time at) const {
@@ -74,8 +74,8 @@ std::optional<std::string> FutureContracts::read_at(Time at) const {
 
 bool FutureContracts::stays(std::string_view contract, Time at) const {
   if (ends(contract, at)) return false;
-  const auto meant = read_at(at);
-  return !meant || *meant == contract;
+  const auto selected = read_at(at);
+  return !selected || *selected == contract;
 }
 
 // ---- options

@@ -1,8 +1,8 @@
-// What a strategy's role means that is bound to an underlying and a rule: one contract at a moment, or none with the reason.
-// Pure; chains are given, or asked for.
+// Contract selection and rolling, for a strategy that names an underlying and a rule instead of a product. At any time, a rule
+// selects one contract or gives the reason why none qualifies. It does no I/O: chains are passed in or come from a callback.
 //
-// A contract is not meant on its last day of trading: from that day's beginning on the next one is, so nobody is left with what
-// cannot be traded any more.
+// A contract is never selected on its last trading day. The next contract takes over at the start of that day, so that no
+// position is left in a contract that can no longer be traded.
 #pragma once
 
 #include <functional>
@@ -16,18 +16,18 @@ namespace tally::instruments {
 
 class ContractRule {
  public:
-  // `text`: the rule as it was asked, for a person. `zone`: the exchange's, whose days count.
+  // `text` is the rule as the user wrote it, for display. `zone` is the exchange's time zone, which defines the day boundaries.
   ContractRule(std::string underlying, std::string text, Zone zone, Holidays holidays)
       : underlying_(std::move(underlying)), text_(std::move(text)), zone_(zone), holidays_(std::move(holidays)) {}
   virtual ~ContractRule() = default;
 
-  // What is to be traded at that moment.
+  // Returns the contract that the rule selects for trading at `at`.
   virtual Answer meant(Time at) const = 0;
-  // Whether a contract that is held is still to be held then. Where not, meant() says what instead.
+  // Whether a held contract should be kept at `at`. If not, meant() returns the contract to roll to.
   virtual bool stays(std::string_view contract, Time at) const = 0;
-  // The contract whose bars rules read where they read none of the underlying itself: that which is meant. None of options.
+  // The selected contract, whose bars the strategy reads if it has no bars of the underlying. Always nullopt for options.
   virtual std::optional<std::string> read_at(Time) const { return std::nullopt; }
-  // Whether it trades for the last time on that day, or does not trade any more.
+  // Whether `at` is on or after the contract's last trading day.
   bool ends(std::string_view contract, Time at) const;
 
   // The contract's kind, strike and expiry, as its name specifies them. It expires at the end of its last trading day.
@@ -39,7 +39,7 @@ class ContractRule {
 
  protected:
   Day today(Time at) const { return zone_.day_number(at.ns); }
-  Day expiry_of(std::string_view contract) const;  // as its name says it
+  Day expiry_of(std::string_view contract) const;  // parsed from the contract's name
   bool ends_on(Day expiry, Day today) const { return last_trading_day(expiry, holidays_) <= today; }
 
   std::string underlying_, text_;
@@ -47,14 +47,14 @@ class ContractRule {
   Holidays holidays_;
 };
 
-// The futures of a chain, day by day. What is meant is never an earlier contract than the day before, whether one is held or not:
-// so the bars that rules read and the contract that is traded are the same.
+// Selects a futures contract for each day. The selection never returns to an earlier contract, whether or not a position is held.
+// The strategy therefore reads the bars of the same contract that it trades.
 class FutureContracts final : public ContractRule {
  public:
-  // On a day without a chain, such as a Sunday, that of the days before counts, if it is no older than this.
+  // A day without a chain, such as a Sunday, uses the latest earlier chain if that is at most this many days old.
   static constexpr Day chain_days_max = 4;
 
-  // `chains`: one a day, in any order.
+  // `chains` has one chain per day, in any order.
   FutureContracts(std::string underlying, std::string text, FutureRule rule, Zone zone, Holidays holidays,
                   std::vector<FutureChain> chains);
   FutureContracts(const FutureContracts&) = delete;
@@ -64,20 +64,20 @@ class FutureContracts final : public ContractRule {
   std::optional<std::string> read_at(Time at) const override;
 
  private:
-  struct DayMeant {
+  struct DaySelection {
     const FutureChain* chain = nullptr;
-    std::optional<Day> held;  // what was meant before, before `behind` is counted
+    std::optional<Day> held;  // expiry of the previous front contract, before the rule's `behind` offset is applied
     std::optional<std::string> name;
   };
-  FutureChain chain_on(const DayMeant& meant, Day today) const;
-  FutureResolution resolve_on(const DayMeant& meant, Day today) const;
+  FutureChain chain_on(const DaySelection& selected, Day today) const;
+  FutureResolution resolve_on(const DaySelection& selected, Day today) const;
 
   FutureRule rule_;
   std::map<Day, FutureChain> chains_;
-  std::map<Day, DayMeant> days_;  // from the first chain on, until the last is too old
+  std::map<Day, DaySelection> days_;  // from the first chain's day until chain_days_max after the last
 };
 
-// One option at each opening: what is held stays until the rule's `roll` days before its expiry, wherever the underlying goes.
+// Selects an option at each entry. It is held until the rule's `roll` days before expiry, however the underlying moves.
 class OptionContracts final : public ContractRule {
  public:
   using ChainAt = std::function<OptionChain(Time)>;

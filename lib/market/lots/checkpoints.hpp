@@ -1,11 +1,12 @@
-// The lots that a position had before a fact or a drift assignment, so that its reversal restores their costs and dates.
+// Snapshots of a position's lots before a corporate action ("fact") or the assignment of a reconciliation break ("drift"). They
+// let a reversal restore the original costs and dates.
 #pragma once
 
 #include "market/lots/lots.hpp"
 
 namespace tally {
 
-inline constexpr std::size_t lot_checkpoints_max = 16;  // of one position
+inline constexpr std::size_t lot_checkpoints_max = 16;  // per position
 
 struct LotCheckpoint {
   ExecutionId booking;  // "fact:NUMBER" or "drift:NUMBER"
@@ -20,16 +21,16 @@ struct LotCheckpoints {
 };
 BOOST_DESCRIBE_STRUCT(LotCheckpoints, (), (lot_checkpoints))
 
-// Call it after a booking has changed the lots. `proceeds` is the cash that it brought before fees, less the P&L that it
-// realized.
+// Records a checkpoint after a booking has changed the lots. `proceeds` is the booking's cash before fees, minus its realized
+// P&L.
 void keep_lots(LotCheckpoints& kept, const ExecutionId& booking, Lots before, const Lots& after, Money proceeds,
                Multiplier multiplier);
 
-// Like take(), and keeps the lots under the fill's execution id.
+// Like take(), and also records a checkpoint under the fill's execution id.
 Money take_and_keep(LotCheckpoints& kept, Lots& lots, const LotFill& fill);
 
-// Books `reversal`, whose execution id is that of the booking, and returns the realized P&L. If the lots were traded since, it
-// removes the lots that the booking opened, and trades any rest.
+// Books `reversal`, which carries the original booking's execution id, and returns the realized P&L. If the lots were traded
+// since the checkpoint, it removes the lots that the booking opened and books the remainder as a trade.
 Money restore_lots(LotCheckpoints& kept, Lots& lots, const LotFill& reversal);
 
 }  // namespace tally

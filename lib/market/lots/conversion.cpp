@@ -44,8 +44,8 @@ void split_and_settle(Lots& lots, const PositionsConverted& event, const Convert
   std::erase_if(result.matches, [](const TradeMatch& match) { return match.quantity == Quantity{}; });
 }
 
-// A split that is booked late does not apply to shares that were traded since. Then a whole share or more differs from the
-// ratio, and the row's cash is too small to have paid for it.
+// A split that is booked late does not apply to shares traded after its effective time. This case is recognized by a position
+// that differs from the ratio by at least one share, which the row's cash is too small to explain.
 bool has_later_trades(const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier) {
   const Quantity exact = Quantity::from_units(prorated_units(row.before.units(), event.new_shares, event.old_shares));
   const Quantity difference = abs(row.after - exact);
@@ -53,7 +53,8 @@ bool has_later_trades(const PositionsConverted& event, const ConvertedRow& row, 
   return difference >= Quantity::whole(1) && notional(event.price, difference, multiplier) > cash + cash;
 }
 
-// The older lots take the whole change. If none is left, it is a trade for the row's cash.
+// Applies the whole change to the lots opened before the split. If none remain, the change is booked as a trade for the row's
+// cash.
 void split_older_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                       LotConversion& result) {
   const auto later = std::ranges::find_if(lots, [&](const Lot& lot) { return lot.opened_at >= event.effective_at; });
@@ -131,7 +132,8 @@ Money correct_imported_lot(Lots& lots, const PositionsConverted& event, Multipli
   return cost_basis(lots, multiplier) - before;
 }
 
-// Lots that were held at the ex-date take their share, down to a cost basis of zero.
+// Allocates a return of capital to the lots held at the ex-date. It reduces their cost basis no further than zero, and any excess
+// is realized.
 Money return_capital(Lots& lots, Time ex_date, const CashRow& row, Multiplier multiplier) {
   Money left = row.amount();
   Quantity entitled = row.position;
@@ -173,7 +175,7 @@ void rescale_lots(Lots& lots, Quantity position, Multiplier multiplier) {
   if (before == position) return;
   Lots scaled;
   Quantity seen, given;
-  Money cost;  // includes that of preceding lots that were rounded to nothing
+  Money cost;  // includes the cost of preceding lots that were rounded to zero
   for (Lot lot : lots) {
     cost += cost_basis(lot, multiplier);
     seen += lot.quantity;

@@ -11,7 +11,7 @@ namespace tally {
 
 struct LotConversion {
   Lots delivered;                   // for the row's receiver, which books them with receive_lots
-  std::vector<TradeMatch> matches;  // the fraction of a share that was paid in cash, in new shares
+  std::vector<TradeMatch> matches;  // the fraction settled as cash in lieu, measured in new shares
   Money realized;                   // before fees. It belongs to the subscription that gets the row's cash
 };
 
@@ -27,7 +27,7 @@ Money receive_lots(Lots& lots, const Lots& delivered, Multiplier multiplier);
 // row.amount() that did not reduce a cost basis. For any other kind it changes nothing and returns zero.
 Money adjust_cost_basis(Lots& lots, const CashAttributed& event, const CashRow& row, Multiplier multiplier);
 
-// The row as a trade for its cash. A reversal is booked by restore_lots() with this fill (checkpoints.hpp).
+// Expresses the row as a fill that costs the row's cash. restore_lots() (checkpoints.hpp) books a reversal with this fill.
 LotFill conversion_fill(const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier);
 
 // The fill that closes the row's position.

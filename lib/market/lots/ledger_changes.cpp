@@ -14,7 +14,7 @@ using VisitChange = std::function<void(const LedgerChange&)>;
 using DecodedEvents = boost::mp11::mp_list<FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, CashAttributed,
                                            PositionsConverted, PositionsSettled, InvestorLedgerUpdated>;
 
-// They record terms or decisions, repeat a decoded event, or move capital within one investor's books.
+// These events record terms or decisions, duplicate a decoded event, or move capital within one investor's books.
 using EventsThatMoveNothing =
     boost::mp11::mp_list<ApprovalRequested, ApprovedWithdrawalDenied, BufferAdjusted, CapitalAllotted, CapitalReleased,
                          CommandApproved, DayAccrued, FactRecorded, FeeTermsSet, FeesAssessed, GroupUpdated, InvestorCeilingSet,

@@ -1,5 +1,5 @@
-// Every event that moves money or positions, as uniform changes of one owner's balances. Readers filter this stream, so that
-// none of them can overlook a kind of event.
+// A uniform view of all events that move money or positions. Each event is decoded into changes of one owner's balances, so that
+// consumers cannot overlook an event type.
 #pragma once
 
 #include <functional>
@@ -9,43 +9,44 @@
 
 namespace tally {
 
-// transfer: a deposit or a withdrawal.
+// A drift is an assigned reconciliation break. A fact is a corporate action or a payment that is not a trade. A transfer is a
+// deposit or a withdrawal.
 enum class ChangeCause : std::uint8_t { fill, cross, correction, drift, cash_drift, position_fact, cash_fact, transfer };
 
-// A change refers to its event, and is valid only during its visit. LotLedger adds `realized`, `basis` and `matches`.
+// A change points into its event, and is valid only during the callback. LotLedger adds `realized`, `basis` and `matches`.
 struct LedgerChange {
   ChangeCause cause = ChangeCause::fill;
-  InvestorId investor{};          // empty only in a drift that was assigned under rules 1
-  SubscriptionId subscription{};  // empty: the investor's own cash
+  InvestorId investor{};          // empty only for a drift that was assigned under rules version 1
+  SubscriptionId subscription{};  // empty for the investor's own cash
   ProductId product{};
-  std::string_view currency{};  // of all amounts; empty: the account's
-  Time at{};                    // the date of its lots
+  std::string_view currency{};  // applies to all amounts, empty for the account currency
+  Time at{};                    // the date used for lots
   Quantity quantity{};
   Price price{};
-  Money cash{};  // with the residual, and after the fee
+  Money cash{};  // includes the residual, net of the fee
   Money fee{};
   Money realized{};
   Money basis{};                       // the change of the signed cost basis
-  std::string_view base_currency{};    // of a currency pair, whose `quantity` is cash in this currency
-  FactKind kind = FactKind::dividend;  // this and the next, of a fact
+  std::string_view base_currency{};    // set for a currency pair, whose `quantity` is cash in this currency
+  FactKind kind = FactKind::dividend;  // `kind` and the number `fact` are set only for a fact
   std::uint64_t fact = 0;
-  const CashRow* row = nullptr;  // of a cash fact
+  const CashRow* row = nullptr;  // set for a cash fact
   std::vector<TradeMatch> matches{};
   Money unpaid{};       // receivables less payables
-  Time effective_at{};  // zero: when it was recorded. dated_changes.hpp has the times of drifts and payments
+  Time effective_at{};  // zero means the time of recording. See dated_changes.hpp for drifts and payments
   ExecutionId execution{};
-  Multiplier multiplier = 1;                // unless it is a conversion or moves only cash
-  const IntentId* intent = nullptr;         // of a fill, a cross or a correction
-  Money residual{};                         // of a fill or a cross: the part of `cash` that goes to the buffer
-  const ConvertedRow* converted = nullptr;  // of a conversion
-  bool delivery = false;                    // to the receiver of `converted`. It follows the change of the row's subscription
+  Multiplier multiplier = 1;                // not set for a conversion or a cash-only change
+  const IntentId* intent = nullptr;         // set for a fill, a cross or a correction
+  Money residual{};                         // the part of a fill's or cross's `cash` that goes to the rounding buffer
+  const ConvertedRow* converted = nullptr;  // set for a conversion
+  bool delivery = false;                    // the receiving side of `converted`, visited after the delivering side
   bool reprices = false;                    // one of the two opposite trades that correct a price
-  bool reversal = false;                    // it takes back the booking `execution`, or a transfer
+  bool reversal = false;                    // reverses the booking `execution`, or a transfer
 
   bool moves_position() const { return quantity != Quantity{} && base_currency.empty() && !reprices; }
 };
 
-// Visits nothing if the event moves nothing. Capital that moves between an investor's own subscriptions is no change.
+// Calls `visit` for each change in the event, if any. Capital moved between an investor's own subscriptions is not reported.
 void for_each_ledger_change(const Message& event, const std::function<void(const LedgerChange&)>& visit);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// The owner of a broker's fee for a deposit or a withdrawal. Statements and adapters' reports share this rule.
+// Attribution of a broker's deposit or withdrawal fee to an investor. Statement imports and adapter reports share this rule.
 #pragma once
 
 #include <set>
@@ -22,12 +22,12 @@ struct BookedTransfer {
 struct TransferFee {
   Money amount;  // a cost is negative
   Time at;
-  int direction = 0;            // the sign of its transfer; 0: unknown
-  std::vector<Money> beside{};  // the broker's transfers to which it may belong, without the fee
+  int direction = 0;            // 1 for a deposit, -1 for a withdrawal, 0 if unknown
+  std::vector<Money> beside{};  // amounts of the broker's transfers that may have caused the fee, excluding the fee
 };
 
 struct TransferFeeOwner {
-  std::optional<InvestorId> investor{};  // none: an operator must name one
+  std::optional<InvestorId> investor{};  // if unset, an operator must name the investor
   bool has_paid = false;                 // the booked transfer includes the fee
   std::set<InvestorId> candidates{};
 };

@@ -1,4 +1,4 @@
-// What identifies the book that a mid was taken from, where only its best prices are known.
+// A hash that identifies the order book behind a mid price, if only the best bid and ask are known.
 #pragma once
 
 #include "messages/decimal.hpp"

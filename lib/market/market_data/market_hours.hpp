@@ -11,7 +11,7 @@ namespace tally {
 
 inline bool is_closed(const MarketClosure& closure, Time now) { return closure.closed_at <= now && now < closure.opens_at; }
 
-// In nanoseconds.
+// Returns the nanoseconds between `from` and `to` during which the market was open.
 inline std::int64_t open_time_between(Time from, Time to, const MarketClosure& closure) {
   const Time first = std::max(from, closure.closed_at), last = std::min(to, closure.opens_at);
   return (to - from) - (first < last ? last - first : 0);
@@ -38,8 +38,8 @@ struct LastBar {
   std::int64_t length_ns = 0;  // 0: there has been no bar
 };
 
-// Whether a later bar should have closed by `until`. The closures during an outage are unknown, so a market that has any counts
-// as open only just before a known close, and after a known open.
+// Whether another bar should have closed by `until`. Closures during an outage are unknown. A market with trading hours is
+// therefore assumed open only just before a known close and after a known open.
 inline bool is_bar_due(const LastBar& last, Time until, std::span<const MarketClosure> closures) {
   constexpr std::int64_t quiet_close_ns = 300 * ns_per_s;  // a thin market may have no trade in its last minutes
   if (last.length_ns <= 0 || until - last.closed_at < last.length_ns) return false;

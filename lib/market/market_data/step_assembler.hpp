@@ -1,8 +1,8 @@
-// The assembler of time steps: the bars of several products that close at the same time. It is pure, so time is an input.
+// Groups bars into time steps. A step holds the bars of all products that close at the same time. The caller supplies the clock.
 //
-// As in a backtest, a step exists if any product has a bar, and a missing bar is never filled in. Steps come out in time order,
-// with their bars in the order of the products. A step is complete when each product has a bar of that time or later, or was
-// passed. A bar that arrives after its step comes out at once, as a step of its own.
+// As in a backtest, a step exists if any product has a bar, and a missing bar is never filled in. Steps are released in time
+// order, with their bars in product order. A step is complete when each product has a bar of that time or later, or was skipped
+// with pass(). A bar that arrives after its step was released forms a step of its own, without waiting.
 #pragma once
 
 #include <map>
@@ -37,12 +37,12 @@ class StepAssembler {
   void pass(ProductId product, Time time);
 
   std::optional<OpenStep> oldest() const;
-  bool awaits(ProductId product) const;  // whether the oldest step does
+  bool awaits(ProductId product) const;  // whether the oldest step is waiting for this product
   bool is_complete() const;              // false if there is no step
   TimeStep pop();                        // the oldest step, complete or not
 
   std::size_t waiting_bars() const { return waiting_bars_; }
-  Time closed_through() const { return closed_through_; }  // the newest step that came out
+  Time closed_through() const { return closed_through_; }  // close time of the newest released step
 
  private:
   struct Series {
@@ -62,7 +62,7 @@ class StepAssembler {
   Time closed_through_{INT64_MIN};
 };
 
-// The steps of bars that are all at hand, in any order. Products rank by their first appearance.
+// Groups a complete set of bars, given in any order. Products are ordered by their first appearance.
 std::vector<TimeStep> time_steps_of(std::vector<BarObserved> bars);
 
 }  // namespace tally::bars
