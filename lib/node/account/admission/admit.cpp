@@ -31,7 +31,7 @@ std::vector<ProductId> products_named_in(const Message& command) {
   return {};
 }
 
-// The checks that need no history. This and the next return an empty text if the command passes.
+// Runs the checks that do not need the journal. Like refusal_by_state(), returns an empty string if the command passes.
 std::string refusal_of_form(const Message& command, const AdmissionContext& context) {
   if (!is_command(command)) return std::string(text_of(Code::NOT_A_COMMAND));
   if (!context.can_record(command)) return not_yet_refusal;
@@ -60,7 +60,7 @@ std::string refusal_by_state(Message& command, AdmissionContext& context) {
   return refusal_by_valuation(command, context);
 }
 
-void question_fact(const AccountFact& fact, AdmissionContext& context) {
+void add_fact_warnings(const AccountFact& fact, AdmissionContext& context) {
   if (!context.journal || !context.market || !may_be_questioned(fact.kind)) return;
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
   std::ranges::move(questions_about(treasury, fact, context.market->mark(fact.product)), std::back_inserter(context.notes));
@@ -118,11 +118,11 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
 
   if (context.journal) complete_command(command, context);
   fit_to_format(command, context);
-  // Older rules ignore the quantity, and would close every position.
+  // Older rules versions ignore a partial offer's quantity, and would close every position.
   if (fact && accounting::is_partial_offer(*fact->fact) && !books_mixed_actions(rules_of_format(context.format)))
     return AdmissionRefusal{not_yet_refusal};
   if (fact) complete_fact(*fact, context);
-  if (fact) question_fact(*fact->fact, context);
+  if (fact) add_fact_warnings(*fact->fact, context);
   if (!context.can_record(command)) return AdmissionRefusal{not_yet_refusal};
   return std::nullopt;
 }

@@ -1,7 +1,7 @@
-// The one step by which a command enters an account: a live one, a paper account, a backtest, a preview or a simulation.
+// Command admission, the single entry point for commands in live accounts, paper accounts, backtests, previews and simulations.
 //
-// It validates the command, and writes the fields that the deciding entity cannot know. The sender's values of those fields are
-// overwritten. The completed command is recorded, so a replay needs no admission.
+// Admission validates a command and fills in the fields that the entity handling it cannot know, overwriting the sender's values.
+// The completed command is journaled, so a replay skips admission.
 #pragma once
 
 #include <memory>
@@ -20,18 +20,18 @@ struct PositionHistory;
 
 struct AdmissionRefusal {
   std::string text;    // "CODE: cause and remedy"
-  std::string code{};  // only of the input boundary, as in Outcome
+  std::string code{};  // set only if input validation (boundary::refusal) failed, as in Outcome
 };
 
-// What the host knows about its venue and its prices.
+// The state of the venue and its prices, as known to the host.
 struct VenueCondition {
   bool reachable = true;
   std::set<ProductId> unpriced{};
   std::string withdrawal_refusal{};
-  bool external = false;  // it has holdings of its own. A built-in simulated exchange holds whatever is imported
+  bool external = false;  // the venue has its own holdings, unlike the built-in simulator, which adopts any import
 };
 
-// The account as one command finds it. A step is skipped if the host leaves out what it needs.
+// The view of the account for admitting one command. An admission step is skipped if the fields that it needs are unset.
 struct AdmissionContext {
   const Journal* journal = nullptr;
   Symbol account{};
@@ -41,14 +41,14 @@ struct AdmissionContext {
   const MarketView* market = nullptr;
   SubscriptionNames* names = nullptr;
   Time machine{};                                      // the wall clock
-  std::uint16_t format = newest_format;                // that every node can read
-  std::optional<std::int64_t> entry_expiry_ns{};       // of outside signals; zero: they have no window
+  std::uint16_t format = newest_format;                // the newest message format that every node can read
+  std::optional<std::int64_t> entry_expiry_ns{};       // for external signals (zero means no expiry)
   std::function<void(const Message&)> fetch_prices{};  // may block
   std::function<VenueCondition()> venue{};
-  std::function<PositionHistory(ProductId)> positions{};  // of a host without a journal
-  Offset end = 0;                       // the last entry of the history; 0: the journal's end when it is first read
-  std::span<const Entry> unrecorded{};  // of a preview. They follow `end`
-  ShardReading* entities = nullptr;     // null: built on first use
+  std::function<PositionHistory(ProductId)> positions{};  // supplied by a host without a journal
+  Offset end = 0;                                         // last journal entry to read (0 means the journal's end at first use)
+  std::span<const Entry> unrecorded{};                    // a preview's hypothetical entries, which follow `end`
+  ShardReading* entities = nullptr;                       // null: built on first use
   std::shared_ptr<ShardReading> built{};
   std::vector<std::string> notes{};  // warnings for the sender
 
@@ -57,18 +57,18 @@ struct AdmissionContext {
   Offset history_end();
 
   bool can_record(const Message& message) const { return format_of(message) <= format; }
-  // It refers to this context.
+  // The result holds a pointer to this context.
   boundary::Context boundary_context();
 };
 
 std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& context);
 
-// Turns a venue's report of a fact or of a revised trade into its command, and leaves other reports as they are. False if the
-// revised trade is unknown.
+// Converts a venue's report of a fact (a corporate action or non-trade payment) or of a trade revision into a command. Other
+// reports are unchanged. Returns false if the revised trade is unknown.
 bool admit_report(Message& report, AdmissionContext& context);
 
-// For a host that queues commands. It calls the first after admission, and the second with a new context immediately before it
-// records the command. A fact is completed again if its past has changed in between.
+// A host that queues commands calls note_history_read() after admission, and readmit() with a new context immediately before it
+// journals the command. A BookFact is completed again if the history that it depends on has changed in between.
 void note_history_read(Message& command, const AdmissionContext& context);
 void readmit(Message& command, AdmissionContext& context);
 

@@ -1,4 +1,4 @@
-// The table of whom each command concerns: who may send it besides an operator, and which names to check for typos.
+// The parties to each command. They determine who besides an operator may send it, and which names are checked for typos.
 #pragma once
 
 #include "messages/message.hpp"
@@ -6,14 +6,14 @@
 namespace tally {
 
 struct CommandParties {
-  InvestorId investor{};                         // may send it; empty: no investor
+  InvestorId investor{};                         // the investor who may send the command, if any
   std::optional<SubscriptionId> subscription{};  // must belong to that investor
-  SignalSourceId provider{};                     // may send it; empty: no provider
+  SignalSourceId provider{};                     // the signal provider who may send the command, if any
   std::vector<SignalSourceId> named_sources{};
   std::vector<InvestorId> named_investors{};
 };
 
-// A command that is not in the table is for operators only.
+// A command without an investor or provider may be sent only by operators.
 CommandParties command_parties(const Message& command);
 
 }  // namespace tally

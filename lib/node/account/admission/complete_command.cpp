@@ -54,7 +54,8 @@ void complete_command(Message& command, AdmissionContext& context) {
     conversion->rate = context.market->rate(context.reading().state<Subscription>(conversion->subscription.symbol()).product);
 }
 
-// The treasury's gate decides on its own commands. These are refused earlier, because they are completed from the present books.
+// The treasury checks its own commands against stopped entities. The commands here must be refused earlier, because admission
+// completes them from the current books.
 std::string refusal_by_stopped_entity(const Message& command, AdmissionContext& context) {
   const auto* change = std::get_if<ChangeSubscription>(&command);
   const auto* booking = std::get_if<BookFact>(&command);

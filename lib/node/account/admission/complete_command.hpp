@@ -12,13 +12,14 @@ namespace tally {
 // fill.
 void complete_command(Message& command, AdmissionContext& context);
 
-// Why the command must wait until an entity is resumed; empty if it need not.
+// Returns an error if the command must wait until a stopped entity is resumed, and otherwise an empty string.
 std::string refusal_by_stopped_entity(const Message& command, AdmissionContext& context);
 
-// A fill is booked in whole lots. Adds a note if its trade had another quantity, which a correction leaves as it is.
+// Fills are booked in whole lots. Adds a warning if the venue traded a different quantity, because a correction changes only the
+// booked part.
 void note_uncorrected_part(const CorrectFill& correction, AdmissionContext& context);
 
-// Released forms of the first two.
+// Former signatures of complete_command() and refusal_by_stopped_entity(), kept for compatibility.
 void complete_command(Message& command, const Journal& journal, Symbol account, std::span<const ProductDefined> products,
                       SubscriptionNames& names);
 std::string refusal_of_contract_change(const Message& command, const Journal& journal, Symbol account);

@@ -13,23 +13,26 @@
 namespace tally {
 namespace {
 
-// The account records a price only when it needs one. A venue inside the node has every bar.
-void read_venue_closes(const CostPeriod& period, AdmissionContext& context, const std::function<void(const PeriodMark&)>& see) {
+// Reads closing prices from the journal of the built-in venue, which has every bar. The account journals only the prices it
+// needs.
+void read_venue_closes(const CostPeriod& period, AdmissionContext& context,
+                       const std::function<void(const PeriodMark&)>& on_mark) {
   const Journal& journal = *context.journal;
   const Time from = period.from + -default_mark_age_ms_max * ns_per_ms;
   for (const Symbol shard : journal.shards())
     if (is_venue_shard(shard))
       for_each_entry(journal, shard, journal.offset_at(shard, from), journal.committed(shard), [&](const Entry& entry) {
         for (const Event& event : entry.events)
-          if (const auto* bar = std::get_if<BarObserved>(&event.body)) see({bar->product, bar->closed_at, bar->close});
+          if (const auto* bar = std::get_if<BarObserved>(&event.body)) on_mark({bar->product, bar->closed_at, bar->close});
       });
 }
 
-// The manager's fees measure a day's equity after its other accruals, which are dated at its end.
+// The manager's fees use a day's equity after its other accruals. Those are dated at the day's end, so `for_fees` moves them back
+// by 1 ns.
 CostPeriod read_cost_period(const AccountFact& fact, CostPeriod period, AdmissionContext& context, bool for_fees = false) {
   PeriodChangeSums sums(fact, period);
   std::map<std::pair<std::uint32_t, ProductId>, PeriodMark> marks;
-  const auto see = [&](const PeriodMark& mark) {
+  const auto on_mark = [&](const PeriodMark& mark) {
     if (mark.at > period.to || (!fact.product.empty() && mark.product != fact.product)) return;
     const std::uint32_t day = period_day_of(period, mark.at + -1);  // a bar that closes at the end of a day belongs to it
     keep_newer_mark(marks.try_emplace({day, mark.product}, mark).first->second, mark);
@@ -40,7 +43,7 @@ CostPeriod read_cost_period(const AccountFact& fact, CostPeriod period, Admissio
     if (for_fees && accrues) change.at = change.at + -1;
     sums.add(change, booked_at);
   };
-  const LedgerVisitor visit{add, see};
+  const LedgerVisitor visit{add, on_mark};
   LedgerSummary before =
       ledger_summary(*context.journal, context.account, context.history_end(), std::min(period.from, period.to));
   before.replay(visit);
@@ -48,7 +51,7 @@ CostPeriod read_cost_period(const AccountFact& fact, CostPeriod period, Admissio
   for_each_entry(*context.journal, context.account, ledger.sums.through + 1, context.history_end(),
                  [&](const Entry& entry) { ledger.take(entry, visit); });
   for (const Entry& entry : context.unrecorded) ledger.take(entry, visit);
-  if (for_fees) read_venue_closes(period, context, see);
+  if (for_fees) read_venue_closes(period, context, on_mark);
   period.changes = sums.changes();
   for (const auto& [place, mark] : marks)
     if (ledger.sums.positions.contains(mark.product) || mark.rate != Price{}) period.marks.push_back(mark);
@@ -85,7 +88,7 @@ void write_cost_period(BookFact& command, bool undated, AdmissionContext& contex
   command.holders = period_holders(treasury, fact, period);
   if (fact.kind == FactKind::account_charge && command.holders->empty()) command.holders.reset();
   if (fact.kind != FactKind::borrow_fee) return;
-  for (FactHolder& holder : *command.holders)  // an older node shares a borrow fee by position
+  for (FactHolder& holder : *command.holders)  // older nodes allocate a borrow fee by position
     holder.position = Quantity::from_units(-std::exchange(holder.weight, {}).units() / Quantity::whole(1).units());
 }
 

@@ -1,15 +1,15 @@
-// The daily balances by which interest, a borrow fee or an account charge is shared, read from the journal.
+// The daily balances used to allocate interest, a borrow fee or an account charge, read from the journal.
 #pragma once
 
 #include "node/account/admission/admit.hpp"
 
 namespace tally {
 
-// Writes the period into the command, or the resulting weights if a node does not know periods yet. `undated` means that the
-// period includes the present instant.
+// Stores the period in the command. If a cluster node does not support periods yet, stores the resulting weights instead.
+// `undated` means that the period includes the current instant.
 void write_cost_period(BookFact& command, bool undated, AdmissionContext& context);
 
-// For fee terms with a value date, writes the ledger that gives the equity of each day since.
+// For backdated fee terms, stores the ledger changes needed to compute each day's equity since the value date.
 void write_fee_period(AmendBooks& command, AdmissionContext& context);
 
 }  // namespace tally

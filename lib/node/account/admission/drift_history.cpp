@@ -16,7 +16,7 @@ struct RecordedFact {
   DriftPart part;
 };
 
-// Takes the account's events from the newest to the oldest.
+// Reconstructs the parts of a drift (a reconciliation break) from the account's events, which must be passed newest first.
 class DriftTrail {
  public:
   DriftTrail(std::uint64_t drift, PositionTrail positions) : wanted_(drift), positions_(std::move(positions)) {}
@@ -59,29 +59,30 @@ class DriftTrail {
     all.back().amount += part.amount;
   }
 
-  // The event with the command's key names the whole drift, and precedes those of its shares.
+  // An assignment is journaled as one event for the whole drift, which carries the command's key, followed by one event per
+  // share.
   void note_assignment(const DriftResolved& resolved) {
     if (resolved.kind != DriftKind::position) return;
     if (resolved.reverses != 0) return void(reversed_.insert(resolved.reverses));
     if (resolved.subscription && !reversed_.contains(resolved.drift))
       shares_.push_back({*resolved.subscription, resolved.quantity});
-    if (!resolved.key.empty()) takers_[resolved.drift] = std::exchange(shares_, {});
+    if (!resolved.key.empty()) assignees_[resolved.drift] = std::exchange(shares_, {});
   }
 
-  // The fee of a trade that was made at the broker belongs to those who were assigned that trade.
+  // The fee of a trade placed directly at the broker belongs to the subscriptions to which that trade was assigned.
   void note_assigned_trade(const Entry& entry, std::uint64_t drift, const DriftOrigin& origin) {
-    auto takers = takers_.extract(drift);
-    if (!takers) return;
+    auto assignees = assignees_.extract(drift);
+    if (!assignees) return;
     if (drift + 1 == last_found_ && facts_.back().when == EffectiveTime{origin.last_at, entry.offset})
-      facts_.back().part.holders = takers.mapped();
-    takers_[origin.replaces] = std::move(takers.mapped());
+      facts_.back().part.holders = assignees.mapped();
+    assignees_[origin.replaces] = std::move(assignees.mapped());
   }
 
   void note_drift(const Entry& entry, const DriftDetected& found) {
     const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
     if (found.drift != wanted_) return note_assigned_trade(entry, found.drift, origin);
     last_found_ = found.drift;
-    if (!facts_.empty()) {  // each drift states the sum so far
+    if (!facts_.empty()) {  // each DriftDetected carries the running total
       facts_.back().part.quantity -= found.difference;
       facts_.back().part.amount -= found.amount;
     }
@@ -92,13 +93,13 @@ class DriftTrail {
     wanted_ = origin.replaces;
   }
 
-  std::uint64_t wanted_;  // the next drift of the chain; 0: all were found
+  std::uint64_t wanted_;  // the next drift to find in the chain of replacements, or 0 when done
   PositionTrail positions_;
   Time oldest_;
   std::vector<RecordedFact> facts_;
   std::uint64_t last_found_ = 0;
-  std::map<std::uint64_t, std::vector<DriftHolder>> takers_;  // by position drift
-  std::vector<DriftHolder> shares_;                           // of the assignment that is being read
+  std::map<std::uint64_t, std::vector<DriftHolder>> assignees_;  // keyed by the number of a position drift
+  std::vector<DriftHolder> shares_;                              // shares of the assignment that is being read
   std::set<std::uint64_t> reversed_;
 };
 

@@ -1,5 +1,5 @@
-// The facts that make up an open drift, each with the subscriptions that held the product at its effective time
-// (position_trail.hpp).
+// The breakdown of an open drift (a reconciliation break) into the individual differences that it accumulated. Each part lists
+// the subscriptions that held the product at its effective time (position_trail.hpp).
 #pragma once
 
 #include "node/account/admission/admit.hpp"
@@ -11,13 +11,14 @@ struct DriftPart {
   Quantity quantity;
   Money amount;
   std::string cause;
-  std::vector<DriftHolder> holders;  // ascending. For a trade's fee, the subscriptions in that trade, with their parts of it
+  // Sorted by subscription. For a trade's fee, the subscriptions in that trade with their quantities.
+  std::vector<DriftHolder> holders;
 };
 
-// The parts add up to the drift. Neighbouring facts with the same cause and holders are one part.
+// The parts add up to the drift. Consecutive differences with the same cause and holders are merged.
 std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product);
 
-// The released form. `holders` is not used, because the journal has today's too.
+// Former signature, kept for compatibility. `holders` is ignored, because the current holders are also read from the journal.
 std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
                                      const std::vector<DriftHolder>& holders);
 

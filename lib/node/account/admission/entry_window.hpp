@@ -1,12 +1,12 @@
-// The entry window of a signal as it enters the journal.
+// A signal's entry window, which is the period in which it may open a position. It is set before the signal is journaled.
 #pragma once
 
 #include "messages/message.hpp"
 
 namespace tally {
 
-// An outside signal's window comes from the profile alone, whatever the sender wrote. `expiry_ns` is zero if the profile has
-// none.
+// An external signal's window comes from the profile, and overrides the sender's value. `expiry_ns` is zero if the profile sets
+// no expiry.
 inline void write_entry_window(Message& command, Time now, std::int64_t expiry_ns) {
   auto* signal = std::get_if<SendSignal>(&command);
   if (!signal) return;
@@ -14,7 +14,7 @@ inline void write_entry_window(Message& command, Time now, std::int64_t expiry_n
   if (expiry_ns > 0 && signal->direction.value != 0) signal->window = EntryWindow{now, now + expiry_ns};
 }
 
-// For a cluster in which some nodes know no windows. If the entry has expired, only the exit remains.
+// Removes the window for a cluster in which some nodes do not support it. An expired signal becomes flat, so that it only exits.
 inline void remove_entry_window(Message& message, Time now) {
   auto* signal = std::get_if<SendSignal>(&message);
   if (!signal || !signal->window) return;

@@ -14,7 +14,8 @@ namespace {
 constexpr std::int64_t funding_tolerance_ns = 60 * ns_per_s;
 constexpr std::size_t nearby_sets_max = 16;
 
-// The time whose holders the fact belongs to. None if the treasury takes them from an earlier fact.
+// Returns the time at which holders are entitled to the corporate action or payment. Returns nullopt if the treasury takes the
+// holders from an earlier booking.
 std::optional<Time> holding_time_of(const AccountFact& fact) {
   if (fact.kind == FactKind::withholding_tax) return fact.period_from;
   if (fact.kind == FactKind::cash_in_lieu || fact.kind == FactKind::ticker_change || fact.product.empty()) return std::nullopt;
@@ -38,7 +39,7 @@ void write_trade_holders(BookFact& command, AdmissionContext& context) {
   sort_holders(holders);
 }
 
-// For funding, it also notes the positions between the fills within a minute of `at`.
+// Stores the holders at `at`. For funding, also stores each other set of holders that existed within a minute of `at`.
 void write_past_holders(BookFact& command, Time at, AdmissionContext& context) {
   const AccountFact& fact = *command.fact;
   const PositionHistory history = position_history(context, fact.product, at);

@@ -1,5 +1,5 @@
-// The holders of a fact whose effective time has passed. The treasury knows only the present ones, so admission reads them from
-// the journal.
+// Lookup of the holders for a backdated fact (a corporate action or a payment that is not a trade). The treasury knows only the
+// current holders, so admission reads past ones from the journal.
 #pragma once
 
 #include <span>
@@ -9,13 +9,14 @@
 
 namespace tally {
 
-// Overwrites the sender's holders. An effective time of zero becomes the present.
+// Overwrites the sender's holders. An effective time of zero is replaced by the current time.
 void complete_fact(BookFact& command, AdmissionContext& context);
 
 // Whether an entry after `command.read_through` may change the fact's holders.
 bool has_past_changed(const BookFact& command, const AdmissionContext& context);
 
-// Released forms. `reading` is the account after the journal's entries up to `end` and then `unrecorded`.
+// Former signatures, kept for compatibility. `reading` is the account's state after the entries up to `end` and then
+// `unrecorded`.
 void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now);
 void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now, ShardReading& reading, Offset end,
                    std::span<const Entry> unrecorded);

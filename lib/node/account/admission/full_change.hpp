@@ -1,4 +1,4 @@
-// A partial ChangeSubscription, rewritten for a cluster in which some node knows only changes that state all terms.
+// Conversion of a partial ChangeSubscription into a full one, for a cluster in which some node does not support partial changes.
 #pragma once
 
 #include "messages/ledger.hpp"
@@ -6,8 +6,8 @@
 
 namespace tally {
 
-// Fills in the other settings from the leader's own journal. A change that sets a loss limit or exceeds the investor's ceiling
-// stays one that older nodes do not know, and is therefore refused.
+// Fills in the omitted settings from the leader's journal. A change that sets a loss limit or exceeds the investor's ceiling
+// cannot be expressed for older nodes, and is therefore refused.
 void complete_for_older_nodes(ChangeSubscription& change, const Journal& journal, Symbol account);
 
 }  // namespace tally

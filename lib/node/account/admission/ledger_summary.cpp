@@ -35,17 +35,17 @@ void follow_dates(DatedLedger& ledger, const Message& event) {
     ledger.day_end = set->at;
 }
 
-// If the host captures a price from before the newest booked split, it converts the price and keeps its time.
+// Undoes the host's split adjustment. A captured price from before the latest booked split is adjusted but keeps its timestamp.
 PeriodMark mark_as_quoted(PeriodMark mark, const SplitHistory& booked) {
   if (!booked.empty() && mark.at <= booked.back().effective_at)
     mark.price = price_after_split(mark.price, booked.back().old_shares, booked.back().new_shares);
   return mark;
 }
 
-// Adds up everything that is dated by `cutoff`, and lists the rest as it is.
+// Extends `earlier` to entry `end`. Changes up to `cutoff` are summed, and later ones are listed individually.
 LedgerSummary extended_summary(const LedgerSummary& earlier, const Journal& journal, Symbol account, Offset end, Time cutoff) {
   LedgerSummary summary{earlier.ledger};
-  // Purchases and sales stay apart, because cash without a quantity is booked differently.
+  // Purchases and sales are summed separately. They could otherwise net to cash without a quantity, which is booked differently.
   std::map<std::tuple<InvestorId, SubscriptionId, ProductId, std::string, int, bool>, accounting::DatedChange> sums;
   std::map<ProductId, PeriodMark> newest;
   const auto add = [&](const accounting::DatedChange& change, Time booked_at) {
@@ -58,12 +58,12 @@ LedgerSummary extended_summary(const LedgerSummary& earlier, const Journal& jour
     sum->second.cash += change.cash;
     sum->second.unpaid += change.unpaid;
   };
-  const auto see = [&](const PeriodMark& mark) {
+  const auto on_mark = [&](const PeriodMark& mark) {
     if (mark.at <= cutoff) return keep_newer_mark(newest.try_emplace(mark.product, mark).first->second, mark);
     if (newest.contains(mark.product)) summary.marks.push_back(newest.at(mark.product));  // it may supply the exchange rate
     summary.marks.push_back(mark);
   };
-  const LedgerVisitor visit{add, see};
+  const LedgerVisitor visit{add, on_mark};
   earlier.replay(visit);
   for_each_entry(journal, account, earlier.ledger.sums.through + 1, end,
                  [&](const Entry& entry) { summary.ledger.take(entry, visit); });
@@ -72,7 +72,7 @@ LedgerSummary extended_summary(const LedgerSummary& earlier, const Journal& jour
   return summary;
 }
 
-// Summary n ends at entry n * summary_stride. Of the odd multiples of each power of two, the newest two are kept.
+// Summary n ends at entry n * summary_stride. For each power of two, the two newest odd multiples are kept.
 bool is_kept_summary(Offset number, Offset newest) { return newest - number < Offset{4} << std::countr_zero(number); }
 
 std::string summary_row_name(Offset number) {
@@ -102,7 +102,7 @@ void DatedLedger::take(const Entry& entry, const LedgerVisitor& visit) {
     for_each_ledger_change(event.body, [&](const LedgerChange& change) {
       if (change.cause == ChangeCause::fill || change.delivery) visit.mark({change.product, change.at, change.price});
     });
-    // A day that waits for its closing marks is accrued with all that has been booked by then.
+    // A day that is waiting for its closing marks is accrued later, and includes everything booked in the meantime.
     const Time booked_at = waiting.empty() ? entry.at : *waiting.begin() + -1;
     const auto pay_date = [this](std::uint64_t number) { return pay_dates[number]; };
     for (accounting::DatedChange& change : accounting::dated_changes(event.body, entry.at, sums.drifts, pay_date)) {

@@ -1,7 +1,8 @@
-// Cached summaries of the journal's beginning, so that a fact reads only the entries from about the start of its period.
+// Cached summaries of journal prefixes. With them, booking a backdated payment or corporate action reads only the entries from
+// about the start of its period.
 //
-// Summaries are dense near the journal's end and thin out with age. A reader starts at most half as far back again as it has to,
-// plus 1,024 entries. A missing summary is rebuilt from the previous one, with the same result.
+// Summaries are dense near the end of the journal and sparser further back. A reader reads at most 1.5 times the entries that it
+// needs, plus 1,024. A missing summary is rebuilt from the previous one, with the same result.
 #pragma once
 
 #include "actors/accounting/dated_changes.hpp"
@@ -26,8 +27,8 @@ struct DatedLedger {
   void take(const Entry& entry, const LedgerVisitor& visit);
 };
 
-// The entries up to `ledger.sums.through`. For a period that starts after the last of them, its changes and marks are equivalent
-// to theirs.
+// A summary of the entries up to `ledger.sums.through`. For any period that starts after those entries, replaying the summary is
+// equivalent to reading them.
 struct LedgerSummary {
   DatedLedger ledger{};
   std::vector<std::pair<accounting::DatedChange, Time>> changes{};  // with the time of booking
@@ -36,10 +37,10 @@ struct LedgerSummary {
   void replay(const LedgerVisitor& visit) const;
 };
 
-// The newest summary that ends by entry `end`, at a time before `before`. It may be the empty one.
+// Returns the newest summary whose last entry is at or before offset `end` and earlier than `before`, or an empty summary.
 LedgerSummary ledger_summary(const Journal& journal, Symbol account, Offset end, Time before);
 
-// A mark without an exchange rate keeps the known one.
+// Replaces `known` if `mark` is newer. If `mark` has no exchange rate, the known rate is kept.
 void keep_newer_mark(PeriodMark& known, PeriodMark mark);
 
 }  // namespace tally

@@ -13,7 +13,7 @@
 namespace tally {
 namespace {
 
-// As the broker counts them: it takes no notional for a margined position.
+// Computes the holdings by the broker's convention, in which the notional of a margined position is not debited from cash.
 BrokerHoldings holdings_after_import(const ReconciliationState& compared, const std::vector<OpeningRow>& rows) {
   BrokerHoldings books{{}, {{"", compared.cash}}};
   for (const auto& [currency, balance] : compared.foreign) books.cash[currency] = balance.ours;
@@ -29,7 +29,7 @@ BrokerHoldings holdings_after_import(const ReconciliationState& compared, const 
   return books;
 }
 
-// The time alone does not tell, because a clock of bars may not have begun.
+// The report time alone is not enough, because a bar-driven clock is zero until the first bar.
 bool has_broker_report(const ReconciliationState& compared) {
   return compared.folded_to != Time{} || compared.clean || !compared.drifts.empty();
 }

@@ -1,4 +1,4 @@
-// The comparison of opening balances with the broker's holdings. Admission refuses by it, and a preview shows it.
+// The comparison of imported opening balances with the broker's holdings. Admission refuses a mismatch, and previews display it.
 #pragma once
 
 #include <map>
@@ -13,7 +13,7 @@ struct TreasuryState;
 
 struct BrokerHoldings {
   std::map<ProductId, Quantity> positions{};
-  std::map<std::string, Money> cash{};  // an empty currency is the account's. One that is not listed is not compared
+  std::map<std::string, Money> cash{};  // by currency ("" is the account currency). Unlisted currencies are not compared
 };
 
 // A position, or the cash in one currency.
@@ -21,21 +21,22 @@ struct OpeningComparison {
   std::string name;
   bool is_cash = false;
   Money books{};                  // after the import
-  std::optional<Money> broker{};  // none: it does not report this
+  std::optional<Money> broker{};  // nullopt if the broker does not report it
   bool differs = false;
 };
 BOOST_DESCRIBE_STRUCT(OpeningComparison, (), (name, is_cash, books, broker, differs))
 
-// As of the last reconciliation.
+// The broker's holdings as of the last reconciliation.
 BrokerHoldings reported_holdings(const ReconciliationState& compared);
 
 std::vector<OpeningComparison> compare_opening(const ReconciliationState& compared, const std::vector<OpeningRow>& rows,
                                                std::optional<BrokerHoldings> broker);
 
-// Describes the first line that differs. This and the following return an empty text if there is nothing to object to.
+// Describes the first line that differs. This function and the two below return an empty string if the check passes.
 std::string opening_difference(const std::vector<OpeningComparison>& lines);
 
-// The broker's cash includes the P&L of a margined position only up to its settlement or entry price.
+// A margined position must be imported at its settlement or entry price, because the broker's cash includes its P&L only up to
+// that price.
 std::string refusal_by_reference_price(const ReconciliationState& compared, const TreasuryState& treasury,
                                        const std::vector<OpeningRow>& rows);
 

@@ -61,15 +61,16 @@ PositionHistory position_history(AdmissionContext& context, ProductId product, T
   LedgerPositions sums = ledger_positions(context);
   PositionHistory history{std::move(sums.owners), std::move(sums.positions[product])};
   PositionTrail trail(product, std::move(sums.drifts));
-  const auto see = [&](const PeriodMark& mark) {
+  const auto on_mark = [&](const PeriodMark& mark) {
     const bool fits = mark.product == product && mark.at <= since && mark.at + past_mark_age_max_ns >= since;
     if (fits && (!history.mark || history.mark->at < mark.at)) history.mark = mark;
   };
   for_each_entry_backwards(context, [&](const Entry& entry) {
     for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) {
       trail.take(entry, event->body);
-      for_each_mark(event->body, std::cref(see));
-      const auto* split = std::get_if<PositionsConverted>(&event->body);  // the host has converted the marks that follow it
+      for_each_mark(event->body, std::cref(on_mark));
+      // Marks journaled after a split are already split-adjusted.
+      const auto* split = std::get_if<PositionsConverted>(&event->body);
       if (split && split->kind == FactKind::split && split->product == product && history.mark &&
           history.mark->at <= split->effective_at)
         history.mark.reset();

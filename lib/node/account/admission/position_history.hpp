@@ -1,4 +1,5 @@
-// Who held a product at a past time. It follows from ledger changes alone, because an entity may be stopped or ahead of a read.
+// The holders of a product at a past time. They are derived from ledger changes only, because an entity's state may lag (if it is
+// stopped) or be ahead of the entries read.
 #pragma once
 
 #include "node/account/admission/admit.hpp"
@@ -10,7 +11,7 @@ struct PositionHistory {
   std::map<SubscriptionId, InvestorId> owners{};
   std::map<SubscriptionId, Quantity> present{};
   std::vector<PositionChange> changes{};  // the newest first
-  std::optional<PeriodMark> mark{};       // the last recorded one at or before the time that was asked for
+  std::optional<PeriodMark> mark{};       // the last recorded mark at or before the requested time
 
   // The positions immediately before `at`, ascending by investor and subscription.
   std::vector<FactHolder> holders_at(Time at) const;
@@ -27,16 +28,16 @@ struct LedgerPositions {
 };
 BOOST_DESCRIBE_STRUCT(LedgerPositions, (), (through, owners, positions, drifts))
 
-// At the end of the context's history. It uses the journal's cache.
+// Returns the positions at the end of the context's history, starting from a cached summary.
 LedgerPositions ledger_positions(AdmissionContext& context);
 
-// Visits the context's entries from the newest on, until `visit` returns false.
+// Visits the context's entries, newest first, until `visit` returns false.
 void for_each_entry_backwards(AdmissionContext& context, const std::function<bool(const Entry&)>& visit);
 
-// It has all changes that took effect at or after `since`.
+// The result includes all changes that took effect at or after `since`.
 PositionHistory position_history(AdmissionContext& context, ProductId product, Time since);
 
-// The marks that an event records.
+// Calls `visit` for each mark that the event records.
 void for_each_mark(const Message& event, const std::function<void(const PeriodMark&)>& visit);
 
 }  // namespace tally

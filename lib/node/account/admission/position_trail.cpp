@@ -12,7 +12,7 @@ constexpr Offset history_piece = 1'024;  // entries read at once
 }  // namespace
 
 void PositionTrail::take(const Entry& entry, const Message& event) {
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) {  // before rules 6 it did not record the fill's time
+  if (const auto* corrected = std::get_if<FillCorrected>(&event)) {  // before rules version 6, this event lacked the fill's time
     if (!corrected->price && !corrected->rows.empty()) busted_.emplace(corrected->order, corrected->execution);
     return;
   }

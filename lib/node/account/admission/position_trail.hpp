@@ -14,7 +14,7 @@
 
 namespace tally {
 
-// By how much a venue's timestamp may exceed its time of recording.
+// The maximum by which a venue's timestamp may be ahead of the time at which it is journaled.
 inline constexpr std::int64_t venue_clock_lead_ns = ns_per_day;
 
 using EffectiveTime = std::pair<Time, Offset>;
@@ -31,9 +31,9 @@ class PositionTrail {
   // Takes the account's events from the newest to the oldest.
   void take(const Entry& entry, const Message& event);
 
-  // The newest first.
+  // Returns the changes, newest first.
   std::vector<PositionChange> changes() const;
-  // The subscriptions in a fill, with their parts of it. Null if the fill was not seen.
+  // Returns the subscriptions in a fill with their allocated quantities, or null if the fill was not seen.
   const std::vector<DriftHolder>* trade(const ExecutionId& execution) const;
 
  private:
@@ -41,7 +41,8 @@ class PositionTrail {
   accounting::DriftDates drifts_;
   std::vector<PositionChange> changes_;
   std::map<ExecutionId, std::vector<DriftHolder>> trades_;
-  std::map<std::uint64_t, PositionChange> assigned_;  // drifts that `drifts_` lacks, until their detection gives the time
+  // Assignments of reconciliation breaks that are missing from `drifts_`. They wait for DriftDetected to supply their time.
+  std::map<std::uint64_t, PositionChange> assigned_;
   std::set<std::pair<ClientOrderId, ExecutionId>> busted_;
 };
 

@@ -20,7 +20,7 @@ Quantity held_by(const std::vector<DriftHolder>& holders) {
   return sum;
 }
 
-// Whole lots of each.
+// Each holder's position in whole lots, and their total.
 struct HeldLots {
   std::vector<Share> rows;
   std::vector<std::int64_t> each;
@@ -40,13 +40,13 @@ std::vector<Quantity> sizes_by_lots(Quantity whole, const std::vector<DriftHolde
   allot(held.rows, held.all, static_cast<std::int64_t>(whole.units() / lot.units()), lots);
   const bool all = whole == abs(held_by(holders));
   std::vector<Quantity> sizes;
-  std::size_t richest = 0;
+  std::size_t largest_remaining = 0;
   const auto left_of = [&](std::size_t i) { return abs(holders[i].position) - sizes[i]; };
   for (std::size_t i = 0; i < holders.size(); ++i) {
     whole -= sizes.emplace_back(all ? abs(holders[i].position) : Quantity::from_units(lot.units() * lots[i]));
-    if (left_of(i) > left_of(richest)) richest = i;
+    if (left_of(i) > left_of(largest_remaining)) largest_remaining = i;
   }
-  sizes[richest] += whole;
+  sizes[largest_remaining] += whole;
   return sizes;
 }
 
@@ -73,7 +73,8 @@ std::vector<DriftShare> pro_rata(const OpenDrift& drift, std::vector<DriftHolder
   return shares;
 }
 
-// The side opposite the account's takes its part at the rate per unit, with the other sign. The net side takes that much more.
+// Holders on the side opposite to the account's net position get the same amount per unit, with the opposite sign. The net side's
+// share grows by that amount.
 std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot,
                                  ProRataBasis basis) {
   const Quantity net = held_by(holders);
@@ -88,15 +89,15 @@ std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<Drift
   };
   if (boundary::beyond_measure([&] { return opposite_part(drift.amount) + opposite_part(as_money(drift.difference)); }))
     return {};
-  OpenDrift theirs = drift, ours = drift;
-  theirs.amount = opposite_part(drift.amount);
-  theirs.difference = Quantity::from_units(opposite_part(as_money(drift.difference)).units() / lot.units() * lot.units());
-  std::vector<DriftShare> shares = pro_rata(theirs, opposite, lot);
+  OpenDrift opposite_drift = drift, net_drift = drift;
+  opposite_drift.amount = opposite_part(drift.amount);
+  opposite_drift.difference = Quantity::from_units(opposite_part(as_money(drift.difference)).units() / lot.units() * lot.units());
+  std::vector<DriftShare> shares = pro_rata(opposite_drift, opposite, lot);
   if (!shares.empty()) {
-    ours.amount -= theirs.amount;
-    ours.difference -= theirs.difference;
+    net_drift.amount -= opposite_drift.amount;
+    net_drift.difference -= opposite_drift.difference;
   }
-  const std::vector<DriftShare> net_shares = pro_rata(ours, holders, lot);
+  const std::vector<DriftShare> net_shares = pro_rata(net_drift, holders, lot);
   if (net_shares.empty()) return {};
   shares.insert(shares.end(), net_shares.begin(), net_shares.end());
   return shares;

@@ -1,10 +1,12 @@
-// A drift shared out by what each subscription held of its product. A cost that arises on the account's net position is shared by
-// that side alone. A payment per unit held, such as a dividend, is shared by longs and shorts with opposite signs.
+// Pro rata allocation of a drift (a reconciliation break) by each subscription's position in the product. A cost on the account's
+// net position is allocated to that side only. A payment per unit held, such as a dividend, is allocated to longs and shorts with
+// opposite signs.
 //
-// Laws
-//  - The shares are the whole drift, to the last unit, or there are none.
-//  - A position goes in whole lots, as a fill does; what is below a lot to whoever has the most left.
-//  - Where the provider took all that they hold, each gives all of theirs.
+// Invariants:
+// - The shares add up to the drift exactly, or the result is empty.
+// - A position is allocated in whole lots, like a fill. A remainder below one lot goes to the holder with the largest remaining
+//   position.
+// - If the broker removed the holders' entire position, each holder gives up exactly its own position.
 #pragma once
 
 #include "actors/reconciliation/reconciliation.hpp"
@@ -19,15 +21,15 @@ struct DriftHolder {
   Quantity position;  // signed
 };
 
-// Among the net side, in the order of the holders. None where nobody holds a lot of it.
+// Allocates among the holders on the net side, in the given order. The result is empty if none of them holds a whole lot.
 std::vector<DriftShare> pro_rata(const OpenDrift& drift, std::vector<DriftHolder> holders, Quantity lot);
 
-// The same among the holders that `basis` names.
+// Allocates among the holders that `basis` selects.
 std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot,
                                  ProRataBasis basis);
 
-// Each fact of an account's open drift by the holders at its time (drift_history.hpp), ascending by subscription. None if the
-// drift is not open or one of its facts had no holder.
+// Allocates each part of an open drift to the holders at its time (drift_history.hpp). The result is sorted by subscription. It
+// is empty if the drift is not open, or if a part had no holder.
 std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& context);
 std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const ResolveDrift& command,
                                  std::span<const ProductDefined> products);

@@ -1,5 +1,5 @@
-// The investor of each subscription name in an account. An investor entity cannot see the names of other investors, so the
-// command queue looks them up here. Any thread may call it.
+// An index from each subscription name in an account to its investor. An investor entity cannot see other investors'
+// subscriptions, so the command queue checks here that a name is unique. Thread-safe.
 #pragma once
 
 #include <map>

@@ -11,7 +11,7 @@ namespace {
 
 std::uint32_t execution_hash(const ExecutionId& execution) { return crc32c(wire::bytes_of(execution.text())); }
 
-// It takes about 16 bytes per fill of the account, however many investors share it.
+// Maps hashes of execution ids to journal offsets. It takes about 16 bytes per fill, however many investors share the fill.
 struct TradeIndex {
   Offset through = 0;
   std::vector<std::pair<std::uint32_t, Offset>> entries{};

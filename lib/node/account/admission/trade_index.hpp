@@ -1,4 +1,4 @@
-// A cached index of the account's fills, so that the search for an old or an unknown one does not read the whole journal.
+// A cached index of the account's fills, so that looking up an old or unknown fill does not scan the whole journal.
 #pragma once
 
 #include "persistence/journal.hpp"

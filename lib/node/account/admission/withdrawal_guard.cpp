@@ -19,24 +19,24 @@ std::string unpriced_refusal(ProductId product) {
 std::string equity_in_doubt(ShardReading& reading, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
                             const std::set<ProductId>& unpriced) {
   const Investor::State& investor = reading.state<Investor>(withdrawal.investor.symbol());
-  if (investor.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no) return "";  // it is told what became of it
+  if (investor.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no) return "";  // a retry gets the original outcome
   if (investor.withdrawal && investor.withdrawal->key == withdrawal.key) return "";
   for (const auto& [name, holding] : investor.holdings)
     if (prices_known && holding.stake.position != Quantity{} && unpriced.contains(holding.product))
       return unpriced_refusal(holding.product);
   const auto& drifts = reading.state<Reconciliation>(account).drifts;
-  const auto doubted = std::ranges::find_if(investor.holdings, [&](const auto& holding) {
-    const auto of_it = [&](const auto& drift) {
+  const auto unvalued = std::ranges::find_if(investor.holdings, [&](const auto& holding) {
+    const auto affects_holding = [&](const auto& drift) {
       return drift.second.kind == DriftKind::position && drift.second.product == holding.second.product;
     };
-    return holding.second.stake.position != Quantity{} && (!prices_known || std::ranges::any_of(drifts, of_it));
+    return holding.second.stake.position != Quantity{} && (!prices_known || std::ranges::any_of(drifts, affects_holding));
   });
-  if (doubted == investor.holdings.end()) return "";
-  const std::string whose(withdrawal.investor.text()), product(doubted->second.product.text());
+  if (unvalued == investor.holdings.end()) return "";
+  const std::string investor_name(withdrawal.investor.text()), product(unvalued->second.product.text());
   if (!prices_known)
-    return "PRICE_UNKNOWN: the venue is unreachable, and the amount that " + whose +
+    return "PRICE_UNKNOWN: the venue is unreachable, and the amount that " + investor_name +
            " can withdraw depends on the current price of " + product + ". Retry when the venue is connected";
-  return "DRIFT_OPEN: the broker's position in " + product + " differs from the books, so the equity of " + whose +
+  return "DRIFT_OPEN: the broker's position in " + product + " differs from the books, so the equity of " + investor_name +
          " may be overstated. Resolve the drift (see tally drift list), then retry";
 }
 

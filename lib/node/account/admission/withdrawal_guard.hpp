@@ -8,13 +8,15 @@
 
 namespace tally {
 
-// Returns the refusal, or an empty string if the withdrawal can be evaluated or its key was already processed. `prices_known`
-// means that the venue is reachable. Otherwise the last price may be stale, which matters only if the investor has a position.
-// The same holds for a position in one of the `unpriced` products.
+// Returns an error if the investor's equity is uncertain. Returns an empty string otherwise, or if the withdrawal's key was
+// already processed. Equity is uncertain if the investor has a position whose price may be stale, or that has an open
+// reconciliation break. A price may be stale if the venue is unreachable (`prices_known` is false) or the product is in
+// `unpriced`.
 std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
                            const std::set<ProductId>& unpriced = {});
 
-// The same for a withdrawal, its approval, or a charge of fees. An approval is also told whose prices it needs.
+// Applies the guard to a withdrawal, its approval, or a fee charge. For an approval, also sets the investor whose prices it
+// needs.
 std::string refusal_by_valuation(Message& command, AdmissionContext& context);
 
 }  // namespace tally
