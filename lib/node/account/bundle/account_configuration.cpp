@@ -1,4 +1,4 @@
-// The part of AccountConfiguration that starts the account. The files configuration_*.cpp have its other jobs.
+// The part of AccountConfiguration that starts the account. The other parts are in configuration_*.cpp.
 #include "node/account/bundle/account_configuration.hpp"
 
 #include <spdlog/spdlog.h>
@@ -27,7 +27,7 @@ void require_shared_venue(const Profile& profile) {
         "an account in a cluster needs an external venue. Set service.broker (simulated for paper trading) or venue.address");
 }
 
-// Whether the strategies in force were changed elsewhere, so that the file's author may not know that it drops one.
+// Whether the active strategies were changed outside the --profile file. Applying the file could then drop one unintentionally.
 bool lacks_strategy_changes(const NamedProfile& named, const Bundle& base) {
   return std::ranges::any_of(yaml_changes(named.last_read.value_or(named.text), base.profile()),
                              [](const YamlChange& change) { return change.path.front() == "strategies"; });
@@ -83,7 +83,7 @@ Profile AccountConfiguration::profile_in(const std::filesystem::path& folder) co
   return profile;
 }
 
-// Completes the products, and validates the files. It does not look at the account. Throws ProfileError.
+// Fills in missing product terms and validates the files, without checking the account's state. Throws ProfileError.
 CheckedBundle AccountConfiguration::checked(Bundle bundle, const Bundle& base) {
   check_bundle_size(bundle);
   if (!base.empty()) bundle.set_profile(with_known_products(bundle.profile(), base.profile()));
@@ -134,7 +134,7 @@ void AccountConfiguration::activate(const Bundle& bundle) {
 
 void AccountConfiguration::start() {
   try {
-    if (in_cluster()) ports_.journal->take_over(ports_.account);  // the previous leader's last version is committed then
+    if (in_cluster()) ports_.journal->take_over(ports_.account);  // commits the previous leader's last version
     Lock lock(mutex_);
     leads_ = true;
     const auto [base, log] = current();
@@ -190,13 +190,14 @@ void AccountConfiguration::report_unused_named_profile() {
                                                   : "it did not pass its checks";
   const std::string text = fmt::format("{} is not in force, because {}.", named->path.string(), cause);
   const std::string remedy = "To use it, run `tally config apply " + named->path.string() + "`.";
-  if (is_replaced || named->text != named->last_read)  // the watcher puts an edit in the status
+  if (is_replaced || named->text != named->last_read)  // the watcher already reports an edited file in the status
     spdlog::warn("{} {}", text, remedy);
   else
     report(unused_named_profile, Code::CONFIG_EDIT_PENDING, text, remedy);
 }
 
-// If `is_checked`, edits that fail are left out, and it returns false. Otherwise their error fails the start.
+// Starts the account with the selected local edits. If `is_checked`, an invalid edit is skipped and the result is false.
+// Otherwise an invalid edit throws, which fails the start.
 bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects, bool is_checked) {
   const auto [base, log] = current();
   LocalEdit edit;
@@ -231,7 +232,8 @@ bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects
   return true;
 }
 
-// The local files become the first version if they can. Otherwise the account runs from them directly.
+// Starts an account that has no configuration in its journal. The local files become the first version if possible. Otherwise the
+// account runs from them directly.
 void AccountConfiguration::start_without_bundle() {
   const BundleLog log = current().second;
   Lock lock(mutex_);
@@ -287,7 +289,8 @@ BundleRecorded AccountConfiguration::file_record() const {
   return record;
 }
 
-// A full disk must not keep the account from starting, so serve() tries again.
+// Journals the configuration that the account started with. A full disk must not prevent the start, so serve() retries on
+// failure.
 void AccountConfiguration::record_start() {
   Lock lock(mutex_);
   if (!unrecorded_) return;
@@ -318,7 +321,7 @@ void AccountConfiguration::stop() {
   published_ = 0;
   unrecorded_.reset();
   problems_.erase("");
-  waiting_ = {};  // its caller gets a broken promise
+  waiting_ = {};  // the waiting proposer gets a std::future_error
 }
 
 }  // namespace tally

@@ -1,5 +1,6 @@
-// One account's configuration on one node. Every node follows the bundle in the journal, unpacks it, and watches its local files.
-// The leader also validates, applies and records the changes (docs/internals/decisions/0054-one-configuration.md).
+// One account's configuration on one node. A bundle is one version of it: the profile and the files that it references. Every
+// node reads the bundle from the journal, unpacks it, and watches its local files. The leader also validates, applies and records
+// changes (docs/internals/decisions/0054-one-configuration.md).
 //
 //   tally config apply, API --+
 //                             +--> proposal --> the leader: validate --> take effect --> BundleRecorded --> every node unpacks it
@@ -8,7 +9,7 @@
 // Invariants
 //   atomic    a version is recorded only after it has taken effect. If either step fails, the account restarts from the journal
 //   ordered   a proposal names the version that it was made from, and is refused if another one is in force
-//   threads   the account's owner calls start(), serve() and stop(), because an AccountNode must end on the thread that built it
+//   threads   one owner thread calls start(), serve() and stop(), as the thread that built an AccountNode must destroy it
 #pragma once
 
 #include <array>
@@ -29,7 +30,8 @@ class ServiceHooks;
 struct CheckedBundle;
 struct NodeHealth;
 
-// The operations of AccountConfiguration::run. The last two take this node's local files first, and then go to the account.
+// The operations of AccountConfiguration::run. The last two first pick up this node's local files, and are then forwarded to the
+// account.
 inline constexpr std::array configuration_operations{"config_read", "config_apply", "strategy_reload", "model_adopt"};
 
 class AccountConfiguration {
@@ -40,15 +42,16 @@ class AccountConfiguration {
     std::shared_ptr<Journal> journal{};
     std::function<AccountNode&(Profile)> build{};
     std::function<void()> tear_down{};
-    std::function<void()> wake{};  // asks the owner to call serve(); none: the caller is the owner
+    std::function<void()> wake{};  // makes the owner thread call serve(). If unset, the caller is the owner
 
     // The rest is optional.
-    std::optional<std::filesystem::path> named_profile{};  // never in a cluster, where it could override a later version
-    std::function<bool()> may_record{};                    // false: the first bundle must not be recorded yet
-    std::function<bool()> has_entries{};                   // false on a witness
+    // The --profile file. Never set in a cluster, where it could override a later version.
+    std::optional<std::filesystem::path> named_profile{};
+    std::function<bool()> may_record{};   // false: the first bundle must not be recorded yet
+    std::function<bool()> has_entries{};  // false on a witness node, which stores no entries
     const ServiceHooks* service = nullptr;
     bool starts_with_edits = true;
-    ControlServer::Operation to_leader{};  // leads to run_as_leader() if is_for_leader(), and otherwise to the account
+    ControlServer::Operation to_leader{};  // forwards to run_as_leader() if is_for_leader(), and otherwise to the account
     std::string node{};                    // empty outside a cluster
     FoundingProfile founding{};
   };
@@ -60,7 +63,7 @@ class AccountConfiguration {
   void start();
   // Applies the change that is waiting, if any. Throws only if the account is no longer running.
   void serve();
-  void stop();  // before the owner ends the account
+  void stop();  // call before destroying the account
 
   void start_watching();
   void stop_watching();
@@ -72,7 +75,8 @@ class AccountConfiguration {
 
   // Adds the local files that differ from the version in force.
   void report_to(NodeHealth& health) const;
-  // Makes the account's strategy operations show the files' own names, and refused edits.
+  // Wraps the strategy operations, so that their responses show refused edits and the original file names instead of unpacked
+  // paths.
   void annotate(ControlServer::Operations& operations);
   void annotate_strategies(boost::json::object& response) const;
 
@@ -124,10 +128,10 @@ class AccountConfiguration {
 
   // configuration_watch.cpp
   void watch();
-  void look(bool at_once);
-  std::set<std::string> survey();
+  void scan_local_files(bool at_once);
+  std::set<std::string> compare_local_files();
   void report_pending(const LocalEdit& edit);
-  void look_at_strategy(const std::string& name);
+  void propose_strategy_edit(const std::string& name);
   void offer_first_version();
   void accept(const LocalEdit& edit);
   void report(const std::string& subject, ProblemCode code, const std::string& text, const std::string& remedy);
@@ -143,23 +147,23 @@ class AccountConfiguration {
   void share_model(const boost::json::object& request);
 
   const Ports ports_;
-  AccountNode* node_ = nullptr;  // the owner's; null while the account does not run here
+  AccountNode* node_ = nullptr;  // used by the owner thread only, null while the account is not running here
 
   std::timed_mutex proposing_;  // one proposal at a time
-  std::recursive_mutex looking_;
+  std::recursive_mutex scan_mutex_;
   std::string stamps_seen_;
   std::chrono::steady_clock::time_point settled_at_;
   std::string stamps_taken_;
 
-  mutable std::recursive_mutex mutex_;  // over all that follows. It is never held while waiting for the account or the leader.
+  mutable std::recursive_mutex mutex_;  // guards the members below. Never held while waiting for the account or the leader
   BundleLog log_;
-  Bundle bundle_;  // in force
+  Bundle bundle_;  // the active version
   BundleFolder folder_;
   LocalFiles local_;
   std::uint64_t published_ = 0;
   bool leads_ = false;
   bool serves_ = false;                  // the start is complete
-  std::optional<LocalEdit> unrecorded_;  // the account has started with it
+  std::optional<LocalEdit> unrecorded_;  // an edit that the account started with, and that is not journaled yet
   std::packaged_task<ConfigResult()> waiting_;
   std::map<std::string, Problem> problems_;  // by file; the empty name is for the bundle as a whole
   std::vector<DifferingFile> differing_;

@@ -83,7 +83,7 @@ void check_api_strategy(const std::string& name, const FileUses& file) {
   throw Denied(forbidden->refusal);
 }
 
-// A file that stays local is unpacked as a link, so a name below it would be written to the machine's own folder.
+// An unbundled file is unpacked as a symlink, so a path below it would be written outside the unpacked bundle.
 bool is_below_another_file(const std::string& name, const Bundle& bundle) {
   for (auto above = std::filesystem::path(name).parent_path(); above.has_relative_path(); above = above.parent_path())
     if (bundle.find(above.string()) || bundle.find(above.string() + '/')) return true;

@@ -15,8 +15,8 @@ namespace tally {
 namespace {
 
 struct AllowedKeys {
-  std::set<std::string> sections;                     // with all their keys
-  std::map<std::string, std::set<std::string>> keys;  // of the other sections, or of their items
+  std::set<std::string> sections;                     // sections in which every key may change
+  std::map<std::string, std::set<std::string>> keys;  // the allowed keys of other sections, or of their list items
 };
 
 // check_api_change() has further rules for the files that products and strategies name.
@@ -77,7 +77,7 @@ ForbiddenChange forbidden_key(const YamlPath& path, const std::string& file) {
   return {path.front(), api_refusal(fmt::format("the API cannot {} in {}", action, file))};
 }
 
-// A bundle's name drops a `..` at the root, but in an unpacked version it would lead out of the folder.
+// Normalization drops a `..` at the root of an absolute path, but in an unpacked bundle that `..` would escape the folder.
 bool climbs_above_root(const std::filesystem::path& strategy, const std::string& path) {
   return strategy.is_absolute() && bundle_name(strategy.parent_path().relative_path() / path).starts_with("../");
 }

@@ -11,7 +11,7 @@
 
 namespace tally {
 
-// Begins every refusal by an allow-list. The console records such refusals in the audit log.
+// Prefix of every allow-list error. The console records these errors in the audit log.
 inline constexpr const char* command_line_only = "COMMAND_LINE_ONLY: ";
 
 struct ForbiddenChange {
@@ -21,15 +21,17 @@ struct ForbiddenChange {
 
 std::optional<ForbiddenChange> forbidden_profile_change(const std::string& before, const std::string& after);
 
-// An empty text stands for no strategy. `may_read` receives each new path of a calendar file, as the strategy specifies it.
+// An empty `before` or `after` means that the strategy does not exist. `may_read` is called with each new calendar file path, as
+// written in the strategy.
 std::optional<ForbiddenChange> forbidden_strategy_change(const std::string& name, const std::string& before,
                                                          const std::string& after,
                                                          const std::function<bool(const std::filesystem::path&)>& may_read);
 
-// Whether a strategy's path stays inside an unpacked bundle. A `..` after a folder may not, because the folder may be a link.
+// Whether a strategy's path stays inside the unpacked configuration. A `..` after a folder is refused, because the folder may be
+// a symlink.
 bool is_bundled_path(const std::filesystem::path& path);
 
-// The code, `cause` and the remedy.
+// Builds the error message from the error code, `cause` and the remedy.
 std::string api_refusal(const std::string& cause);
 
 }  // namespace tally

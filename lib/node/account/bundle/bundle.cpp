@@ -113,7 +113,7 @@ Bundle collect_bundle(const std::string& profile, const std::string& profile_nam
     const BundleItem* listed = bundle.find(file.name);
     const BundleItem* known = listed ? listed : base.find(file.name);
     BundleItem item = lookup(file, owner).value_or(known ? *known : BundleItem{file});
-    item.file.kind = std::max(file.kind, listed ? listed->file.kind : file.kind);  // the later kinds are the more protected
+    item.file.kind = std::max(file.kind, listed ? listed->file.kind : file.kind);  // later enumerators are more restricted
     bundle.put(item);
     item.file.kind = file.kind;
     return item;
@@ -148,7 +148,7 @@ boost::json::array bundle_json(const Bundle& bundle, const Bundle& base) {
   boost::json::array files;
   std::size_t bytes = 0;
   for (const auto& [name, item] : bundle.items) {
-    if (as_utf8(name) != name)  // JSON would carry another name than the one in the profile
+    if (as_utf8(name) != name)  // JSON encoding would alter the name, so it would no longer match the profile
       throw BadRequest("the file name '" + as_utf8(name) + "' is not valid UTF-8. Rename the file, and save the YAML as UTF-8");
     boost::json::object row{{"file", json_codec::write(item.file)}};
     if (const BundleItem* known = base.find(name); item.content && (!known || known->file.hash != item.file.hash)) {

@@ -1,6 +1,6 @@
-// One version of an account's configuration in memory: the profile, the files that it names, and the models.
+// A bundle is one version of an account's configuration in memory: the profile, the files that it references, and the ML models.
 //
-// A file without content stays local. The bundle lists its name, and each node reads it from its own disk.
+// An item without content stays local. The bundle lists only its name, and each node reads the file from its own disk.
 #pragma once
 
 #include <boost/json/array.hpp>
@@ -14,7 +14,7 @@
 namespace tally {
 
 inline constexpr std::size_t bundle_file_bytes_max = std::size_t{8} << 20;     // a larger file stays local
-inline constexpr std::size_t bundle_change_bytes_max = std::size_t{16} << 20;  // of the new content in one request
+inline constexpr std::size_t bundle_change_bytes_max = std::size_t{16} << 20;  // limits the new content in one request
 inline constexpr std::size_t bundle_bytes_max = std::size_t{64} << 20;
 inline constexpr std::size_t bundle_files_max = 2'048;
 
@@ -23,10 +23,10 @@ struct BundleItem {
   std::shared_ptr<const std::string> content{};
 
   static BundleItem of(std::string name, BundleFileKind kind, std::string content, bool executable = false);
-  // None if there is no such file.
+  // Returns nullopt if the file does not exist.
   static std::optional<BundleItem> read(const std::filesystem::path& path, std::string name, BundleFileKind kind);
 
-  bool has_keys() const;  // it is valid YAML that is compared key by key
+  bool has_keys() const;  // true for a valid YAML file that can be compared key by key
 };
 
 struct Bundle {
@@ -45,17 +45,18 @@ std::string content_hash(std::string_view content);
 std::string to_base64(std::string_view bytes);
 std::string from_base64(std::string_view text);  // throws BadRequest
 
-// Supplies a file, of which only the name and kind are set. `owner` is the strategy that names it, or else the file itself.
+// Callback that loads a file. Only the name and kind of `file` are set. `owner` is the strategy that references the file, or the
+// file itself if the profile references it.
 using BundleLookup = std::function<std::optional<BundleItem>(const BundleFile& file, const BundleFile& owner)>;
 
-// The bundle of a profile. The models, and files that `lookup` does not supply, come from `base`. A file that neither has stays
-// local. Throws ProfileError.
+// Builds the bundle of a profile. The models, and any files that `lookup` does not supply, come from `base`. A file that is in
+// neither stays local. Throws ProfileError.
 Bundle collect_bundle(const std::string& profile, const std::string& profile_name, const Bundle& base,
                       const BundleLookup& lookup);
 
 std::vector<BundleChange> bundle_changes(const Bundle& before, const Bundle& after);
 
-// For a request. It omits the content that `base` has too.
+// Serializes a bundle for a request, omitting content that is unchanged from `base`.
 boost::json::array bundle_json(const Bundle& bundle, const Bundle& base);
 Bundle bundle_from_json(const boost::json::array& files, const Bundle& base);
 

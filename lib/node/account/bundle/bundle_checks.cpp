@@ -71,7 +71,7 @@ std::string order_destination(const Profile& profile) {
   return fmt::format("{} '{}'", kind, profile.venue.venue.text());
 }
 
-// The keys of the broker's file that say which broker it is; empty if there is no such file.
+// Returns the values in the broker's configuration file that identify the broker, or an empty string if there is no such file.
 std::string broker_identity(const Bundle& bundle) {
   const BundleItem* file = bundle.find(bundle_name(read_profile_text(bundle.profile(), bundled_profile).service.broker_file));
   if (!file || !file->has_keys()) return "";

@@ -18,7 +18,7 @@ void replace_link(const fs::path& link, const fs::path& target) {
   const fs::path staged = link.string() + ".new";
   fs::remove(staged);
   fs::create_symlink(target, staged);
-  if (!fs::is_symlink(link)) fs::remove_all(link);  // a copy of the data directory may have followed the link
+  if (!fs::is_symlink(link)) fs::remove_all(link);  // copying the data directory may have turned the link into a folder
   fs::rename(staged, link);
 }
 

@@ -1,4 +1,4 @@
-// The versions of a bundle that a node has unpacked, so that strategies and child processes can read them as files.
+// The configuration versions (bundles) that a node has unpacked to disk, so that strategies and child processes can read them.
 #pragma once
 
 #include <deque>
@@ -16,9 +16,9 @@ class BundleFolder {
 
   // Returns the version's folder. Files that are missing or damaged there are written again.
   std::filesystem::path unpack(const Bundle& bundle) const;
-  // Switches current() to this version in one step, or removes it if the bundle is empty.
+  // Atomically points the current() link to this version, or removes the link if the bundle is empty.
   void publish(const Bundle& bundle);
-  // Removes all versions except those that were published last, in which a program may still be running.
+  // Removes all versions except the most recently published ones, from which a program may still be running.
   void prune() const;
 
  private:
@@ -27,7 +27,7 @@ class BundleFolder {
   std::deque<std::filesystem::path> published_;
 };
 
-// Replaces the paths of the files in an unpacked version by their names.
+// Replaces each path of an unpacked file in `text` with the file's name in the bundle.
 std::string with_bundle_names(std::string text, const std::filesystem::path& folder, const Bundle& bundle);
 
 }  // namespace tally

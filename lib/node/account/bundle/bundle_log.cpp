@@ -32,7 +32,7 @@ void fold_bundle_version(BundleLog& log, const BundleRecorded& record, Time at) 
   std::erase_if(log.contents, [&](const auto& content) { return !listed.contains(content.first); });
 }
 
-// A requested version has the key of the command that needs the approval.
+// A version that awaits approval shares its idempotency key with the command that needs the approval.
 void fold_bundle_approval(BundleLog& log, const Message& event) {
   BundleRecorded& record = log.versions.back().record;
   if (const auto* denied = std::get_if<CommandDenied>(&event); denied && denied->key == record.key && record.transfer == 0)
@@ -44,7 +44,7 @@ void fold_bundle_approval(BundleLog& log, const Message& event) {
   log.approval = step->transfer.status;
 }
 
-// A role changes its name if its binding becomes a list of products, or ceases to be one.
+// Carries held directions over to the new version. A role is renamed if its binding changes between one product and a list.
 void fold_strategy_version(LoggedStrategy& logged, const StrategyVersionAdopted& next) {
   for (const StrategyBinding& old : logged.version.bindings) {
     const auto role = strategy::continued_role(next.definition.roles, next.bindings, old.role, old.product);
@@ -70,15 +70,15 @@ std::string stored_content(const Journal& journal, Symbol account, const BundleL
 }  // namespace
 
 void BundleLog::follow(const Journal& journal, Symbol account) {
-  std::string what = "bundle/1/";
-  kept_fold::add_layout<BundleLog>(what);
+  std::string cache_key = "bundle/1/";
+  kept_fold::add_layout<BundleLog>(cache_key);
   const Offset before = folded;
-  if (const auto row = before == 0 ? kept_fold::find(journal, account, what) : std::nullopt)
+  if (const auto row = before == 0 ? kept_fold::find(journal, account, cache_key) : std::nullopt)
     *this = read_state<BundleLog>(row->state);
   const Offset cached = folded;
   for_each_entry(journal, account, folded + 1, journal.committed(account), [this](const Entry& entry) { fold(entry); });
   if (folded != cached && (before == 0 || folded / kept_fold::worth_keeping != before / kept_fold::worth_keeping))
-    kept_fold::keep(journal, account, what, {folded, store_state<BundleLog>(*this)});
+    kept_fold::keep(journal, account, cache_key, {folded, store_state<BundleLog>(*this)});
 }
 
 void BundleLog::fold(const Entry& entry) {

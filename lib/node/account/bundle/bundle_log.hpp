@@ -1,4 +1,5 @@
-// The versions of an account's bundle, folded from its journal, with the few other facts that a change is checked against.
+// The history of an account's configuration versions (bundles), rebuilt from its journal. It also tracks the strategy, model and
+// product state that a configuration change is validated against.
 #pragma once
 
 #include "node/account/bundle/bundle.hpp"
@@ -15,18 +16,18 @@ BOOST_DESCRIBE_STRUCT(BundleVersion, (), (record, at))
 struct LoggedStrategy {
   StrategyVersionAdopted version{};
   Time added_at{};
-  std::map<std::string, Direction> held{};  // by role
+  std::map<std::string, Direction> held{};  // the target direction of each of the strategy's roles
 };
 BOOST_DESCRIBE_STRUCT(LoggedStrategy, (), (version, added_at, held))
 
 struct BundleLog {
   static constexpr std::size_t versions_max = 256;
-  static constexpr std::size_t models_max = 4;  // under one name
+  static constexpr std::size_t models_max = 4;  // per model name
 
   Offset folded = 0;
   std::vector<BundleVersion> versions{};                  // the newest ones, ascending; includes the one in force
-  std::map<std::string, std::vector<Offset>> contents{};  // the entries with a file's pieces, by its hash
-  TransferStatus approval = TransferStatus::requested;    // of the requested version
+  std::map<std::string, std::vector<Offset>> contents{};  // file hash -> offsets of the entries that store its chunks
+  TransferStatus approval = TransferStatus::requested;    // status of the version that awaits approval
   std::map<SignalSourceId, LoggedStrategy> strategies{};
   std::map<std::string, std::vector<std::string>> models{};  // the files that were last adopted under each name
   std::map<ProductId, Time> products_added_at{};
@@ -42,18 +43,18 @@ struct BundleLog {
   const BundleVersion* last_change(const std::string& file) const;
 
   std::uint64_t version() const { return in_force() ? in_force()->record.version : 0; }
-  const BundleVersion& numbered(std::uint64_t number) const;  // 0: the one in force. Throws NotFound
-  bool has_listed(const BundleFile& file) const;              // with this content, in any applied version
+  const BundleVersion& numbered(std::uint64_t number) const;  // 0 selects the active version. Throws NotFound
+  bool has_listed(const BundleFile& file) const;              // whether any applied version has this file with this content
 };
 BOOST_DESCRIBE_STRUCT(BundleLog, (), (folded, versions, contents, approval, strategies, models, products_added_at, configured_at))
 
 std::string model_file_name(std::string_view hash);
 
-// Takes intact files from the unpacked version `cache`, and the others from the journal. Throws Damaged.
+// Reads each file from the unpacked folder `cache` if it is intact there, and otherwise from the journal. Throws Damaged.
 Bundle load_bundle(const Journal& journal, Symbol account, const BundleLog& log, const std::vector<BundleFile>& files,
                    const std::filesystem::path& cache = {});
 
-// The pieces of the files that no version in the log has.
+// Returns the chunks to journal for those files whose content is in no logged version.
 std::vector<BundleContentStored> missing_content(const BundleLog& log, const Bundle& bundle);
 
 }  // namespace tally

@@ -13,7 +13,7 @@
 namespace tally {
 namespace {
 
-// The file of the bundle whose name ends `path`; the longest if there are several.
+// Finds the bundle file whose name is a suffix of `path`. If several match, the longest name wins.
 std::optional<BundleFile> bundled_file_at(const DataDirectory& data, const std::filesystem::path& path,
                                           const std::vector<BundleFile>& files) {
   const std::string full = bundle_name(std::filesystem::absolute(path));
@@ -65,7 +65,8 @@ BundleUpload::BundleUpload(const DataDirectory& data, const std::filesystem::pat
     return std::nullopt;
   };
   Bundle bundle = collect_bundle(profile, path.string(), {}, lookup);
-  if (const auto item = forced ? read(*forced, path) : std::nullopt) bundle.put(*item);  // only a strategy may name it
+  // It may be referenced only by a strategy, and so not collected above.
+  if (const auto item = forced ? read(*forced, path) : std::nullopt) bundle.put(*item);
   boost::json::object upload{{"files", bundle_json(bundle, {})}, {"sources", sources}};
   if (forced) upload["forced"] = true;
   const AsOwnerOf owner(data.path);

@@ -33,7 +33,7 @@ struct ConfigListing {
   Time at{};
   std::string profile{};
   std::vector<BundleFile> files{};
-  std::vector<BundleChange> overrides{};  // from the profile's value to the one in effect
+  std::vector<BundleChange> overrides{};  // settings whose effective value differs from the profile's
 };
 BOOST_DESCRIBE_STRUCT(ConfigListing, (), (version, by, at, profile, files, overrides))
 
@@ -43,7 +43,7 @@ struct ConfigFileContent {
 };
 BOOST_DESCRIBE_STRUCT(ConfigFileContent, (), (file, base64))
 
-// valid: the result of a dry run.
+// `valid` is the outcome of a successful dry run.
 enum class ConfigOutcome : std::uint8_t { unchanged, valid, applied, requested };
 BOOST_DESCRIBE_ENUM(ConfigOutcome, unchanged, valid, applied, requested)
 
@@ -55,17 +55,18 @@ struct ConfigResult {
   bool needs_approval = false;
   std::uint64_t transfer = 0;
   std::vector<std::string> notes{};
-  std::vector<BundleChange> effective{};  // of the settings that commands can change too
+  std::vector<BundleChange> effective{};  // changes to the settings that commands can also change
 };
 BOOST_DESCRIBE_STRUCT(ConfigResult, (), (outcome, version, changes, reloads, needs_approval, transfer, notes, effective))
 
-// The operation config_read. With `history` it returns a ConfigHistory, with `file` a ConfigFileContent, and otherwise a
-// ConfigListing. `version` defaults to the one in force. A listing has its overrides only with `overrides`.
-// Throws NotFound.
+// Implements the operation config_read. It returns a ConfigHistory if the request has `history`, a ConfigFileContent if it has
+// `file`, and otherwise a ConfigListing. `version` defaults to the active version. A listing includes overrides only if the
+// request has `overrides`. Throws NotFound.
 boost::json::object read_configuration(const Journal& journal, Symbol account, const BundleLog& log,
                                        const boost::json::object& request);
 
-// Nodes of earlier releases refuse a result with an unknown key, so this member travels beside the result.
+// The key of a member that was added in a later release. Older nodes refuse unknown keys in "result", so it is sent next to
+// "result".
 template <class View>
 inline constexpr std::string_view later_config_key = std::same_as<View, ConfigResult>    ? "effective"
                                                      : std::same_as<View, ConfigListing> ? "overrides"

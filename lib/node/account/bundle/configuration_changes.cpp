@@ -42,7 +42,8 @@ ConfigResult result_of_version(const BundleRecorded& record) {
 
 TryAgain account_not_serving() { return TryAgain("NO_LEADER: the account is starting or stopping. Try again"); }
 
-// Another leader, or an earlier release, may have accepted the request. No console sees a refusal here, so the node audits it.
+// Checks an approved API change again, because another leader or an earlier release may have accepted the request. A refusal here
+// never reaches the console, so the node writes the audit record itself.
 void check_approved_api_change(const Bundle& base, const Bundle& next, const BundleLog& log, const DataDirectory& data) {
   try {
     check_api_change(base, next, log, data);
@@ -79,7 +80,7 @@ boost::json::object AccountConfiguration::run_as_leader(const boost::json::objec
   }
 }
 
-// The slow checks run on the caller's thread, so that the owner can still react to a lost leadership.
+// The slow checks run on the caller's thread, so that the account's owner thread can still react to a loss of leadership.
 ConfigResult AccountConfiguration::propose(const boost::json::object& request) {
   Lock lock(mutex_);
   if (!serves_) throw account_not_serving();
@@ -115,7 +116,8 @@ ConfigResult AccountConfiguration::propose(const boost::json::object& request) {
   check_with_broker(base, next, true);
   const bool dry_run = request.at("dry_run").as_bool();
   if (!dry_run || record.origin != BundleOrigin::api)
-    start_changed_programs(next, log, watcher_.stop_token());  // a dry run leaves no record
+    // Skipped for an API dry run, which would start programs without leaving a record.
+    start_changed_programs(next, log, watcher_.stop_token());
 
   lock.lock();
   if (!serves_ || log_.version() != version) throw account_not_serving();
@@ -182,7 +184,7 @@ ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecor
   return result;
 }
 
-// Runs the profile's commands on a copy of the account, because only the entities know which of them they deny or hold back.
+// Runs the profile's commands on a copy of the account, because only the entities know which ones are denied or need approval.
 AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& profile, const BundleRecorded& record) {
   const StartingPoint point = starting_point(*ports_.journal, ports_.account);
   std::optional<ShardReading> copy;
@@ -247,8 +249,8 @@ void AccountConfiguration::take_effect(const CheckedBundle& next, const BundleRe
         start_without_bundle();
       else
         activate(in_force);
-    } catch (const std::exception& also) {
-      spdlog::error("{}: cannot return to the version in force: {}", ports_.account.text(), also.what());
+    } catch (const std::exception& rollback_error) {
+      spdlog::error("{}: cannot return to the version in force: {}", ports_.account.text(), rollback_error.what());
       node_ = nullptr;
     }
     throw;
@@ -258,7 +260,8 @@ void AccountConfiguration::take_effect(const CheckedBundle& next, const BundleRe
   if (!reloads && node_->strategies() && std::ranges::any_of(record.changes, is_of_file)) node_->strategies()->reload();
 }
 
-// The approval has executed the guarded command. The rest of the version follows, if it is still valid.
+// Applies or drops a version once its approval is decided. The approval itself executed only the command that required it. The
+// rest of the version is applied here, if it is still valid.
 void AccountConfiguration::conclude_request() {
   const auto [base, log] = current();
   if (!log.requested()) return;

@@ -34,7 +34,7 @@ Bundle with_replaced_files(const Bundle& base, const json::object& files) {
   return bundle;
 }
 
-// A request has at most 1 MiB, so the console leaves larger files in the data directory, in base64.
+// A request is limited to 1 MiB, so the console stages larger files in the data directory, in base64.
 json::object requested_files(const DataDirectory& data, const json::object& request) {
   if (request.contains("files")) return request.at("files").as_object();
   json::object files =
@@ -43,7 +43,7 @@ json::object requested_files(const DataDirectory& data, const json::object& requ
   return files;
 }
 
-// Models have a rollback of their own, so they stay as they are.
+// Replaces the models of `bundle` with those of `base`. Models are rolled back separately from the configuration.
 Bundle with_models_of(const Bundle& base, Bundle bundle) {
   std::erase_if(bundle.items, [](const auto& one) { return one.second.file.kind == BundleFileKind::model; });
   for (const auto& [name, item] : base.items)
@@ -82,7 +82,7 @@ json::object AccountConfiguration::run(const json::object& request) {
   const std::string operation = text_at(request, "op");
   try {
     if (operation == "config_apply") return config_response(apply(request));
-    if (operation == "strategy_reload") look(true);
+    if (operation == "strategy_reload") scan_local_files(true);
     if (operation == "model_adopt") share_model(request);
     json::object response = ask_leader(request);
     if (operation == "strategy_reload") annotate_strategies(response);
@@ -91,7 +91,7 @@ json::object AccountConfiguration::run(const json::object& request) {
     throw BadRequest(error.what());
   } catch (const TryAgain&) {
     if (operation != "config_read") throw;
-    return run_as_leader(request);  // without a leader, this node's copy is the best there is
+    return run_as_leader(request);  // without a leader, fall back to this node's copy
   }
 }
 
@@ -124,10 +124,11 @@ void AccountConfiguration::catch_up() {
   await_version(number_at(ask_leader({{"op", "config_read"}, {"number_only", true}}), "version"));
 }
 
-// The source is `rollback`, `files`, `staged_files` or `upload`, or else this node's edits.
+// The new version comes from the request's `rollback`, `files`, `staged_files` or `upload`. The default is this node's local
+// edits.
 ConfigResult AccountConfiguration::apply(const json::object& request) {
   if (ports_.has_entries && !ports_.has_entries()) throw BadRequest("a witness has no configuration. Use another node");
-  const std::lock_guard looking(looking_);
+  const std::lock_guard scan_lock(scan_mutex_);
   catch_up();
   Lock lock(mutex_);
   const auto [base, log] = current();
@@ -174,17 +175,17 @@ ConfigResult AccountConfiguration::apply(const json::object& request) {
   if (proposal.record.origin == BundleOrigin::command_line) problems_.erase(unused_named_profile);
   if (bundle_.empty()) return result;
   accept(edit);
-  survey();
+  compare_local_files();
   return result;
 }
 
-// A request has at most 1 MiB, so the command line leaves its files in the data directory (bundle_upload.hpp).
+// A request is limited to 1 MiB, so the command line stages its files in the data directory (bundle_upload.hpp).
 Bundle AccountConfiguration::uploaded(const json::object& request, std::vector<std::string>& notes) {
   const json::value upload =
       json::parse(read_file(ports_.data.path / std::filesystem::path(text_at(request, "upload")).filename()));
   const Bundle offered = bundle_from_json(upload.at("files").as_array(), {});
   const bool is_forced = upload.as_object().contains("forced");
-  std::set<std::string> changed;  // owners. A strategy is taken with all its files
+  std::set<std::string> changed;  // names of changed owner files. A strategy is accepted together with all its files
   const auto lookup = [&](const BundleFile& file, const BundleFile& owner) -> std::optional<BundleItem> {
     const json::value* source = upload.at("sources").as_object().if_contains(file.name);
     const BundleItem *item = offered.find(file.name), *known = bundle_.find(file.name);
@@ -203,14 +204,15 @@ Bundle AccountConfiguration::uploaded(const json::object& request, std::vector<s
   };
   std::string profile = local_.without_local_keys(offered.profile(), bundle_);
   if (!bundle_.empty() && (is_forced || yaml_changes(bundle_.profile(), profile).empty())) profile = bundle_.profile();
-  collect_bundle(profile, bundled_profile, bundle_, lookup);  // completes `changed`
+  collect_bundle(profile, bundled_profile, bundle_, lookup);  // the first pass only fills `changed`
   notes.clear();
   return collect_bundle(profile, bundled_profile, bundle_, lookup);
 }
 
-// The adoption itself reports a hash that is unknown or ambiguous, and a model that is unfit.
+// Adds a model file to the shared configuration. An unknown or ambiguous hash, or an unsuitable model, is reported later by
+// model_adopt.
 void AccountConfiguration::share_model(const json::object& request) {
-  const std::lock_guard looking(looking_);
+  const std::lock_guard scan_lock(scan_mutex_);
   if (current().first.empty()) return;
   std::vector<ModelHash> found = models_like(ports_.data.path / models_directory, text_at(request, "hash"));
   if (found.empty()) found = models_like(models_directory, text_at(request, "hash"));

@@ -20,7 +20,7 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds file_watch_interval{1'000}, file_settling_time{200};
-constexpr std::chrono::minutes proposal_time_max{5};  // it starts programs and warms strategies up
+constexpr std::chrono::minutes proposal_time_max{5};  // a proposal may start programs and warm up strategies
 constexpr Offset long_bundle_backlog = 1'024;         // journal entries
 
 std::string forcing_remedy(const DifferingFile& file) {
@@ -49,7 +49,7 @@ void AccountConfiguration::watch() {
     spdlog::debug("{}: the local files will be checked again: {}", ports_.account.text(), failure.what());
   };
   try {
-    if (const Lock looking(looking_, std::try_to_lock); looking) look(false);
+    if (const Lock scan_lock(scan_mutex_, std::try_to_lock); scan_lock) scan_local_files(false);
   } catch (const Refused& failure) {
     postpone(failure);
   } catch (const Unreachable& failure) {
@@ -64,12 +64,13 @@ void AccountConfiguration::watch() {
 }
 
 // Unless `at_once`, a file must have been unchanged for a moment, because an editor may still be writing it.
-void AccountConfiguration::look(bool at_once) {
-  const std::lock_guard looking(looking_);
+void AccountConfiguration::scan_local_files(bool at_once) {
+  const std::lock_guard scan_lock(scan_mutex_);
   Lock lock(mutex_);
   if (leads_ && (!serves_ || unrecorded_)) return;
   if (ports_.has_entries && !ports_.has_entries()) return;
-  if (ports_.journal->committed(ports_.account) > log_.folded + long_bundle_backlog) {  // the status must not wait for it
+  // Catch up without the lock, so that status requests are not blocked.
+  if (ports_.journal->committed(ports_.account) > log_.folded + long_bundle_backlog) {
     BundleLog log = log_;
     lock.unlock();
     log.follow(*ports_.journal, ports_.account);
@@ -87,17 +88,17 @@ void AccountConfiguration::look(bool at_once) {
     lock.unlock();
     offer_first_version();
   } else {
-    const std::set<std::string> edited = survey();
+    const std::set<std::string> edited = compare_local_files();
     problems_.erase("");
     lock.unlock();
-    for (const std::string& name : edited) look_at_strategy(name);
-    if (!edited.empty()) survey();
+    for (const std::string& name : edited) propose_strategy_edit(name);
+    if (!edited.empty()) compare_local_files();
   }
   stamps_taken_ = stamps;
 }
 
 // Compares every local file with the version in force. Returns the strategies and data files whose edits can be proposed.
-std::set<std::string> AccountConfiguration::survey() {
+std::set<std::string> AccountConfiguration::compare_local_files() {
   const Lock lock(mutex_);
   local_.take_local_keys(bundle_);
   std::set<std::string> edited;
@@ -120,7 +121,7 @@ std::set<std::string> AccountConfiguration::survey() {
     if (one.second.code == Code::CONFIG_FILE_OLD) return !conflicts.contains(one.first);
     return one.second.code == Code::CONFIG_EDIT_REFUSED && one.first != bundled_profile && !edited.contains(one.first);
   });
-  accept({});  // saves the baselines of the files that were found in force
+  accept({});  // saves the baselines of files that match the active version
   return edited;
 }
 
@@ -140,8 +141,8 @@ void AccountConfiguration::report_pending(const LocalEdit& edit) {
          "Run `tally config apply` on that node, or undo the edit.");
 }
 
-// Other failures than these two are temporary, so the next look tries again.
-void AccountConfiguration::look_at_strategy(const std::string& name) {
+// Proposes the edit of one strategy. Failures other than BadRequest and Denied are temporary, and are retried by the next scan.
+void AccountConfiguration::propose_strategy_edit(const std::string& name) {
   Lock lock(mutex_);
   const auto [base, log] = current();
   const LocalEdit edit = local_.edit(base, log, [&](const BundleFile& owner) { return owner.name == name; });
@@ -162,7 +163,7 @@ void AccountConfiguration::look_at_strategy(const std::string& name) {
   }
 }
 
-// For a leader whose own files are outdated or missing.
+// Proposes this node's files as the first version, in case the leader's own files are outdated or missing.
 void AccountConfiguration::offer_first_version() {
   Lock lock(mutex_);
   if (!in_cluster() || !may_record() || log_.configured_at == Time{}) return;

@@ -23,7 +23,7 @@ void enter_budget(EffectiveSettings& settings, SignalSourceId source, Ratio weig
   settings["budgets.sources." + std::string(source.text())] = weight.text();
 }
 
-// An investor's own rate of zero is a setting, because it exempts them from the default.
+// An investor-specific rate of zero is listed, because it exempts that investor from the default fee.
 void enter_fee(EffectiveSettings& settings, const FeeTerms& terms) {
   const std::string key = fmt::format("fees[{}].{}{}{}", terms.investor.empty() ? "all investors" : terms.investor.text(),
                                       shape::enumerator_name(terms.kind), terms.source.empty() ? "" : ".", terms.source.text());
@@ -40,7 +40,7 @@ void enter_transfer_policy(EffectiveSettings& settings, const TransferPolicy& po
   settings["transfers.approvalExpiryMs"] = std::to_string(policy.approval_expiry_ms);
 }
 
-// A default is no entry, like an omitted key.
+// A setting at its default value is not listed, so it compares equal to an omitted key.
 void enter_protection(EffectiveSettings& settings, const SetInstructions& change) {
   const auto enter = [&](const std::string& key, const std::string& value, bool is_default) {
     if (is_default) return void(settings.erase("protection." + key));

@@ -10,9 +10,9 @@ namespace tally {
 using EffectiveSettings = std::map<std::string, std::string>;  // as text, by keys such as limits.dailyLossMax
 
 EffectiveSettings effective_settings(ShardReading& reading, Symbol account);
-EffectiveSettings effective_settings(const Profile& profile);  // if no command had changed any
+EffectiveSettings effective_settings(const Profile& profile);  // the profile's values, ignoring later commands
 
-// Enters the values of a profile's command, as if it had been executed.
+// Updates `settings` as if the profile's command had been executed.
 void assume_command(EffectiveSettings& settings, const Message& command);
 
 std::vector<BundleChange> setting_changes(const EffectiveSettings& before, const EffectiveSettings& after);

@@ -40,7 +40,8 @@ FileState file_state(const FileFacts& file) {
   };
   if (file.local == file.in_force) return FileState::in_force;
   const bool is_edit = file.baseline && file.local != *file.baseline && is_same(*file.baseline, file.in_force);
-  if (is_edit && !file.is_profile) return FileState::edited;  // also of comments, which the console's editor shows
+  // Comment-only edits count too, because the console's editor shows comments.
+  if (is_edit && !file.is_profile) return FileState::edited;
   if (is_same(file.local, file.in_force)) return FileState::in_force;
   if (file.named == NamedAtStart::superseded) return FileState::outdated;
   if (is_edit || file.named == NamedAtStart::yes) return FileState::edited;
@@ -64,7 +65,8 @@ bool is_superseded(const NamedProfile& named, const BundleLog& log,
     successor_is_by_operator = revision.by_operator;
   }
   if (!named.last_read || is_edited) return false;
-  // The node has taken this content, but no version has it. Either an earlier release merged it, or the log has dropped it.
+  // The node once accepted this content, but no version has it. Either an earlier release merged it, or it has aged out of the
+  // log.
   return log.versions.size() == BundleLog::versions_max || std::ranges::any_of(revisions, &ProfileRevision::by_operator);
 }
 

@@ -20,7 +20,7 @@ constexpr std::int64_t file_clock_lag_ns = 10 * ns_per_ms;  // the kernel stamps
 
 using EncodedBaselines = std::map<std::string, std::string>;
 
-// A file need not be UTF-8, as JSON would require.
+// Baselines are saved in base64, because JSON requires UTF-8 and a file may have any encoding.
 EncodedBaselines recoded_baselines(EncodedBaselines baselines, std::string (*code)(std::string_view)) {
   for (auto& [name, text] : baselines) text = code(text);
   return baselines;
@@ -28,7 +28,8 @@ EncodedBaselines recoded_baselines(EncodedBaselines baselines, std::string (*cod
 
 std::string baseline_of(const BundleItem& item) { return item.has_keys() ? *item.content : item.file.hash; }
 
-// The status shows this text. A file without a baseline may be unrelated, and a child process's file may contain a secret.
+// Builds the conflict message for the status. It omits the diff of a file without a baseline, which may be unrelated. It also
+// omits the values in a child process's file, which may be secrets.
 std::string conflict_text(const fs::path& path, const BundleItem& local, const BundleItem& in_force, bool has_baseline) {
   constexpr std::size_t listed_max = 10;
   if (!has_baseline && local.file.kind != BundleFileKind::profile)
@@ -45,7 +46,7 @@ std::string conflict_text(const fs::path& path, const BundleItem& local, const B
   return text + (changes.size() > listed_max ? fmt::format(", and {} more keys.", changes.size() - listed_max) : ".");
 }
 
-// Refuses the edits of each strategy that has another local file which is not in force. Returns those strategies.
+// Refuses a strategy's edits if another of its local files is outdated or in conflict. Returns the names of those strategies.
 std::set<std::string> refuse_mixed_versions(std::vector<DifferingFile>& files) {
   std::map<std::string, std::string> stale;
   for (const DifferingFile& file : files)
@@ -106,7 +107,7 @@ LocalFiles::LocalFiles(DataDirectory data, Symbol account, std::string node, std
   }
   try {
     if (named_ && !names_kept_profile() && fs::exists(kept_profile())) read_profile(kept_profile());
-  } catch (const ProfileError& error) {  // a start with --profile repairs the copy
+  } catch (const ProfileError& error) {  // starting with --profile repairs the copy in the data directory
     spdlog::warn("replacing an invalid profile: {}", error.what());
     profiles_["kept"] = read_if_there(kept_profile()).value_or("");
   }
@@ -141,7 +142,8 @@ fs::path LocalFiles::first_profile() const {
   return node_.empty() ? profile_file(named_, data_.path, std::string(account_.text())) : kept_profile();
 }
 
-// A node that joins late writes the founding profile to a new file.
+// A node that joins late writes the cluster's initial profile to a new file, so that file's modification time would be
+// misleading.
 Time LocalFiles::first_profile_time() const {
   return read_if_there(first_profile()) == founding_.text ? founding_.at : modification_time(first_profile());
 }
@@ -151,7 +153,7 @@ std::optional<std::string> LocalFiles::kept_baseline() const {
   return founding_.text.empty() ? std::nullopt : std::optional(founding_.text);
 }
 
-// Relative within the data directory, so that the directory can be moved.
+// Paths inside the data directory are stored as relative paths, so that the directory can be moved.
 std::string LocalFiles::file_key(const fs::path& path) const {
   const fs::path full = fs::absolute(path).lexically_normal();
   const std::string inside = full.lexically_relative(fs::absolute(data_.path).lexically_normal()).string();
@@ -263,7 +265,7 @@ LocalEdit LocalFiles::edit(const Bundle& base, const BundleLog& log, const Selec
 
 void LocalFiles::accept(const LocalEdit& edit) {
   for (const auto& [slot, text] : edit.profiles) profiles_[slot] = text;
-  if (files_.size() > 2 * bundle_files_max) files_.clear();  // the next look restores those that are still needed
+  if (files_.size() > 2 * bundle_files_max) files_.clear();  // the next scan restores the baselines that are still needed
   for (const auto& [key, content] : edit.files) files_[key] = content;
   save();
 }
@@ -305,7 +307,7 @@ void LocalFiles::rewrite_kept_profile(const Bundle& bundle) {
   save();
 }
 
-// ---- local keys
+// ---- profile keys that apply to this node only
 
 void LocalFiles::take_local_keys(const Bundle& base) {
   const auto kept = read_if_there(kept_profile());
@@ -324,7 +326,7 @@ void LocalFiles::take_local_keys(const Bundle& base) {
     const bool is_of_new_feed = change.path.front() == "feeds" && !shared.contains(change.path);
     if (!is_local_key(yaml_path_text(change.path)) || is_of_new_feed) return true;
     const bool was_local = local_keys_.erase(change.path) > 0;
-    // A removal, and a value that `tally cluster init` was given, are meant for all nodes.
+    // Removing a key, or setting it to the value passed to `tally cluster init`, applies to all nodes.
     if (!was_local && (!change.after || change.after == value_at_path(founding, change.path))) return true;
     if (change.after && change.after != value_at_path(shared, change.path)) local_keys_[change.path] = *change.after;
     return false;

@@ -1,9 +1,10 @@
-// The configuration files on one node's disk, and the edits that operators have made to them.
+// The configuration files on one node's disk, and the edits that operators have made to them. An edit is detected by comparing a
+// file with its baseline, which is the content that the node last accepted.
 //
-// Invariants
-//   whole      a file is taken as a whole or not at all (file_state.hpp), and so is a strategy with the files that it names
-//   kept       the profile in the data directory is rewritten to the version in force, unless it has an edit
-//   local keys in a cluster, an edit of a path or an address applies to this node only
+// Invariants:
+// - A file is accepted as a whole or not at all (file_state.hpp). So is a strategy together with the files that it references.
+// - The profile in the data directory (the "kept" profile) is overwritten with the active version, unless it has been edited.
+// - In a cluster, an edit of a path or an address (a "local key") applies to this node only.
 #pragma once
 
 #include <set>
@@ -28,9 +29,9 @@ struct FoundingProfile {
 // A local file that differs from the version in force.
 struct DifferingFile {
   std::string path{};
-  BundleFile owner{};  // as in BundleLookup
+  BundleFile owner{};  // the strategy that references the file, or else the file itself
   FileState state = FileState::edited;
-  std::string conflict{};   // the explanation, with the difference
+  std::string conflict{};   // a message that explains the conflict and lists the differences
   std::string forced_by{};  // the path to pass to `tally config apply`
 };
 
@@ -49,20 +50,20 @@ class LocalFiles {
   LocalFiles(DataDirectory data, Symbol account, std::string node, std::optional<std::filesystem::path> named,
              FoundingProfile founding);
 
-  // For an account without a bundle.
+  // The profile file and its time, for an account that has no configuration in its journal yet.
   std::filesystem::path first_profile() const;
   Time first_profile_time() const;
 
-  // None without --profile. Throws ProfileError if the file is invalid.
+  // Returns the --profile file, or nullopt if there is none. Throws ProfileError if the file is invalid.
   std::optional<NamedProfile> named_profile(const Bundle& base) const;
 
   // Reads the selected files, and any that `base` lacks. Throws ProfileError if the profile is invalid.
   LocalEdit edit(const Bundle& base, const BundleLog& log, const Selection& selects, NamedAtStart named = NamedAtStart::no);
-  // Makes the files of an edit their own baselines.
+  // Saves the edited files' contents as their new baselines.
   void accept(const LocalEdit& edit);
   // Whether a file that accompanies an uploaded profile is an unedited copy of an earlier version.
   bool is_old(const BundleItem& item, const std::filesystem::path& path, Time modified, const BundleLog& log) const;
-  // Changes whenever one of the files may have changed.
+  // Returns a fingerprint of the files' sizes and modification times, for detecting changes.
   std::string stamps(const Bundle& base) const;
 
   void rewrite_kept_profile(const Bundle& bundle);
@@ -91,7 +92,7 @@ class LocalFiles {
   std::map<std::string, std::string> profiles_;  // baselines: "kept" and "named"
   std::map<std::string, std::string> files_;     // baselines by path: the text of YAML, and otherwise the hash
   std::map<YamlPath, std::string> local_keys_;
-  std::set<std::string> wanted_;  // names that an edit has looked for, and that the bundle lacks
+  std::set<std::string> wanted_;  // files that an edit references and that the bundle lacks
 };
 
 }  // namespace tally

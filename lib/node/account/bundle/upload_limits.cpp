@@ -13,7 +13,7 @@ namespace tally {
 namespace {
 
 constexpr std::size_t unpacked_bytes_max = std::size_t{256} << 20;
-constexpr std::size_t unpacked_items_max = 10'000'000;  // a reader needs dozens of bytes for a line or a value, however short
+constexpr std::size_t unpacked_items_max = 10'000'000;  // parsing takes dozens of bytes per line or value, however short
 
 bool has_too_many_bytes(const std::filesystem::path& file) {
   UnpackedBytes unpacked(file);
@@ -47,7 +47,7 @@ void check_unpacked_size(const std::string& name, const std::filesystem::path& f
     try {
       if (!exceeds(file)) return;
     } catch (const TextFileError&) {
-      return;  // the reader stops at the same place
+      return;  // the parser will fail at the same point and report it
     }
     throw BadRequest(fmt::format("{}{} unpacks to more than the limit of {}. Use a smaller file, or the command line",
                                  upload_too_large, name, limit));

@@ -1,4 +1,5 @@
-// The limits on an uploaded file after unpacking. They bound the memory of its readers, and do not apply to the command line.
+// Limits on the decompressed size of an uploaded file. They bound the memory needed to parse it, and do not apply to the command
+// line.
 #pragma once
 
 #include <cstdio>
@@ -9,7 +10,7 @@
 
 namespace tally {
 
-inline constexpr const char* upload_too_large = "UPLOAD_TOO_LARGE: ";  // begins the refusal
+inline constexpr const char* upload_too_large = "UPLOAD_TOO_LARGE: ";  // prefix of the error message
 
 // Unpacks `file` without keeping it, and throws BadRequest at the first limit. A corrupt file is left for its reader to report.
 void check_unpacked_size(const std::string& name, const std::filesystem::path& file);

@@ -11,8 +11,8 @@ namespace {
 
 constexpr std::size_t uploaded_name_bytes_max = 1'024;
 
-// The newest version in which the API added this name, or null if it was ever added on a node. The oldest version in the log
-// counts as adding all its files.
+// Returns the newest version in which the API added this file name, or null if it was ever added without the API. The oldest
+// version in the log counts as adding all its files.
 const BundleVersion* uploading_version(const BundleLog& log, const std::string& name) {
   const BundleVersion* upload = nullptr;
   bool was_listed = false;
@@ -75,7 +75,8 @@ const char* uploaded_name_problem(const std::string& name) {
   return is_reserved_name(path) ? "the name is reserved for the node's own files" : nullptr;
 }
 
-// The console chooses names in its two folders without seeing the node's disk. is_unrelated_to_upload() protects the files there.
+// The console picks names in prices/ and strategies/ without seeing the node's disk, so a regular file there is not a conflict.
+// is_unrelated_to_upload() keeps such a file from being treated as an edit.
 const char* local_name_conflict(const DataDirectory& data, const BundleFile& upload) {
   namespace fs = std::filesystem;
   const std::string& name = upload.name;
@@ -103,11 +104,12 @@ bool was_named_locally(const BundleLog& log, const BundleFile& file) {
 bool is_unrelated_to_upload(const BundleLog& log, const BundleFile& local, Time modified, bool is_followed) {
   const BundleVersion* upload = uploading_version(log, local.name);
   if (!upload) return false;
-  if (uploaded_name_problem(local.name) && records_addition(upload, local.name)) return true;  // earlier releases accepted it
+  // Earlier releases accepted such names.
+  if (uploaded_name_problem(local.name) && records_addition(upload, local.name)) return true;
   if (is_followed) return false;
   if (log.has_listed(local)) return was_uploaded_after(log, local.name, modified);
   const BundleVersion* last = log.last_change(local.name);
-  return !last || modified < last->at;  // a newer file is not taken either, but is reported
+  return !last || modified < last->at;  // a newer file is reported as a conflict, but still not applied
 }
 
 bool was_uploaded_after(const BundleLog& log, const std::string& name, Time modified) {
