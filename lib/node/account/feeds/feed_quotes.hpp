@@ -11,7 +11,7 @@ namespace tally {
 
 class FeedQuotes {
  public:
-  static constexpr std::int64_t bars_kept = 1'024;  // of a product whose own bars do not come
+  static constexpr std::int64_t bars_kept = 1'024;  // bounds the quotes kept for a product that receives no bars
 
   explicit FeedQuotes(const FeedSetting& setting) {
     for (const FeedProduct& one : setting.products)
@@ -26,7 +26,7 @@ class FeedQuotes {
     }
   }
 
-  // The quotes of those bars that have both sides. Earlier ones are forgotten.
+  // Returns a quote for each bar of `step` that has both a bid and an ask, and discards older quotes.
   std::vector<BarQuoted> of(std::span<const BarObserved> step) {
     std::vector<BarQuoted> quotes;
     for (const BarObserved& bar : step) {

@@ -38,7 +38,8 @@ void FeedSteps::add(const BarObserved& bar, Offset record, Time received_at) {
 }
 
 bool FeedSteps::may_come(const FeedProduct& product, Time step, Time now) const {
-  if (product.from != FeedBarsFrom::venue && now > step + setting_.lateness_ms * ns_per_ms) return false;  // it had no tick
+  // The product had no tick in this bar.
+  if (product.from != FeedBarsFrom::venue && now > step + setting_.lateness_ms * ns_per_ms) return false;
   const auto newest = newest_.find(product.product);
   if (newest != newest_.end() && newest->second >= step) return false;
   const std::int64_t length = bars::bar_length_of(product.bars);

@@ -1,6 +1,7 @@
-// The time steps of a feed, each with the place in the tape from which a restart would find it again. It is pure.
+// Groups a feed's bars into time steps (bars that close at the same time). Each step carries the offset in the feed's recording
+// (the tape) from which a restart would rebuild it. It does no I/O.
 //
-// A step waits only for the products whose timeframe can have a bar at its time.
+// A step waits only for products whose timeframe can have a bar that closes at its time.
 #pragma once
 
 #include <set>
@@ -13,7 +14,7 @@ namespace tally {
 
 struct FeedStep {
   bars::TimeStep bars{};
-  Offset record = 0;  // no bar of this step or of a later one comes from an earlier record
+  Offset record = 0;  // the earliest tape record needed for this step or any later one
   Time closed_through{};
   std::vector<BarQuoted> quotes{};
 };
@@ -24,7 +25,7 @@ class FeedSteps {
   FeedSteps(const FeedSetting& setting, std::map<ProductId, Time> known);
 
   void add(const BarObserved& bar, Offset record, Time received_at);
-  // The next step that is complete or overdue, given that every record received up to `now` was added.
+  // Returns the next step that is complete or overdue. Every record received up to `now` must have been added.
   std::optional<FeedStep> next(Time now);
 
   const std::vector<ProductId>& products() const { return products_; }
@@ -39,8 +40,8 @@ class FeedSteps {
   std::int64_t wait_ns_;
   bars::StepAssembler assembler_;
   std::map<ProductId, Time> newest_;
-  std::map<Time, Offset> first_record_;  // of each waiting step
-  std::multiset<Offset> records_;        // the same, ordered
+  std::map<Time, Offset> first_record_;  // the first tape offset of each waiting step, by close time
+  std::multiset<Offset> records_;        // the values of first_record_, sorted
 };
 
 }  // namespace tally

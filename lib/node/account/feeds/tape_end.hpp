@@ -1,4 +1,4 @@
-// The point at which a feed resumes its bars: the end of those on its tape.
+// Finds where the recorded bars on a feed's tape end, so that the feed can resume from there.
 #pragma once
 
 #include <filesystem>

@@ -1,4 +1,5 @@
-// Price history from the tapes that a node records, for a broker that has none. A new leader's strategies catch up on it.
+// Price history from a node's recorded market data (tapes), for a broker that serves no history. A new leader uses it to catch
+// its strategies up.
 #pragma once
 
 #include "node/config/feed_setting.hpp"
@@ -6,8 +7,8 @@
 
 namespace tally {
 
-// One page of the bars that a follower of the product's feed would have built. They have the feed's length, which must divide the
-// requested one. Returns nothing if no feed has the product.
+// Returns one page of bars, built in the same way as from the live feed. They have the feed's bar length, which must divide the
+// requested one. Returns nullopt if no feed has the product.
 std::optional<HistoryReply> tape_history(const std::vector<FeedSetting>& feeds, const BarQuery& query);
 
 }  // namespace tally

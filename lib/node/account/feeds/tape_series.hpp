@@ -1,4 +1,4 @@
-// The bars of one product that a tape's records make: of its trades, its mid, its bids and its asks.
+// Aggregation of one product's recorded market data (a tape) into trade, mid, bid and ask bars.
 #pragma once
 
 #include <algorithm>
@@ -46,10 +46,10 @@ class BucketedBars {
 
  private:
   std::int64_t length_ns_;
-  std::map<std::int64_t, BarObserved> buckets_;  // by start; the times are those of the first and the last part
+  std::map<std::int64_t, BarObserved> buckets_;  // keyed by start time. Each bar spans from its first to its last input
 };
 
-// All that a tape has of one product.
+// Collects one product's ticks and bars from the records of a tape.
 class TapeSeries {
  public:
   TapeSeries(ProductId symbol, std::int64_t length_ns, bool negative_prices)
@@ -68,7 +68,7 @@ class TapeSeries {
     if (report->event == FeedEvent::started || report->event == FeedEvent::disconnected) feed_.restart();
   }
 
-  // From the longest recorded bars that fit, or else from ticks.
+  // Builds bars from the longest recorded bars whose length divides length_ns(), or from ticks if there are none.
   std::vector<BarObserved> bars(BarOf of) {
     for (auto series = recorded_.rbegin(); series != recorded_.rend(); ++series) {
       if (series->first.first != of) continue;
@@ -80,7 +80,7 @@ class TapeSeries {
   }
 
   std::int64_t length_ns() const { return length_ns_; }
-  // Drops the bars that opened earlier.
+  // Drops the bars that opened before `time`.
   void forget_before(Time time) {
     for (auto& [of, buckets] : ticks_) buckets.forget_before(time);
     for (auto& [kind, parts] : recorded_) parts.erase(parts.begin(), parts.lower_bound(time));
@@ -89,7 +89,7 @@ class TapeSeries {
  private:
   BucketedBars& ticks(BarOf of) { return ticks_.try_emplace(of, length_ns_).first->second; }
 
-  // A bar that is recorded again replaces the earlier record. An impossible one is left out, as on a node.
+  // A bar that is recorded again replaces the earlier record. An invalid bar is skipped, as in live trading.
   void take(const MarketBar& bar) {
     const std::int64_t length_ns = bar.closed_at - bar.opened_at;
     const bool possible = bar.low <= std::min(bar.open, bar.close) && bar.high >= std::max(bar.open, bar.close) &&

@@ -44,7 +44,8 @@ QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>
 
 Time quote_time(Time traded_at, Time now, const MarketClosure& closure, const LastBar& last, std::int64_t mark_age_ns_max) {
   Time at = std::min(traded_at, now);
-  if (is_closed(closure, now) && closure.closed_at - at <= 60 * one_minute_ns) at = closure.closed_at;  // it is the close
+  // A trade in the session's last hour counts as the close.
+  if (is_closed(closure, now) && closure.closed_at - at <= 60 * one_minute_ns) at = closure.closed_at;
   const Time next_bar = last.closed_at + last.length_ns;
   const bool bar_is_near = next_bar <= at && now - next_bar < std::min(mark_age_ns_max * 3 / 4, 2 * one_minute_ns);
   return bar_is_near ? next_bar + -1 : at;

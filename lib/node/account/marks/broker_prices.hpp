@@ -8,8 +8,8 @@
 
 namespace tally {
 
-// A substitute for a quote: the close of the newest bar after `known`, in the first of `intervals` that the broker serves.
-// The empty interval is that of the live bars. If the status is ok and `at` is zero, the broker has no such bar.
+// A substitute for a quote: the close of the newest bar after `known`, in the first of `intervals` that the broker serves. An
+// empty interval means the interval of the live bars. If the status is ok and `at` is zero, the broker has no such bar.
 QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time known,
                               Time now, std::initializer_list<const char*> intervals = {"1m", "5m", "15m", "1h", "", "1d"});
 
@@ -17,10 +17,10 @@ QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>
 // that bar's close.
 Time quote_time(Time traded_at, Time now, const MarketClosure& closure, const LastBar& last, std::int64_t mark_age_ns_max);
 
-// Around the price, if the broker gives no usable bid and ask.
+// Returns the quote's top of book. If the broker gives no usable bid and ask, they are set to the price +/- `half_spread`.
 MidPriceCaptured top_of_quote(const MarkCaptured& mark, const QuoteReply& quote, Price half_spread);
 
-// None if the session does not give both ends, or they are impossible.
+// Returns the current or most recent market closure, or nullopt if its start or end is missing or implausible.
 std::optional<MarketClosure> closure_of(const MarketSession& session, Time now);
 
 }  // namespace tally

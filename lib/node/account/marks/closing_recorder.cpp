@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::int64_t late_close_wait_ns = 600 * ns_per_s;
 constexpr std::int64_t venue_wait_ns = ns_per_day;
-constexpr std::int64_t pass_gap_ns_max = 60 * ns_per_s;   // a longer pause was a sleep
-constexpr std::int64_t history_delay_ns = 10 * ns_per_s;  // until a broker serves the bar that has just closed
+constexpr std::int64_t pass_gap_ns_max = 60 * ns_per_s;   // a longer pause means that the machine was suspended
+constexpr std::int64_t history_delay_ns = 10 * ns_per_s;  // time until a broker serves the bar that has just closed
 constexpr std::int64_t fine_history_ns_max = 10 * ns_per_day;
 
 }  // namespace
@@ -92,7 +92,7 @@ void ClosingRecorder::record_due_days() {
   const Time now = ports_.now();
   const std::int64_t elapsed = std::min(now - std::exchange(last_pass_, now), pass_gap_ns_max);
   const bool is_live = read_bars();
-  if (download_) download_missing_days();  // it may have outlasted the wait for it
+  if (download_) download_missing_days();  // a download may still be running after its day timed out
   if (next_day_end() > now) return;
   waited_ns_ += elapsed;
   if (is_live) waited_live_ns_ += elapsed;

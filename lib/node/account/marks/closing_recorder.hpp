@@ -18,13 +18,14 @@ class ClosingRecorder {
   ClosingRecorder(const ClosingRecorder&) = delete;
   ClosingRecorder& operator=(const ClosingRecorder&) = delete;
 
-  // `awaited` are the days for which the treasury waited when the node started.
+  // `awaited` holds the ends of the days whose closing marks the treasury was waiting for when the node started.
   void start(Time sealed_until, const std::set<Time>& awaited);
   void stop();
 
   void await(Time day_end);
   void set_reconciling(bool reconciling);
-  // If the treasury waits, records the days that are complete now. An entry is then sized after that day's fees.
+  // If the treasury is waiting for closing marks, records the days that are complete. A new position is then sized after those
+  // days' fees.
   void flush(std::chrono::milliseconds timeout);
 
  private:
@@ -45,16 +46,16 @@ class ClosingRecorder {
   std::mutex mutex_;  // guards awaited_
   std::set<Time> awaited_;
 
-  // These belong to the worker.
+  // Accessed only by the worker thread.
   std::optional<DailyCloses> closes_;
-  std::uint64_t generation_ = 0;  // of the tape
-  Offset next_ = 0;               // on the tape; 0: not located yet
+  std::uint64_t generation_ = 0;  // the tape's generation at the last read
+  Offset next_ = 0;               // the next tape offset to read, or 0 if not located yet
   std::map<ProductId, Time> first_bars_;
   std::optional<HistoryDownload> download_;
   bool downloaded_ = false;
   Time last_pass_{};
-  std::int64_t waited_ns_ = 0;       // since a day became due, without the time in which the machine slept
-  std::int64_t waited_live_ns_ = 0;  // the part of it in which the bars had caught up
+  std::int64_t waited_ns_ = 0;       // time since a day became due, excluding system suspend
+  std::int64_t waited_live_ns_ = 0;  // the part of waited_ns_ during which the bar feed was caught up
   Worker worker_;
 };
 

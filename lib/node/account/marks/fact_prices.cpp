@@ -48,7 +48,7 @@ void fetch_closes_before(const MarkPorts& ports, const TreasuryState& treasury, 
   }
 }
 
-// A broker process repeats its recent facts at each login.
+// A broker process resends its recent corporate actions at each login, so those already booked are skipped.
 void price_reported_fact(const MarkPorts& ports, const FactReported& reported) {
   if (products_lacking_close(ports, *reported.fact).empty()) return;
   ShardReading reading(ports.journal, ports.account());

@@ -1,6 +1,7 @@
-// The prices at which splits, mergers and spin-offs settle fractions of a share.
+// Fetches the prices at which splits, mergers and spin-offs pay cash in lieu of fractional shares.
 //
-// That is the last close before the fact. After an outage the account lacks it, because facts are booked before the missed bars.
+// The price is the last close before the corporate action (the "fact"). After an outage the account lacks that close, because
+// corporate actions are booked before the missed bars.
 #pragma once
 
 #include "node/account/marks/mark_ports.hpp"

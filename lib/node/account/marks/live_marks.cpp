@@ -20,7 +20,8 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t resize_quotes_max = 20;  // most members of a wide group will not trade, and the others request their own
+// Larger resizes are not prefetched. Most members of a large group will not trade, and those that do request their own quotes.
+constexpr std::size_t resize_quotes_max = 20;
 
 constexpr std::chrono::milliseconds entry_price_timeout{2'000}, valuation_price_timeout{3'000};
 constexpr std::int64_t valuation_poll_ns = 30 * ns_per_s;
@@ -56,7 +57,7 @@ bool is_manual_booking(const Event& event) {
           (step->transfer.kind == TransferKind::deposit && step->transfer.status == TransferStatus::cancelled));
 }
 
-// The products of the groups whose entries wait for an exit from `exited`.
+// Adds the products of each subscription group whose pending entries are waiting for an exit from `exited`.
 void add_rotating_products(const Investor::State& investor, ProductId exited, std::set<ProductId>& products) {
   for (const auto& [name, leaving] : investor.holdings) {
     if (leaving.product != exited || leaving.slot != SlotStatus::exiting || !leaving.group) continue;
@@ -71,7 +72,7 @@ void add_rotating_products(const Investor::State& investor, ProductId exited, st
 
 LiveMarks::LiveMarks(MarkPorts ports) : ports_(std::move(ports)), quotes_(ports_), closings_(ports_) {}
 
-// Entries that are committed meanwhile only add to these sets.
+// Journal entries committed during the start can only add to held_ and awaiting_slot_, so the initial state is merged into them.
 std::shared_ptr<void> LiveMarks::start() {
   ShardReading reading(ports_.journal, ports_.account());
   const RiskState& risk = reading.state<RiskAuthority>(ports_.account());
@@ -106,7 +107,8 @@ void LiveMarks::capture_quotes(const Message& input, std::vector<Message>& captu
     for (const ProductDefined& product : ports_.profile.products) capture_quote(product.product);
 }
 
-// Without a venue process or a feed, no missed bar will come, so the treasury has nothing to wait for.
+// At the end of a day, makes the treasury wait for closing marks. It need not wait without a venue process or a feed, because no
+// late bar can arrive then.
 void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
   capture_quotes(input, captured);
   const auto* deadline = std::get_if<DeadlineReached>(&input);
@@ -184,7 +186,7 @@ void LiveMarks::take_event(const Message& event) {
   }
 }
 
-// Reads the account's state only if that may save a quote.
+// Rereads the positions from the account's state only if that may avoid a quote request.
 std::vector<ProductId> LiveMarks::held_products(ProductId first) {
   std::unique_lock lock(mutex_);
   const auto is_stale = [this](ProductId product) { return quotes_.is_stale(product, PriceNeed::valuation); };
@@ -232,8 +234,8 @@ void LiveMarks::prepare_entry(ProductId product) {
   closings_.flush(entry_price_timeout);
 }
 
-// A group allots the proceeds of a sale as soon as the fill is booked. The last close may be far from the price that it pays
-// then.
+// A subscription group reinvests the proceeds of a sale as soon as the fill is booked. Fresh quotes are fetched first, because
+// the last close may be far from the price that the group will pay.
 void LiveMarks::prepare_fill(ProductId product) {
   {
     const std::lock_guard lock(mutex_);

@@ -1,7 +1,7 @@
-// The prices of an account on the live clock that its bars do not give: quotes, market hours and closing marks.
+// The market data that a live account needs in addition to its bars: quotes, market hours and closing marks.
 //
-// It decides which input needs which prices. Whether a price is good enough is still decided by the entities. A flat signal never
-// waits for a quote.
+// This class decides which prices to fetch for each input. The entities still decide whether a price is fresh enough. A flat
+// signal never waits for a quote.
 #pragma once
 
 #include "node/account/marks/closing_recorder.hpp"
@@ -22,7 +22,7 @@ class LiveMarks {
 
   // Fetches the prices that a command, a signal, a deadline or a broker's report will need. Waits for a few seconds at most.
   void prepare(const Message& input);
-  // The same for a statement. Without `wait`, it is cheap enough to call on every poll.
+  // Fetches the prices for a statement. Without `wait`, it is cheap enough to call on every poll.
   void prepare_valuation(bool wait);
   // The held products whose price is stale, although the broker may have a newer one.
   std::set<ProductId> unpriced();
@@ -41,12 +41,12 @@ class LiveMarks {
   const MarkPorts ports_;
   std::atomic<bool> at_broker_{false};
   std::atomic<bool> balance_reported_{false};
-  std::atomic<bool> cash_check_queued_{false};  // so that an import requests one reconciliation
+  std::atomic<bool> cash_check_queued_{false};  // ensures that an import with many bookings requests only one reconciliation
 
-  std::mutex mutex_;                        // of the four below
+  std::mutex mutex_;                        // guards the next four members
   std::set<ProductId> held_;                // may include products that were sold since the state was read
-  std::uint64_t position_changes_ = 0;      // since then
-  std::set<SubscriptionId> awaiting_slot_;  // members of groups
+  std::uint64_t position_changes_ = 0;      // counted since the state was read
+  std::set<SubscriptionId> awaiting_slot_;  // group members whose entry is waiting for a position slot
   Time polled_at_{};
 
   QuoteFetcher quotes_;

@@ -1,4 +1,4 @@
-// The parts of an account's node that quotes, market hours and closing marks use. Any thread may call the functions.
+// The dependencies on an account's node for fetching quotes, market hours and closing marks. The callbacks are thread-safe.
 #pragma once
 
 #include <functional>
@@ -15,11 +15,11 @@ struct MarkPorts {
   MarketView& market;
   std::shared_ptr<BarTape> tape;
   std::function<Time()> now{};
-  std::function<bool()> connected{};                 // to the venue
-  std::function<bool(const Message&)> can_record{};  // false until every cluster node knows the message
-  // Does not wait. `done` may be null, and receives whether the message was committed.
+  std::function<bool()> connected{};                 // whether the venue is connected
+  std::function<bool(const Message&)> can_record{};  // false until every cluster node supports the message
+  // Submits a message to the journal without blocking. `done` may be null, and receives whether the message was committed.
   std::function<void(Message, std::function<void(bool)> done)> record{};
-  // Entities that wait for a price, such as a loss limit, receive it only if `wakes` is set.
+  // Publishes a price. Entities that watch it, for example for a loss limit, are notified only if `wakes` is set.
   std::function<void(const MarkCaptured&, const MidPriceCaptured&, bool wakes)> see{};
 
   Symbol account() const { return profile.account.account.symbol(); }

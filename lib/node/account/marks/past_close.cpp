@@ -43,7 +43,7 @@ class PastCloseSearch {
     return !wait_on_clock(wake_, lock, pause, [this] { return stopping_; });
   }
 
-  // Returns whether the tape shows that there is no later close.
+  // Searches the venue's recorded bars. Returns true if the close found is certainly the last one up to `until`.
   bool search_tape() {
     tape_.ask_end();
     const Offset end = tape_.end().value_or(0);
@@ -68,7 +68,7 @@ class PastCloseSearch {
     return false;
   }
 
-  // Returns true if no further bar of the product can close in time.
+  // Returns true if the product's next bar would close after `until`.
   bool take(const BarObserved& bar) {
     if (bar.product != query_.product) return false;
     if (std::max(query_.known, found_.at) < bar.closed_at && bar.closed_at <= query_.until) {

@@ -10,7 +10,7 @@ namespace tally {
 
 struct PastCloseQuery {
   ProductId product{};
-  Time known{};  // of the newest price that the caller has
+  Time known{};  // time of the newest price that the caller has
   Time until{};
 };
 

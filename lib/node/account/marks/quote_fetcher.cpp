@@ -12,7 +12,8 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t valuation_age_ns_max = 120 * ns_per_s;
-constexpr std::int64_t watch_age_ns_max = 90 * ns_per_s;  // an exit may depend on it, however old a mark may be for entries
+// Independent of the mark age limit for entries, because an exit may depend on the price.
+constexpr std::int64_t watch_age_ns_max = 90 * ns_per_s;
 constexpr std::int64_t hours_valid_ns = 3'600 * ns_per_s;
 constexpr std::int64_t quote_pause_ns = ns_per_s;  // between two requests for one product
 constexpr std::int64_t watch_pause_ns = 20 * ns_per_s;
@@ -81,7 +82,8 @@ bool QuoteFetcher::is_stale(ProductId product, PriceNeed need) const {
   if (need == PriceNeed::valuation)
     return open_time_between(mark->at, now, is_closed(closure, now) ? closure : MarketClosure{}) > valuation_age_ns_max;
   if (need == PriceNeed::watch && open_time_between(mark->at, now, closure) > watch_age_ns_max) return true;
-  const std::int64_t margin = need == PriceNeed::watch ? mark_age_ns_max_ / 4 : ns_per_s;  // it must last until it is used
+  // The price must still be fresh when it is used.
+  const std::int64_t margin = need == PriceNeed::watch ? mark_age_ns_max_ / 4 : ns_per_s;
   return open_time_between(mark->at, now, closure) > mark_age_ns_max_ - margin;
 }
 
@@ -92,7 +94,7 @@ bool QuoteFetcher::is_unpriced(ProductId product) const {
   return attempt == attempts_.end() || attempt->second.failed || ports_.now() - attempt->second.at > valuation_age_ns_max;
 }
 
-// It counts errors, because the age of a price cannot tell a failure from a product that rarely trades.
+// Counts errors, because the age of a price does not distinguish failed requests from a product that rarely trades.
 bool QuoteFetcher::lacks_quotes(ProductId product) const {
   constexpr std::uint32_t errors_min = 120 * ns_per_s / watch_pause_ns;
   if (!is_stale(product, PriceNeed::watch) || is_closed(last_closure(product), ports_.now())) return false;
@@ -105,7 +107,7 @@ QuoteCaptured QuoteFetcher::entry_quote(ProductId product) const {
   return {product, entry_quotes_.quote(product, ports_.market.closures(product), ports_.now())};
 }
 
-// Under mutex_, like hours_are_due().
+// The caller must hold mutex_, here and for hours_are_due().
 void QuoteFetcher::enqueue(const Request& request, std::int64_t pause_ns) {
   if (!is_stale(request.product, request.need) || std::ranges::find(queue_, request) != queue_.end()) return;
   const auto attempt = attempts_.find(request.product);
@@ -128,12 +130,13 @@ void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed nee
   if (hours_are_due() || !queue_.empty()) worker_.wake();
   if (has_work() && !busy_since_) busy_since_ = std::chrono::steady_clock::now();
   if (timeout.count() == 0 || !busy_since_) return;
-  // Counted from the start of the present work, so that a slow broker or a hung worker delays a burst of signals only once.
+  // The timeout runs from when the worker became busy, so that a slow broker or a hung worker delays a burst of signals only
+  // once.
   idle_.wait_until(lock, *busy_since_ + timeout,
                    [this] { return worker_.stopping() || ports_.now() < paused_until_ || !busy_since_; });
 }
 
-// If the clock was set back, the pauses would last until its old time.
+// Resets the rate limit and backoff timers if the clock was set back. They would otherwise last until the clock had caught up.
 void QuoteFetcher::follow_clock() {
   if (const Time now = ports_.now(); std::exchange(clock_seen_, now) - now <= ns_per_s) return;
   hours_due_ = paused_until_ = {};
@@ -188,14 +191,14 @@ void QuoteFetcher::fetch_hours() {
       complete = false;  // the broker's clock is behind
   }
   const std::lock_guard lock(mutex_);
-  if (ports_.now() < paused_until_) hours_failures_ = 0;  // the broker has set the pause itself
+  if (ports_.now() < paused_until_) hours_failures_ = 0;  // the broker's rate limit replaces our backoff
   const std::int64_t pause =
       std::max(ns_per_s << hours_failures_, std::min(reply.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms);
   hours_failures_ = complete ? 0 : std::min(hours_failures_ + 1, hours_backoff_steps);
   hours_due_ = std::min({hours_due_, due, complete ? due : ports_.now() + pause});
 }
 
-// Returns false if it must be tried again.
+// Updates a product's market hours. Returns false if they must be fetched again.
 bool QuoteFetcher::take_session(MarketSession session) {
   const ProductId product = session.product;
   const MarketClosure known = last_closure(product);
@@ -203,11 +206,12 @@ bool QuoteFetcher::take_session(MarketSession session) {
   const bool is_new = session.open && session.next_change &&
                       std::exchange(announced_closes_[product], *session.next_change) != *session.next_change;
   if (const Time now = ports_.now(); is_new && !session.last_open && now - known.opens_at > hours_valid_ns) {
-    // The market may have been closed until now. A closure without length makes no price younger, but no earlier bar due either.
+    // The market may have been closed until now. A zero-length closure does not affect the age of prices, but it keeps earlier
+    // bars from counting as overdue.
     ports_.market.set(MarketHoursReported{product, {now, now}, now});
     return true;
   }
-  if (session.open && was_closed) {  // it has opened earlier than announced
+  if (session.open && was_closed) {  // the market opened earlier than announced
     session.last_close = known.closed_at;
     session.last_open = ports_.now();
   } else if (!session.open && !session.last_close) {
@@ -250,7 +254,8 @@ void QuoteFetcher::take_reconciliation() {
   worker_.wake();
 }
 
-// A group's sale is booked during the catch-up too, and its purchase cannot wait for the end of it.
+// Whether to withhold a quote because it may reflect a split that is not booked yet. PriceNeed::now does not wait for the
+// catch-up after an outage, because a group's sale can be booked during it and the purchase must follow at once.
 bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured& known, Price quoted) {
   if (request.need != PriceNeed::now && ports_.tape->progress().phase == BarPhase::awaiting_facts) return true;
   if (!is_price_jump(known.price, quoted, split_factor_min)) return false;
@@ -265,7 +270,8 @@ bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured&
   return true;
 }
 
-// Under a tight rate limit, a search for the shortest interval would never finish if it repeated the refused requests.
+// Caches unsupported intervals. Under a tight rate limit, the search for the shortest interval would never finish if it repeated
+// the refused requests.
 HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
   const Time now = ports_.now();
   auto &own = refused_intervals_[query.product], &common = refused_intervals_[ProductId{}];
@@ -273,7 +279,7 @@ HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
   HistoryReply reply = queries_.history(query);
   worker_.beat();
   if (reply.status == QueryStatus::unsupported) own[query.interval] = now + hours_valid_ns;
-  if (reply.status == QueryStatus::ok)  // so the earlier refusals were not due to the product
+  if (reply.status == QueryStatus::ok)  // the product is valid, so the refused intervals are unsupported for all products
     for (const auto& [interval, until] : own) common[interval] = std::max(common[interval], until);
   return reply;
 }
@@ -287,7 +293,7 @@ QuoteReply QuoteFetcher::fetch_quote(ProductId product) {
   return quote;
 }
 
-// Returns the time of the broker's newest price, zero if that cannot be known, and nothing after a temporary failure.
+// Returns the time of the broker's newest price, zero if that cannot be known, or nullopt after a temporary failure.
 std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   const ProductId product = request.product;
   const auto known = ports_.market.mark(product);
@@ -305,7 +311,7 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
     const Time at = quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
     const MarkCaptured mark{product, quote.price, "venue:quote", at, {}};
     const Price half_spread = Price::from_units(products_.at(product)->tick.units() * ports_.profile.venue.half_spread_ticks);
-    // A bar that arrived during the request must size its own signals.
+    // If a bar arrived during the request, its signals must be sized on its close and not on this quote.
     const bool is_superseded =
         (request.need == PriceNeed::watch || request.need == PriceNeed::entry) && !is_stale(product, request.need);
     if (at > known_at && !is_superseded) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(request.need));

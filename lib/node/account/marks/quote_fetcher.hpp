@@ -1,10 +1,10 @@
-// Fetches market hours and quotes from an account's broker, in a worker.
+// A worker thread that fetches market hours and quotes from an account's broker.
 //
-// Hours are fetched at each open and close. A quote becomes a mark only if something needs a fresher price than the bars give, so
-// a signal that follows its bar is sized on that bar's close. Callers wait for a bounded time.
+// Hours are fetched at each open and close. A quote becomes a mark only if a fresher price than the last bar is needed, so a
+// signal that follows its bar is sized on that bar's close. Callers wait for a bounded time.
 //
-// A price in new shares must not meet a position in old ones. A quote is therefore withheld while the facts of a gap are
-// outstanding, and one that jumped is withheld until its split is booked or a reconciliation has completed.
+// A post-split price must never value a pre-split position. Quotes are therefore withheld after an outage until the missed
+// corporate actions arrive. A quote that jumped is withheld until its split is booked or a reconciliation has completed.
 #pragma once
 
 #include <atomic>
@@ -18,15 +18,15 @@
 
 namespace tally {
 
-// The reason for a quote, which decides how old a price may be.
+// The purpose of a quote, which determines the maximum age of the price.
 enum class PriceNeed : std::uint8_t {
-  entry,      // the risk limit, in open hours
+  entry,      // the risk limit on mark age, counting only market hours
   cross,      // the netting book's limit for the mid price
   valuation,  // two minutes, or the last close while the market is closed
-  display,    // as for an entry. Like a valuation, it triggers no loss limit, because looking must not trade
+  display,    // same age as `entry`. Like `valuation`, it triggers no loss limit, because viewing must not cause a trade
   watch,      // renewed before it becomes stale, for a product without bars
-  now,        // no known price is good enough
-  cap,        // as `now`, but it only caps an entry and does not become a mark
+  now,        // always fetch a new quote
+  cap,        // like `now`, but only sets an entry's price cap and does not become a mark
 };
 
 class QuoteFetcher {
@@ -39,12 +39,13 @@ class QuoteFetcher {
   void start();
   void stop();
 
-  // Requests the stale ones among these prices and their exchange rates, in order. Waits for them and for due market hours.
+  // Requests the stale prices of `products` and their exchange rates, in order. Waits up to `timeout` for them and for any due
+  // update of market hours.
   void refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout = {});
   bool is_stale(ProductId product, PriceNeed need) const;
   // Whether the broker may have a newer price that could not be fetched.
   bool is_unpriced(ProductId product) const;
-  // Whether its market is open, and the requests for its quote have failed for about two minutes.
+  // Whether the product's market is open and its quote requests have been failing for about two minutes.
   bool lacks_quotes(ProductId product) const;
 
   QuoteCaptured entry_quote(ProductId product) const;
@@ -64,13 +65,13 @@ class QuoteFetcher {
   };
   struct Jump {
     Request request{};
-    Time from{};  // of the mark before it
+    Time from{};  // time of the mark before the price jump
     bool reconciled = false;
   };
   struct Attempt {
     Time at{};
     bool failed = false;
-    std::uint32_t errors = 0;  // in a row
+    std::uint32_t errors = 0;  // consecutive errors
   };
 
   void step();
@@ -94,21 +95,21 @@ class QuoteFetcher {
   std::atomic<std::int64_t> mark_age_ns_max_{0};
   std::atomic<bool> supported_{true};
 
-  mutable std::mutex mutex_;   // of the members below, up to `idle_`
+  mutable std::mutex mutex_;   // guards the members below, up to `idle_`
   std::deque<Request> queue_;  // without duplicates
   std::map<ProductId, Attempt> attempts_;
   std::map<ProductId, Jump> jumps_;
   std::map<ProductId, Time> converted_at_;
   Time clock_seen_{};
   Time hours_due_{};
-  Time paused_until_{};  // by the broker's rate limit
+  Time paused_until_{};  // end of a pause imposed by the broker's rate limit
   std::optional<std::chrono::steady_clock::time_point> busy_since_;
   std::condition_variable idle_;
 
-  // These belong to the worker.
+  // Accessed only by the worker thread.
   std::map<ProductId, Time> announced_closes_;
-  std::set<ProductId> unrecorded_;  // whose closure waits for the cluster's upgrade
-  // Until when an interval is not requested again. The empty product stands for all.
+  std::set<ProductId> unrecorded_;  // products whose closure cannot be journaled until the cluster is upgraded
+  // For each unsupported bar interval, the time until which it is not requested again. An empty product id means all products.
   std::map<ProductId, std::map<std::string, Time>> refused_intervals_;
   int hours_failures_ = 0;
   std::string logged_;
