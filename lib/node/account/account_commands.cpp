@@ -1,4 +1,4 @@
-// How commands and the venue's reports enter a running account. The rules are in node/account/admission.
+// The part of AccountNode that admits commands and venue reports. The rules are in node/account/admission.
 #include "actors/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 #include "node/account/account_node.hpp"
@@ -30,7 +30,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (auto* withdrawal = std::get_if<WithdrawFunds>(&message);
       withdrawal && !((is_own_withdrawal(*withdrawal) || is_left_unattended(*withdrawal)) && can_say(message))) {
     std::lock_guard lock(outlook_mutex_);
-    if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the version that older nodes read
+    if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the message readable by older nodes
   }
   AdmissionContext context = admission();
   context.names = &subscription_names_;
@@ -43,7 +43,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (std::string why = refusal_of_plan_sources(message, sources_, context); !why.empty())
     return done(refused_with("", std::move(why)));
   note_history_read(message, context);
-  for (std::string& doubt : doubts_about(message, sources_, investors_)) context.notes.push_back(std::move(doubt));
+  for (std::string& warning_text : doubts_about(message, sources_, investors_)) context.notes.push_back(std::move(warning_text));
   if (!context.notes.empty())
     done = [respond = std::move(done), notes = std::move(context.notes)](Outcome outcome) {
       outcome.notes.insert(outcome.notes.end(), notes.rbegin(), notes.rend());
@@ -59,8 +59,8 @@ void AccountNode::fit_to_format(Message& message) const {
   if (!can_say(message)) tally::fit_to_format(message, admission());
 }
 
-// Every price is validated, so the context is built only if a check needs it. A product's first price needs the positions,
-// which are rebuilt from the journal. Use one context for all prices of a moment.
+// Returns the context for input validation. It is needed for every price, so its expensive parts are built lazily. Validating a
+// product's first price rebuilds the positions from the journal. Share one context among all prices of the same instant.
 boundary::Context AccountNode::ground() const {
   return {profile_.products, latest_possible_time(), profile_.account.account,
           [this](ProductId product) { return admission().boundary_context().last(product); },
@@ -70,36 +70,37 @@ boundary::Context AccountNode::ground() const {
           }};
 }
 
-// If a report is impossible, a reconciliation finds what the venue really holds.
-bool AccountNode::admit(Message& said) {
-  if (clock_poller_ && std::holds_alternative<VenueStateReported>(said)) clock_poller_->ask_if_unverified();
-  const boundary::Judged judged = boundary::validate(said, ground(), time_->now());
-  for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
-  if (!judged.goes_on) {
+// Validates a venue report. An invalid report triggers a reconciliation, to establish the venue's actual holdings.
+bool AccountNode::admit(Message& report) {
+  if (clock_poller_ && std::holds_alternative<VenueStateReported>(report)) clock_poller_->ask_if_unverified();
+  const boundary::Judged validation = boundary::validate(report, ground(), time_->now());
+  for (const boundary::Refusal& refusal : validation.refused) refuse(refusal);
+  if (!validation.goes_on) {
     if (refusals_.may_ask(wall_clock()))
       node_->submit(account(), {RequestReconciliation{fresh_key(), "impossible report"}}, name_);
     return false;
   }
-  fetch_prices_for(said);
-  if (format_) said = venue_protocol::report_in_format(std::move(said), format_());
-  if (std::holds_alternative<VenueStateReported>(said)) fit_to_format(said);
-  if (std::holds_alternative<BrokerTermsReported>(said) || std::holds_alternative<PlacementRequested>(said)) return can_say(said);
-  if (std::holds_alternative<TradeRevisionReported>(said)) return admit_revision(said);
-  if (!std::holds_alternative<FactReported>(said)) return true;
+  fetch_prices_for(report);
+  if (format_) report = venue_protocol::report_in_format(std::move(report), format_());
+  if (std::holds_alternative<VenueStateReported>(report)) fit_to_format(report);
+  if (std::holds_alternative<BrokerTermsReported>(report) || std::holds_alternative<PlacementRequested>(report))
+    return can_say(report);
+  if (std::holds_alternative<TradeRevisionReported>(report)) return admit_revision(report);
+  if (!std::holds_alternative<FactReported>(report)) return true;
   AdmissionContext context = admission();
-  admit_report(said, context);
-  if (!can_say(said)) return false;  // the next reconciliation finds the difference
-  note_history_read(said, context);
+  admit_report(report, context);
+  if (!can_say(report)) return false;  // the next reconciliation finds the difference
+  note_history_read(report, context);
   return true;
 }
 
-bool AccountNode::admit_revision(Message& said) {
-  const TradeRevisionReported revision = std::get<TradeRevisionReported>(said);
+bool AccountNode::admit_revision(Message& report) {
+  const TradeRevisionReported revision = std::get<TradeRevisionReported>(report);
   const auto alert = [&](Code rule, Severity severity, const std::string& text) {
     node_->submit(account(), {AlertTriggered{rule, severity, std::string(revision.execution.text()), text, time_->now()}}, name_);
   };
   AdmissionContext context = admission();
-  if (!admit_report(said, context)) {
+  if (!admit_report(report, context)) {
     if (!refusals_.is_first(revision.revision)) return false;
     alert(Code::FILL_UNKNOWN, Severity::critical,
           "the venue revised a trade that matches no fill of this account: " + revision.text);
@@ -107,7 +108,8 @@ bool AccountNode::admit_revision(Message& said) {
     return false;
   }
   for (const std::string& note : context.notes) alert(Code::CORRECTED_IN_PART, Severity::warning, note);
-  const auto why = boundary::refusal(said, context.boundary_context());  // only the fill names the product
+  // Validated again, because the product is known only from the matched fill.
+  const auto why = boundary::refusal(report, context.boundary_context());
   if (why) refuse(*why);
   return !why;
 }

@@ -28,13 +28,13 @@ void AccountNode::attach_live_marks(ShardOptions& options) {
   };
   live_marks_ = std::make_unique<LiveMarks>(std::move(ports));
   options.capture = [this, capture = std::move(options.capture)](const Message& input, std::vector<Message>& captured) {
-    // Only an overdue split makes the shard wait here. No other input may overtake it.
+    // This blocks the shard only for an overdue stock split, which must be booked before any other input.
     if (std::holds_alternative<DeadlineReached>(input)) live_marks_->prepare(input);
     capture(input, captured);
     live_marks_->capture(input, captured);
   };
-  options.told = [this, told = std::move(options.told)](const Entry& entry) {
-    told(entry);
+  options.told = [this, on_entry = std::move(options.told)](const Entry& entry) {
+    on_entry(entry);
     live_marks_->take_committed(entry);
   };
 }

@@ -8,16 +8,16 @@
 
 namespace tally {
 
-template <class Said>
-bool AccountNode::admits(const Said& said, const boundary::Context& context) {
-  const auto why = boundary::refusal(said, context);
+template <class MarketInput>
+bool AccountNode::admits(const MarketInput& input, const boundary::Context& context) {
+  const auto why = boundary::refusal(input, context);
   if (why) refuse(*why);
   return !why;
 }
 
-void AccountNode::see_venue_bars(std::span<const BarObserved> told) {
-  if (clock_poller_) clock_poller_->ask_if_unverified();  // an exit that follows needs the right deadline
-  std::vector<BarObserved> bars(told.begin(), told.end());
+void AccountNode::see_venue_bars(std::span<const BarObserved> received) {
+  if (clock_poller_) clock_poller_->ask_if_unverified();  // the deadline of a subsequent exit depends on a verified clock
+  std::vector<BarObserved> bars(received.begin(), received.end());
   const boundary::Context context = ground();
   std::erase_if(bars, [&](const BarObserved& bar) { return !admits(bar, context); });
   node_->port_work_begun();  // so that settle() also waits for the deadlines that the new time makes due
@@ -26,7 +26,7 @@ void AccountNode::see_venue_bars(std::span<const BarObserved> told) {
   node_->port_work_finished();
 }
 
-// Sets the prices and, on a clock of bars, the time.
+// Updates the prices. If the clock is driven by bars, also advances the time.
 void AccountNode::see(std::span<const BarObserved> bars, const std::string& source) {
   std::vector<MarkCaptured> marks;
   for (const BarObserved& bar : bars) {
@@ -40,15 +40,15 @@ void AccountNode::see(std::span<const BarObserved> bars, const std::string& sour
 
 void AccountNode::see(std::span<const MarkCaptured> marks, std::span<const MidPriceCaptured> tops) {
   const boundary::Context context = ground();
-  std::vector<MarkCaptured> possible;
+  std::vector<MarkCaptured> valid_marks;
   for (const MarkCaptured& mark : marks) {
     if (!admits(mark, context)) continue;
     market_.set(mark);
-    possible.push_back(mark);
+    valid_marks.push_back(mark);
   }
   for (const MidPriceCaptured& top : tops)
     if (admits(top, context)) market_.set(top);
-  tell_marks(std::move(possible));
+  tell_marks(std::move(valid_marks));
 }
 
 void AccountNode::tell_marks(std::vector<MarkCaptured> marks) {
@@ -66,7 +66,7 @@ void AccountNode::make_time_steps() {
     return strategies_ && can_say(MarketHoursReported{}) ? strategies_->next_period_end() : std::nullopt;
   };
   ports.close_periods = [this](Time end) {
-    std::vector<Message> closures;  // they keep the last closes valid as marks
+    std::vector<Message> closures;  // reporting the market as closed keeps the last closes valid as marks
     for (const MarkCaptured& mark : market_.marks())
       if (mark.at < end) closures.emplace_back(MarketHoursReported{mark.product, {mark.at, end}, end});
     if (!closures.empty()) node_->submit(account(), std::move(closures), name_);
@@ -132,7 +132,7 @@ void AccountNode::advance_to(Time time) {
 
 std::optional<Time> AccountNode::deadline_by(EntityKind kind, Time time) {
   if (time_->mode() == TimeAuthority::Mode::live) return std::nullopt;
-  if (time_->now().ns < ns_per_day) return std::nullopt;  // no bar so far: the clock jumps to the first one
+  if (time_->now().ns < ns_per_day) return std::nullopt;  // before the first bar, to which the clock will jump
   std::lock_guard lock(outlook_mutex_);
   const std::set<Time>* deadlines = outlook_.deadlines_of(kind);
   if (!deadlines || deadlines->empty()) return std::nullopt;

@@ -19,17 +19,17 @@ void DenialLog::take(const Entry& entry, Clock::time_point now) {
   Denials denials;
   denials.fold(entry);
   for (const DenialsOfRule& denied : denials.by_rule()) {
-    const auto [said, first] = said_.try_emplace(denied.rule);
-    if (!first && now - said->second.at < between_lines) {
-      said->second.silent += denied.count;
+    const auto [logged, first] = last_logged_.try_emplace(denied.rule);
+    if (!first && now - logged->second.at < between_lines) {
+      logged->second.suppressed += denied.count;
       continue;
     }
-    const std::string more = said->second.silent == 1 ? " (1 earlier denial was not logged)"
-                             : said->second.silent > 1
-                                 ? " (" + std::to_string(said->second.silent) + " earlier denials were not logged)"
+    const std::string more = logged->second.suppressed == 1 ? " (1 earlier denial was not logged)"
+                             : logged->second.suppressed > 1
+                                 ? " (" + std::to_string(logged->second.suppressed) + " earlier denials were not logged)"
                                  : "";
     spdlog::info("denied in journal entry {}: {}{}", entry.offset, text_of(denied), more);
-    said->second = {now, 0};
+    logged->second = {now, 0};
   }
 }
 

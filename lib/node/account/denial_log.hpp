@@ -1,7 +1,7 @@
-// Writes denials to the node's log: rule and reason, in English.
+// Rate-limited logging of denials, with their rule and reason.
 //
-// The first of a rule at once, the next ones at most every ten seconds, with how many there were: a flood of signals that are all
-// denied for one reason must not flood the log.
+// The first denial by a rule is logged immediately. Further ones are logged at most every ten seconds, with the number that were
+// suppressed, so that a burst of denied signals does not flood the log.
 #pragma once
 
 #include <chrono>
@@ -16,15 +16,15 @@ class DenialLog {
   using Clock = std::chrono::steady_clock;
   static constexpr auto between_lines = std::chrono::seconds(10);
 
-  // From one thread.
+  // Not thread-safe.
   void take(const Entry& entry, Clock::time_point now = Clock::now());
 
  private:
-  struct Said {
+  struct LoggedRule {
     Clock::time_point at;
-    std::uint64_t silent = 0;  // since then
+    std::uint64_t suppressed = 0;  // denials not logged since `at`
   };
-  std::map<RuleId, Said> said_;
+  std::map<RuleId, LoggedRule> last_logged_;
 };
 
 }  // namespace tally

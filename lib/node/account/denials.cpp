@@ -10,12 +10,12 @@
 namespace tally {
 namespace {
 
-// What the venue would refuse, and a book does not order (docs/reference/orders.md).
-constexpr std::array<Code, 5> not_ordered{Code::NOT_TRADING, Code::LOT_NOT_OF_VENUE, Code::QUANTITY_BELOW_MINIMUM,
-                                          Code::NOTIONAL_BELOW_MINIMUM, Code::ORDER_DENIED};
+// The reasons for which a netting book does not send an order, because the venue would reject it (docs/reference/orders.md).
+constexpr std::array<Code, 5> unsent_order_codes{Code::NOT_TRADING, Code::LOT_NOT_OF_VENUE, Code::QUANTITY_BELOW_MINIMUM,
+                                                 Code::NOTIONAL_BELOW_MINIMUM, Code::ORDER_DENIED};
 
-bool never_left(RuleId rule) {
-  return rules::leaves_unsized(rule) || std::ranges::any_of(not_ordered, [&](Code code) { return rule == code; });
+bool is_pre_order_denial(RuleId rule) {
+  return rules::leaves_unsized(rule) || std::ranges::any_of(unsent_order_codes, [&](Code code) { return rule == code; });
 }
 
 }  // namespace
@@ -27,9 +27,9 @@ void Denials::fold(const Entry& entry) {
     else if (const auto* command = std::get_if<CommandDenied>(&event.body))
       count(command->rule, command->reason, entry.at);
     else if (const auto* released = std::get_if<IntentReleased>(&event.body)) {
-      if (never_left(released->rule)) count(released->rule, released->reason, entry.at);
+      if (is_pre_order_denial(released->rule)) count(released->rule, released->reason, entry.at);
     } else if (const auto* halted = std::get_if<TradingHalted>(&event.body)) {
-      // Halts that end by themselves may be many, and must leave room for one that does not.
+      // Temporary halts can be numerous, so a tenth of the capacity is reserved for indefinite ones.
       if (stops_.size() < (halted->until ? stops_max * 9 / 10 : stops_max))
         stops_.push_back({entry.at, halted->rule, halted->reason, halted->by, halted->scope, halted->until});
     } else if (const auto* rearmed = std::get_if<TradingRearmed>(&event.body)) {

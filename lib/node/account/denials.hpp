@@ -1,8 +1,8 @@
-// What an account did not do, and why: its denials by rule, and when trading stopped. Folded from its entries, whole or one
-// answer.
+// A summary of an account's denials by rule, and of its trading halts. It is built from the whole journal, or from the entries of
+// one command's response.
 //
-// Ours only: what the risk authority denied, what a subscription could not size, what a book does not order since the venue would
-// refuse it, and commands. What a venue refused was rejected.
+// It counts only Tallystick's own refusals: failed risk checks, entries that could not be sized, orders that were not sent
+// because the venue would reject them, and denied commands. Rejections by the venue are not counted.
 #pragma once
 
 #include <concepts>
@@ -19,7 +19,7 @@ struct DenialsOfRule {
   std::uint64_t count = 0;
   Time first;
   Time last;
-  std::string reason;  // of the last, in English
+  std::string reason;  // the human-readable reason of the last denial
 };
 BOOST_DESCRIBE_STRUCT(DenialsOfRule, (), (rule, count, first, last, reason))
 
@@ -27,17 +27,17 @@ struct TradingStop {
   Time at;
   RuleId rule;
   std::string reason;
-  OperatorId by;              // empty: the account itself
-  TradingScope scope;         // whose openings
-  std::optional<Time> until;  // absent: it stands
+  OperatorId by;              // empty for an automatic halt
+  TradingScope scope;         // the scope in which new entries are blocked
+  std::optional<Time> until;  // unset while the halt has no end
 };
 BOOST_DESCRIBE_STRUCT(TradingStop, (), (at, rule, reason, by, scope, until))
 
 class Denials {
  public:
-  static constexpr std::size_t stops_max = 1'000;  // later ones are not kept
+  static constexpr std::size_t stops_max = 1'000;  // further halts are dropped
 
-  // Whether a message can change anything here: an entry without one need not be folded.
+  // Whether fold() uses this message type. An entry without any such message can be skipped.
   template <class M>
   static constexpr bool concerns =
       std::same_as<M, RiskRejected> || std::same_as<M, CommandDenied> || std::same_as<M, IntentReleased> ||
@@ -55,9 +55,9 @@ class Denials {
   std::vector<TradingStop> stops_;
 };
 
-// "OPEN_LIMIT_EXCEEDED: 3 open and 0 pending of 3 allowed", and how often where it was more than once.
+// Formats as "OPEN_LIMIT_EXCEEDED: 3 open and 0 pending of 3 allowed", followed by the count if it is above one.
 std::string text_of(const DenialsOfRule& denied);
-// "2024-01-03T10:00:00Z DRAWDOWN_EXCEEDED: ..., until ..."
+// Formats as "2024-01-03T10:00:00Z DRAWDOWN_EXCEEDED: ..., until ...".
 std::string text_of(const TradingStop& stop);
 
 }  // namespace tally

@@ -10,7 +10,8 @@
 namespace tally {
 namespace {
 
-// Cached, so that a query about one fact need not read the whole journal. It takes a few dozen bytes per fact.
+// A cached index of facts (corporate actions and non-trade payments), so that looking one up does not scan the whole journal. It
+// takes a few dozen bytes per fact.
 struct FactIndex {
   std::map<std::uint64_t, std::set<Offset>> bookings{};          // by fact number
   std::map<std::string, std::optional<Time>> effective_times{};  // by idempotency key
@@ -51,7 +52,8 @@ void FactShares::take(const Message& event) {
     (change.delivery ? share.delivered : share.position_change) += change.quantity;
     if (change.delivery) share.receiver = change.subscription;
     if (change.row) share.tax += change.row->tax;
-    // Daily accruals belong to no fact, so their payment is the first that is seen of them.
+    // Daily accruals have no fact number and are not seen here. Their payment therefore counts in full, instead of netting
+    // against them.
     const bool accrues_daily = change.kind == FactKind::interest || change.kind == FactKind::borrow_fee;
     if (accrues_daily && change.cash != Money{}) share.amount -= std::exchange(share.unpaid, {});
   });

@@ -1,4 +1,5 @@
-// The allocation of a fact so far, read from the journal. The treasury keeps only the recent ones.
+// The allocation of a fact (a corporate action or a payment that is not a trade), read from the journal. The treasury itself
+// keeps only recent facts.
 #pragma once
 
 #include <map>
@@ -12,7 +13,7 @@ struct FactShare {
   InvestorId investor;
   SubscriptionId subscription;
   Quantity position{};  // at the effective time
-  Money amount{};       // the change of cash, buffer, receivables and payables
+  Money amount{};       // the total change of cash, rounding buffer, receivables and payables
   Money unpaid{};       // the part of `amount` that is still receivable (> 0) or payable (< 0)
   Money tax{};
   Money fee{};
@@ -30,7 +31,7 @@ class FactShares {
 
   std::vector<FactShare> rows() const;  // ascending by investor and subscription
   Money broker_cash() const { return broker_cash_; }
-  const std::string& currency() const { return currency_; }  // empty: the account's
+  const std::string& currency() const { return currency_; }  // empty for the account currency
 
  private:
   FactShare& row(InvestorId investor, SubscriptionId subscription, Quantity position);
@@ -45,8 +46,8 @@ std::uint64_t fact_number_of(const Message& event);
 
 FactShares fact_shares(const Journal& journal, Symbol account, std::uint64_t fact);
 
-// The effective time of the fact that was recorded under an idempotency key. None if the key is unknown, or if its command was
-// marked as undated, because the treasury recognizes such a retry only without a time.
+// Returns the effective time of the fact recorded under an idempotency key, or nullopt if the key is unknown. It is also nullopt
+// for an undated command, because the treasury recognizes a retry of that command only if it is undated too.
 std::optional<Time> recorded_fact_time(const Journal& journal, Symbol account, const std::string& key);
 
 }  // namespace tally

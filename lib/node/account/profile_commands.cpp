@@ -26,7 +26,8 @@ std::vector<FeeTerms> changed_fee_terms(const Profile& profile, const StartingPo
     if (std::exchange(old.rate, {}) != Ratio{} && !lists_fee(profile.fees, old)) all.push_back(old);
   std::vector<FeeTerms> changed = all;
   std::erase_if(changed, [&](const FeeTerms& terms) { return std::ranges::count(before, terms) > 0; });
-  // An older node takes the last command for the whole list. It would send the rest at its takeover, without a preview.
+  // An older node treats the last command as the complete fee list. On becoming leader it would resend the missing terms without
+  // a preview, so older formats get the full list.
   return format < 8 && !changed.empty() ? all : changed;
 }
 
@@ -43,7 +44,8 @@ std::vector<Message> profile_commands(const Profile& profile, const StartingPoin
   const OperatorId by(profile_producer);
   ChangeLimits limits = limits_command(profile, fresh_key(), by);
   const bool had_key = point.limits && point.limits->picker_key;
-  if (limits.picker_key == PickerKey::account && !had_key) limits.picker_key.reset();  // the default; older nodes can read that
+  // Omit the default, so that older nodes can read the command.
+  if (limits.picker_key == PickerKey::account && !had_key) limits.picker_key.reset();
   std::vector<Message> commands{limits};
   if (auto budgets = budgets_command(profile, fresh_key(), by)) commands.emplace_back(*std::move(budgets));
   if (std::vector<FeeTerms> terms = changed_fee_terms(profile, point, format); !terms.empty())

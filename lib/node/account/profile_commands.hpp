@@ -8,14 +8,15 @@
 
 namespace tally {
 
-// The account and its products, with the contract terms that strategies have recorded.
+// Returns the events that define the account and its products, keeping the contract terms that strategies have recorded.
 std::vector<Message> account_configuration(const Profile& profile, const StartingPoint& point);
 
-// The limits, the budgets, the transfer policy, and the fee terms that have changed. A fee that the profile no longer lists is
-// set to zero. `format` is the one that all nodes know.
+// Returns the commands for the limits, the budgets, the transfer policy and any changed fee terms. A fee that the profile no
+// longer lists is set to zero. `format` is the newest message format that all nodes support.
 std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point, std::uint16_t format = newest_format);
 
-// Throws Refused if a node that knows only `format` cannot read the profile. It covers the keys that no message carries.
+// Throws Refused if a node that supports only `format` cannot read the profile. It checks the keys that are not part of any
+// message.
 void require_readable_profile(const Profile& profile, std::uint16_t format);
 
 }  // namespace tally

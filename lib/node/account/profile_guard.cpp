@@ -17,14 +17,14 @@ Quantity rest_of(Quantity held, Quantity lot) {
   return lot > Quantity{} ? Quantity::from_units(abs(held).units() % lot.units()) : Quantity{};
 }
 
-// What the profile does to a product, which positions are in its way, and what to do first.
+// A change to a product's definition, with a test for the positions that block it and advice for the error message.
 struct Change {
-  std::string what;
-  std::function<bool(Quantity)> is_in_the_way;
-  std::string first;
+  std::string description;
+  std::function<bool(Quantity)> is_blocked_by;
+  std::string remedy;
 };
 
-// None: it is as it was, or nobody can be hurt.
+// Returns nullopt if the product is unchanged, or if the change is safe for any position.
 std::optional<Change> change_of(const ProductDefined& before, const ProductDefined* after) {
   const std::string name(before.product.text());
   const auto is_held = [](Quantity position) { return position != Quantity{}; };
@@ -46,18 +46,18 @@ std::optional<Change> change_of(const ProductDefined& before, const ProductDefin
   if (before.contract && (!after->contract || option_terms(after->contract) != option_terms(before.contract)))
     return Change{"changes the contract terms of " + name, is_held,
                   "That position is in the old contract. Restore the old terms, and add a product with another name"};
-  if (rest_of(before.lot, after->lot) == Quantity{}) return std::nullopt;  // finer
+  if (rest_of(before.lot, after->lot) == Quantity{}) return std::nullopt;  // the new lot size divides the old one
   return Change{
       "sets a lot size of " + after->lot.text() + " for " + name + " (previously " + before.lot.text() + ")",
       [was = before.lot, is = after->lot](Quantity position) { return rest_of(position, is) > rest_of(position, was); },
       "That quantity is not a multiple of the new lot size. Start with the old value, close the position, then change it"};
 }
 
-// Who or what is in the way of a change; empty: nothing.
-std::string in_the_way(ShardReading& account, ProductId product, const Change& change) {
+// Describes the position or open order that blocks the change, or returns an empty string.
+std::string product_change_blocker(ShardReading& account, ProductId product, const Change& change) {
   std::string found;
   account.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (found.empty() && state.product == product && change.is_in_the_way(state.position))
+    if (found.empty() && state.product == product && change.is_blocked_by(state.position))
       found = std::string(key.text()) + " holds " + state.position.text();
   });
   if (found.empty() && !account.state<NettingBook>(product.symbol()).open.empty()) found = "the product has an open order";
@@ -68,7 +68,7 @@ std::string in_the_way(ShardReading& account, ProductId product, const Change& c
 
 void refuse_change_of_what_is_held(const Journal& journal, Symbol account, const StartingPoint& point,
                                    const std::vector<Message>& wanted) {
-  std::optional<ShardReading> reading;  // of the whole account, so only where it is needed
+  std::optional<ShardReading> reading;  // built lazily, because it loads the whole account
   const auto read = [&]() -> ShardReading& { return reading ? *reading : reading.emplace(journal, account); };
 
   std::map<ProductId, const ProductDefined*> after;
@@ -86,8 +86,8 @@ void refuse_change_of_what_is_held(const Journal& journal, Symbol account, const
     const auto defined = after.find(product);
     const auto change = change_of(before, defined == after.end() ? nullptr : defined->second);
     if (!change) continue;
-    if (const std::string what = in_the_way(read(), product, *change); !what.empty())
-      throw ProfileError("the profile " + change->what + ", but " + what + ". " + change->first);
+    if (const std::string description = product_change_blocker(read(), product, *change); !description.empty())
+      throw ProfileError("the profile " + change->description + ", but " + description + ". " + change->remedy);
   }
 }
 

@@ -1,5 +1,6 @@
-// What the boundary refused (market/boundary/possible.hpp), as alerts of the account: the first of a rule at once, more of it at
-// growing pauses and with how many there were, so that whoever never stops does not fill the journal.
+// Rate-limited alerts for input that failed validation (market/boundary/possible.hpp). The first failure of a rule raises an
+// alert immediately. Further alerts follow with exponential backoff and include a count, so that a faulty sender cannot fill the
+// journal.
 #pragma once
 
 #include <deque>
@@ -15,30 +16,30 @@ class RefusalLog {
   static constexpr std::int64_t pause_first_ns = 10 * ns_per_s;
   static constexpr std::int64_t pause_last_ns = 3'600 * ns_per_s;
 
-  // What is to be said of it; nothing where the rule's pause lasts. `machine`: the machine's clock; `now`: the account's. From
-  // any thread.
+  // Returns the alert to record, or nullopt during the rule's backoff. `machine` is the system time, and `now` is the account's
+  // time. Thread-safe.
   std::optional<AlertTriggered> take(const boundary::Refusal& refusal, Time machine, Time now);
 
-  // Whether the venue may be asked for its records because of a report that was refused: ten times, and once a minute after that.
+  // Whether an invalid report may trigger a reconciliation. The rate limit allows a burst of ten, and then one per minute.
   bool may_ask(Time machine);
 
-  // Whether this word of the venue is met for the first time: it is told again with each question. The newest are known.
-  bool is_first(const ExecutionId& word);
+  // Whether this venue report is new. The venue repeats its reports in each reconciliation. Only the newest ids are remembered.
+  bool is_first(const ExecutionId& report_id);
 
  private:
-  static constexpr std::int64_t questions_max = 10, question_every_ns = 60 * ns_per_s;
-  static constexpr std::size_t words_max = 1'024;
+  static constexpr std::int64_t request_burst_max = 10, request_interval_ns = 60 * ns_per_s;
+  static constexpr std::size_t seen_ids_max = 1'024;
 
-  struct Said {
-    std::uint64_t count = 0;  // since the start
+  struct RuleAlerts {
+    std::uint64_t count = 0;  // since the node started
     Time last{};
     std::int64_t pause_ns = 0;
   };
 
   std::mutex mutex_;
-  std::map<RuleId, Said> said_;
-  Time asked_until_{};  // each question moves it by question_every_ns
-  std::deque<ExecutionId> words_;
+  std::map<RuleId, RuleAlerts> alerts_;
+  Time budget_used_until_{};  // token bucket, advanced by request_interval_ns for each request
+  std::deque<ExecutionId> seen_ids_;
 };
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// The interface between a node and the supervisor of its child processes (node/service/). This base class runs none. Any thread
-// may call it.
+// The interface between a node and the supervisor of its child processes (node/service/). This base class starts no processes.
+// Any thread may call it.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@ inline constexpr std::array service_operation_names{"broker_status", "broker_mod
 
 class ServiceHooks {
  public:
-  using Format = std::function<std::uint16_t()>;  // as ActingRight::format
+  using Format = std::function<std::uint16_t()>;  // returns the message format that all nodes support, like ActingRight::format
 
   virtual ~ServiceHooks() = default;
 
@@ -29,19 +29,20 @@ class ServiceHooks {
   virtual void validate(const Profile&) const {}
   // Throws Denied if the second profile fails a check of `tally broker check` that the first one passes.
   virtual void check_change(const Profile&, const Profile&, const Journal&, bool /*contacts_broker*/) const {}
-  // Returns the text of a profile with the lots, ticks and multipliers that it leaves to the broker. Throws ProfileError.
+  // Returns the profile text with omitted lots, ticks and multipliers filled in from the broker. Throws ProfileError.
   virtual std::string complete_products(const std::string& profile, const std::string& /*broker_file*/) const { return profile; }
   // Completes the profile from which an AccountNode is about to be built, and starts its broker process.
   virtual void prepare(Profile&, const std::shared_ptr<const Journal>&, const Format& = {}) {}
-  // The account runs here until the result is destroyed, which must happen before the node's end.
+  // Registers the account as running on this node until the returned handle is destroyed. Destroy the handle before the
+  // AccountNode.
   virtual std::shared_ptr<void> attach(AccountNode&, ControlServer::Operations&) { return nullptr; }
 
-  // Why this node could not trade the account as its leader; empty if it is ready.
+  // Returns why this node could not trade the account as its leader, or an empty string if it is ready.
   virtual std::string unready(Symbol /*account*/) const { return {}; }
-  // It is unready only because a strategy's program cannot start, so the other exits would work.
+  // True if the node is unready only because a strategy's program cannot start. Exits from other sources would still work.
   virtual bool lacks_only_programs(Symbol /*account*/) const { return false; }
-  // `lost`: this node is unready because of a failure that may be the broker's own. `proven`: it has reached the broker while the
-  // leader could not.
+  // This node's connectivity to the broker. `lost` means that the node is unready because of a failure that may be on the
+  // broker's side. `proven` means that it reached the broker while the leader could not.
   enum class BrokerReach : std::uint8_t { unknown, lost, proven };
   virtual BrokerReach broker_reach(Symbol /*account*/) const { return BrokerReach::unknown; }
   // Adds this node's child processes and their problems.

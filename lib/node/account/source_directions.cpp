@@ -30,7 +30,7 @@ std::optional<ChangeSubscription> move_before_late_entry(const Message& command,
   const ProductId product = SourceDirections(reading).of(state).first;
   if (product == state.product) return std::nullopt;
   ChangeSubscription move{fresh_key(), late->subscription, state.investor, state.terms, state.entry, product};
-  move.only.emplace();  // the product alone
+  move.only.emplace();  // changes only the product
   return move;
 }
 

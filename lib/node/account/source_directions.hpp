@@ -12,14 +12,16 @@ class SourceDirections {
  public:
   explicit SourceDirections(ShardReading& reading);
 
-  // If the subscription is still on the underlying of a contract role, the product is the contract that its source holds.
+  // Returns the product and direction that the subscription should follow. If it has never traded and is subscribed to an
+  // underlying, the product is the futures or option contract that its source holds.
   std::pair<ProductId, Direction> of(const Subscription::State& subscription) const;
 
  private:
-  std::map<SignalSourceId, std::map<ProductId, Direction>> directions_;  // without flat ones
+  std::map<SignalSourceId, std::map<ProductId, Direction>> directions_;  // flat directions are omitted
 };
 
-// The move from the underlying to the source's contract that has to precede this command, if it is such a late entry.
+// If `command` is an EnterLate for a subscription that is still on the underlying, returns the command that must first move it to
+// the source's contract.
 std::optional<ChangeSubscription> move_before_late_entry(const Message& command, const Journal& journal, Symbol account);
 
 }  // namespace tally

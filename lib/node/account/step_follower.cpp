@@ -31,7 +31,7 @@ void StepFollower::take(venue_protocol::Step step, Respond respond) {
   worker_.wake();
 }
 
-// If the venue falls silent within a step, an empty step closes it, so that timers and stop-losses go on.
+// If the venue stops responding in the middle of a step, an empty step closes it, so that timers and stop-losses keep working.
 void StepFollower::serve() {
   std::unique_lock lock(mutex_);
   const venue_protocol::Step step = worker_.stopping() ? venue_protocol::Step{} : std::exchange(step_, {});

@@ -1,6 +1,6 @@
-// An account's side of the lock step with a simulated venue process (node/venue/lock_step.hpp).
+// The account's side of the lockstep protocol with a simulated venue process (node/venue/lock_step.hpp).
 //
-// It is a worker, because a step waits for responses that the link's reader must deliver.
+// It has its own thread, because a step waits for responses that the venue connection's reader thread must deliver.
 #pragma once
 
 #include "node/account/time_steps.hpp"
@@ -28,7 +28,7 @@ class StepFollower {
   venue_protocol::Ready follow(const venue_protocol::Step& step);
 
   TimeSteps& steps_;
-  Time close_time_{};  // of the bars that were announced last
+  Time close_time_{};  // close time of the most recently announced bars
   std::chrono::steady_clock::time_point silent_at_{};
   bool started_ = false;
   std::mutex mutex_;

@@ -10,10 +10,12 @@
 namespace tally {
 namespace {
 
-// Retries can be due every minute of a daily bar, and each stop costs a disk sync. Further ones are taken at the close.
+// Limits how often the simulated clock stops for retry timers within one bar. Retries can be due every minute of a daily bar, and
+// each stop costs a disk sync. Further retries fire at the close.
 constexpr int retry_stops_max = 128;
 
-// The timers that supervise the venue decide no trade, so they are taken whenever the clock passes them.
+// Timers that only supervise the venue do not affect trades. The clock does not stop for them, and they fire once it has passed
+// them.
 bool stops_clock(const Deadline& deadline, int stops) {
   const EntityKind kind = deadline.target.kind;
   if (kind == EntityKind::reconciliation || kind == EntityKind::broker_session) return false;
@@ -54,7 +56,8 @@ std::optional<Time> TimeSteps::approach(std::span<const BarObserved> bars) {
 
 void TimeSteps::approach(Time close_time) { take_deadlines(close_time, {}); }
 
-// Stops early, and returns the time, if these bars are to be opened next.
+// Advances the clock through the deadlines before `close_time`. If the venue must first trade at the open of `to_open`, stops
+// early and returns that time.
 std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const BarObserved> to_open) {
   TimeAuthority& time = node_.time();
   const bool had_bars = time.now().ns >= ns_per_day;  // otherwise the clock jumps to the first one
@@ -86,7 +89,7 @@ std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const B
   return std::nullopt;
 }
 
-// The middle of a bar decides to which period it belongs.
+// A bar belongs to the week or month that contains its midpoint.
 std::optional<Time> TimeSteps::period_end_before(std::span<const BarObserved> bars) const {
   const std::optional<Time> end = bars.empty() ? std::nullopt : ports_.next_period_end();
   const auto is_later = [&](const BarObserved& bar) { return end <= bar.opened_at + (bar.closed_at - bar.opened_at) / 2; };
@@ -101,7 +104,8 @@ void TimeSteps::close_periods(Time end) {
   release_facts();
 }
 
-// The signals of an instant are in the shares of the bar that has closed, so they precede its splits.
+// Releases the corporate actions that were deferred at this instant. Signals come first, because they are based on the closed
+// bar's pre-split prices.
 void TimeSteps::release_facts() {
   const bool is_due = holds_fact_;
   if (is_due) {
@@ -165,7 +169,8 @@ void TimeSteps::enter(Phase phase) {
   closed_.notify_all();
 }
 
-// Unlike Node::clock_moved(), settle() waits for either message and for the deadlines before it.
+// Uses see_prices() or hold_prices() instead of Node::clock_moved(), because settle() waits for these messages and for the
+// deadlines before them.
 void TimeSteps::take_due_deadlines() {
   if (phase_ == Phase::idle)
     node_.see_prices(account_, {});
@@ -174,7 +179,8 @@ void TimeSteps::take_due_deadlines() {
   settle();
 }
 
-// A node that has lost its leadership, or that is flooded with commands, may never settle.
+// Waits until the node is idle. The wait is bounded, because a node that lost its leadership or is flooded with commands may
+// never be idle.
 void TimeSteps::settle() {
   const int tries_max = node_.time().mode() == TimeAuthority::Mode::live ? 50 : 600;
   for (int tries = 0; tries < tries_max && !stopping_; ++tries)

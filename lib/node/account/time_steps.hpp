@@ -1,12 +1,12 @@
-// The time steps of an account on a simulated venue, in a backtest's order (actors/host/backtest/engine.hpp).
+// Sequences each bar of an account on a simulated venue in the same order as a backtest (actors/host/backtest/engine.hpp).
 //
-//   approach()   a clock of bars stops at each deadline and each end of a strategy's week or month before the close, and at
-//                the open if a group wants that
-//   hold()       the venue matches the bars, and the fills are booked. Prices, timers and strategies wait
-//   close()      the timers of the close are taken, then the closing prices, and then strategies may signal. Splits and other
-//                facts of this instant come last
+//   approach()   Advances a bar-driven clock towards the close. It stops at each deadline, at the end of a strategy's week or
+//                month, and at the open if a subscription group needs to trade there.
+//   hold()       Defers prices, timers and strategies while the venue matches the bars and the fills are booked.
+//   close()      Fires the timers due at the close, publishes the closing prices, and then lets strategies signal. Splits and
+//                other corporate actions of this instant come last.
 //
-// An embedded venue and a venue process (step_follower.hpp) use the same calls. One thread at a time makes them.
+// An embedded venue and a venue process (step_follower.hpp) use the same calls. Only one thread at a time may make them.
 #pragma once
 
 #include <atomic>
@@ -25,25 +25,26 @@ class TimeSteps {
  public:
   struct Ports {
     std::function<void()> settle_strategies;
-    std::function<void(const BarObserved&)> set_price;  // for later inputs, without notifying an entity
+    std::function<void(const BarObserved&)> set_price;  // sets the price for later inputs, without notifying any entity
     std::function<std::optional<Time>()> next_period_end;
     std::function<void(Time)> close_periods;
   };
 
   TimeSteps(Node& node, Symbol account, Ports ports) : node_(node), account_(account), ports_(std::move(ports)) {}
 
-  // `bars` close together. Returns a time if the venue is to open them then; call it again afterwards.
+  // All `bars` have the same close time. If a time is returned, the venue must first trade at their open at that time. Then call
+  // approach() again.
   std::optional<Time> approach(std::span<const BarObserved> bars);
-  // The same without an opening.
+  // Like the overload above, but never stops at the open.
   void approach(Time close_time);
   void hold(std::span<const BarObserved> bars);
   void close();  // does nothing if no step is under way
 
-  // ---- from any thread
+  // ---- thread-safe
   // Passes prices to the entities that watch them: at once, or at the close if a step is under way.
   void publish(std::vector<MarkCaptured> marks);
-  bool postpones(const Deadline& deadline) const;  // ShardOptions::postpones
-  void await_close();                              // for a few seconds at most
+  bool postpones(const Deadline& deadline) const;  // implements ShardOptions::postpones
+  void await_close();                              // waits up to ten seconds for the current step to close
   void stop() { stopping_ = true; }                // ends every wait
 
  private:
@@ -63,7 +64,7 @@ class TimeSteps {
   const Ports ports_;
   std::atomic<bool> stopping_{false};
   std::atomic<Phase> phase_{Phase::idle};
-  std::atomic<bool> moves_clock_{false};  // approach() has done so
+  std::atomic<bool> moves_clock_{false};  // set once approach() drives the clock
   std::atomic<std::int64_t> facts_held_at_{INT64_MIN};
   mutable std::atomic<bool> holds_fact_{false};
   mutable std::mutex mutex_;

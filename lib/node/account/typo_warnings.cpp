@@ -9,12 +9,12 @@
 namespace tally {
 
 std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const KnownInvestors& investors) {
-  std::vector<std::string> doubts;
+  std::vector<std::string> warnings;
   const CommandParties parties = command_parties(command);
-  for (const SignalSourceId source : parties.named_sources) doubts.push_back(sources.doubt(source));
-  for (const InvestorId investor : parties.named_investors) doubts.push_back(investors.doubt(investor));
-  std::erase(doubts, "");
-  return doubts;
+  for (const SignalSourceId source : parties.named_sources) warnings.push_back(sources.doubt(source));
+  for (const InvestorId investor : parties.named_investors) warnings.push_back(investors.doubt(investor));
+  std::erase(warnings, "");
+  return warnings;
 }
 
 std::string refusal_of_plan_sources(const Message& command, const HeardSources& sources, AdmissionContext& context) {

@@ -11,7 +11,8 @@ std::vector<std::string> doubts_about(const Message& command, const HeardSources
 
 struct AdmissionContext;
 
-// A mistyped source in a plan would leave every deposit idle, so it is refused. Empty if the command passes.
+// Refuses an investment plan with an unknown source, because a typo there would leave every deposit uninvested. Returns an empty
+// string if the command passes.
 std::string refusal_of_plan_sources(const Message& command, const HeardSources& sources, AdmissionContext& context);
 
 }  // namespace tally

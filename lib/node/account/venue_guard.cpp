@@ -30,12 +30,14 @@ void VenueGuard::take(const Entry& committed) {
   for (const Event& event : committed.events) origins_.fold(event.body);
 }
 
-// Crosses alone move money between investors, too. Without a fill, only the journal's shards show where they were priced.
+// Internal crosses count as trades, because they move money between investors. They have no venue fill, so only a simulated
+// exchange's shard in the journal shows that their prices were simulated.
 bool VenueGuard::has_simulated_trades() const {
   return origins_.simulated || (origins_.unclassified_crosses && ran_embedded_ && !has_broker_trades());
 }
 
-// Unclassified fills may come from the very test network that the account connects to, but never from the embedded venue.
+// Fills of unknown origin may come from a broker's testnet, so they do not rule out an external simulated venue. They never come
+// from the embedded venue.
 bool VenueGuard::has_real_trades_for(const VenueTraits& traits) const {
   return traits.simulated && !is_embedded() ? origins_.real : has_broker_trades();
 }

@@ -19,19 +19,19 @@ namespace tally {
 
 class VenueGuard {
  public:
-  // `origins` is the fold of `journal`, which is not kept.
+  // `origins` must have been computed from `journal`. No reference to the journal is kept.
   VenueGuard(TradeOrigins origins, const Journal& journal, const Profile& profile);
 
   void take(const Entry& committed);
 
   bool has_trades() const;
-  // Why the account must not use a venue with these traits, and the remedy; empty if it may.
+  // Returns why the account must not use a venue with these traits, with the remedy. Returns an empty string if it may.
   std::string objection(const VenueTraits& traits);
   // The result of the newest call of objection().
   std::string standing_objection() const;
   // The messages to record when the account starts to use a venue to which there was no objection.
   std::vector<Message> connect(const VenueTraits& traits, Time now);
-  // Why no withdrawal may be recorded now; empty if it may.
+  // Returns why withdrawals are blocked, or an empty string if they are allowed.
   std::string withdrawal_refusal() const;
 
  private:

@@ -7,9 +7,9 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t looked_at = 4'096;  // lines: of a second, and more
+constexpr std::size_t arrival_lines_max = 4'096;  // history lines to scan, which covers more than a second of activity
 
-// "buy 3 SPY"
+// Parses a history line such as "buy 3 SPY".
 OrderCommanded order_of(const VenueHistoryLine& line) {
   std::istringstream words(line.text);
   std::string side, quantity, product;
@@ -29,7 +29,7 @@ OrderCommanded order_of(const VenueHistoryLine& line) {
 
 std::vector<OrderCommanded> arrived_orders(const std::vector<VenueHistoryLine>& history) {
   std::vector<OrderCommanded> orders;
-  for (std::size_t i = history.size() > looked_at ? history.size() - looked_at : 0; i < history.size(); ++i)
+  for (std::size_t i = history.size() > arrival_lines_max ? history.size() - arrival_lines_max : 0; i < history.size(); ++i)
     if (history[i].what == VenueSight::order && !history[i].fenced) orders.push_back(order_of(history[i]));
   return orders;
 }

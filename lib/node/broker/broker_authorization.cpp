@@ -18,7 +18,7 @@ void fold_authorization(BrokerAuthorization& state, const Entry& entry) {
 
 }  // namespace
 
-// Going through the cache now and then keeps it recent, and so keeps the next start short.
+// Periodically reads through the cache to refresh it, which keeps the next startup fast.
 void BrokerAuthorization::follow(const Journal& journal, Symbol account) {
   constexpr Offset cache_every = 4'096;
   const Offset end = journal.committed(account);

@@ -1,4 +1,4 @@
-// The journal's answer to whether, where and in which mode tallyd may run an account's broker process.
+// The journaled state that determines whether, on which node and in which mode tallyd may run an account's broker process.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// The check of the broker process's clock against a built-in broker. An external adapter has its own (AdapterClock).
+// A check of the broker process's clock against the server time of a built-in broker. External adapters use AdapterClock instead.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// Waits for the first response. Null if the broker cannot be asked for its time.
+// Starts polling and waits for the first response. Returns null if the broker does not provide its time.
 std::unique_ptr<ClockPoller> poll_broker_clock(const BrokerConfig& config);
 
 }  // namespace tally

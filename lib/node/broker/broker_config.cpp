@@ -41,7 +41,7 @@ std::vector<BrokerProduct> read_products(YamlSection& top) {
   return products;
 }
 
-// What is said between the account's node and this process is not encrypted, and moves money.
+// The connection between the account's node and this process carries orders and is not encrypted, so it must use loopback.
 void check_listen(const YamlSection& top, const std::string& listen) {
   try {
     if (!is_loopback(listen))

@@ -20,12 +20,12 @@ struct BrokerProduct {
 };
 
 struct BrokerConfig {
-  std::string broker;  // "fix", "binance": the adapter, and its section
+  std::string broker;  // names the adapter and its YAML section, such as "fix" or "binance"
   VenueId venue;       // must match the profile's venue section
-  AccountId account;   // the only one that may log in
-  std::string listen;  // HOST:PORT of this machine, for the account's node
+  AccountId account;   // the only account that may log in
+  std::string listen;  // the local HOST:PORT to which the account's node connects
   std::vector<BrokerProduct> products;
-  std::uint64_t disk_reserve_mb = 512;   // below this, entry orders are refused
+  std::uint64_t disk_reserve_mb = 512;   // entry orders are refused if free disk space falls below this
   std::filesystem::path data_directory;  // empty if the file does not specify one
   std::filesystem::path folder;          // the base of the file's relative paths
   YamlSection settings;                  // the adapter's section; its reader must call finish()
@@ -35,7 +35,7 @@ struct BrokerConfig {
 // Throws ProfileError with the position in the file and the remedy.
 BrokerConfig read_broker_config(const std::filesystem::path& file);
 BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file);
-// For the file that a profile names in service.broker. It may omit venue, account, listen and products.
+// These read the file that a profile names in service.broker. That file may omit venue, account, listen and products.
 BrokerConfig read_broker_config(const std::filesystem::path& file, const Profile& profile);
 BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file, const Profile& profile);
 

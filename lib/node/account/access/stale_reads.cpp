@@ -22,7 +22,8 @@ bool has_other_nodes(const DataDirectory& data) {
   }
 }
 
-// By shard: how long ago the running node last knew that it had every committed entry. A shard is missing if it never did.
+// Returns, for each shard, the time since the running node last confirmed that it had every committed entry. A shard without such
+// a confirmation is omitted.
 std::map<Symbol, std::int64_t> current_ago_ms(const DataDirectory& data) {
   auto node = ControlClient::connect(data.socket());
   if (!node) throw Unreachable("lost the connection to the node. Check that tallyd is running, then try again");

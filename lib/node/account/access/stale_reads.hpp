@@ -1,4 +1,4 @@
-// The age of what a cluster node returns to a reader while it is stopped, cut off from the leader or catching up.
+// Detection of stale reads from a cluster node that is stopped, cut off from the leader or catching up.
 #pragma once
 
 #include <vector>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// Those of `accounts` that may be out of date in `opened`. Always empty if the node is the only one.
+// Returns the accounts whose data in `opened` may be out of date. The result is always empty for a single node.
 std::vector<StaleRead> stale_reads(const DataDirectory& data, const OpenedJournal& opened, const std::vector<Symbol>& accounts);
 
 }  // namespace tally

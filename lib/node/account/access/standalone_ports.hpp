@@ -1,4 +1,4 @@
-// The journal and the profile of a data directory that belongs to no cluster, opened by this process.
+// In-process access to the journal and the profile of a data directory that is not part of a cluster.
 #pragma once
 
 #include "node/account/bundle/account_configuration.hpp"
@@ -6,11 +6,11 @@
 
 namespace tally {
 
-// Creates the journal if there is none, and waits briefly for a command that has it open. The caller adds `build` and
-// `tear_down`. Throws Failure.
+// Creates the journal if it does not exist, and waits briefly if another command has it open. The caller sets the `build` and
+// `tear_down` ports. Throws Failure.
 AccountConfiguration::Ports standalone_ports(const Where& where);
 
-// AccountConfiguration::start, with its errors as Failure.
+// Calls AccountConfiguration::start and rethrows its errors as Failure.
 void start_standalone(AccountConfiguration& configuration);
 
 }  // namespace tally
