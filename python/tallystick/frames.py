@@ -15,7 +15,7 @@ def has_row_numbers(table: Any) -> bool:
 
 
 def role_of(ticker: str) -> str:
-    """A valid role name, to which the command binds this product: "^GSPC" is GSPC."""
+    """Converts a ticker to a valid role name (a strategy's name for a product). "^GSPC" becomes "GSPC"."""
     return re.sub(r"[\^=$!&+,() ]+", "-", ticker).strip("-")
 
 
@@ -40,7 +40,7 @@ def single_product(table: Any) -> Any:
 
 
 def _by_ticker(table: Any) -> dict[str, Any]:
-    """Splits a frame of yfinance's download(), or its closes. The result is empty for anything else."""
+    """Splits a result of yfinance's download(), or its closing prices, by ticker. Returns {} for any other input."""
     if not hasattr(table, "columns"):
         return {}
     columns = table.columns
@@ -85,7 +85,7 @@ def _on_index(values: Any, bars: Any) -> Any:
         values = bars.assign(direction=values)["direction"]
     if has_row_numbers(values):
         raise ValueError("the Series of signals has row numbers as its index. Use set_axis() to give it the bars' times")
-    if hasattr(values.index, "end_time"):  # periods: the last day of each, or its last second
+    if hasattr(values.index, "end_time"):  # a PeriodIndex: use each period's last day, or its last second if intraday
         last_days = values.index.end_time.normalize()
         values = values.set_axis(last_days if last_days.is_unique else values.index.end_time.floor("s"))
     values = on_same_index(bars, values)
@@ -108,7 +108,7 @@ def on_same_index(bars: Any, values: Any) -> Any:
     if naive.equals(zoned.tz_localize(None)) or naive.equals(zoned.tz_convert(None)):
         return values.set_axis(bars.index.rename(values.index.name))
     if values.index.tz is None and not has_daily_rows(values) and naive.isin(zoned.tz_localize(None)).all():
-        if not naive.isin(zoned.tz_convert(None)).all():  # some of the bars' local times
+        if not naive.isin(zoned.tz_convert(None)).all():  # the times match the bars' local times, but not their UTC times
             return values.tz_localize(zoned.tz, ambiguous=False)
     return values
 

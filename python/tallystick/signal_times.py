@@ -1,7 +1,8 @@
-"""The meaning of the times of signals in pandas.
+"""Interprets the timestamps of signals in pandas objects, so that a backtest cannot look ahead.
 
-An index labels bars or whole days, and each signal acts after its bar or day. An index that may label longer periods is refused.
-So is a column that was made from such an index. An event table has the times at which its signals are known instead.
+An index is read as labels of bars or whole days, and each signal takes effect after its bar or day. An index that may label
+longer periods is refused, and so is a column that was made from such an index. In an event table, each timestamp is instead the
+time at which the signal became known.
 """
 
 import os
@@ -18,7 +19,7 @@ HOUR_NS = 3600 * 10**9
 DAY_NS = 24 * HOUR_NS
 NIGHT_NS_MIN = 12 * HOUR_NS
 FRIDAY = 4
-CHANCE_MAX = 0.001  # that signals of single bars lie on a coarser grid by accident
+CHANCE_MAX = 0.001  # threshold for the probability that per-bar signals align with a higher timeframe by chance
 REMEDY = ("Give every bar a row: signals.shift(1).reindex(bars.index, method='ffill'). Shift before you drop repeated values, "
           "and only if a signal uses later bars. If the signals are known at their times, pass options={'signal_stamp': 'end'}")
 
@@ -32,7 +33,7 @@ class BarTimes:
             self.indexes = []
         self.stamps = numpy.unique(numpy.concatenate([_stamps_of(times) for times in self.indexes] or [[]]))
         steps = numpy.sort(numpy.diff(self.stamps))
-        self.length = int(steps[len(steps) // 4]) if len(steps) else 0  # neither a gap nor a shortened bar
+        self.length = int(steps[len(steps) // 4]) if len(steps) else 0  # the lower quartile ignores gaps and shortened bars
         self.are_daily = self.length >= DAY_NS - HOUR_NS
 
     def between(self, first: int, last: int) -> Any:
@@ -50,17 +51,17 @@ class SignalTimes:
         self.spanned = self.unmatched = self.stamps[:0]
         if self.is_comparable:
             self.spanned = bars.between(self.stamps[0], self.stamps[-1])
-            # The bars may be a slice of those that gave the signals.
+            # The bars may cover only a part of the period from which the signals were computed.
             end = bars.stamps[-1] + bars.length
             inside = self.stamps if self.stamps[-1] == end else self.stamps[self.stamps < end]
             self.unmatched = numpy.setdiff1d(inside[inside >= bars.stamps[0]], bars.stamps)
         self.is_dense = len(self.spanned) > 1 and bool(numpy.isin(self.spanned, self.stamps).all())
-        # The longest period that divides all distances. Dropping rows cannot hide it.
+        # The greatest common divisor of the intervals between signals. It reveals their period even if rows were dropped.
         self.period = max(int(numpy.gcd.reduce(numpy.diff(stamps)))
                           for stamps in (self.stamps, _stamps_of(self.times.tz_localize(None))))
 
     def are_events(self) -> bool:
-        """Whether a DataFrame with a column of directions has the times at which they are known."""
+        """Whether the DataFrame is an event table, whose timestamps are the times at which the signals became known."""
         if self.times.name == "ts_utc" and all(times.name != "ts_utc" for times in self.bars.indexes):
             return True
         if self._are_rows_of_bars():
@@ -68,7 +69,7 @@ class SignalTimes:
         return (self._are_in_column() and not self._have_name_of_bars()) or not self._may_be_labels()
 
     def ambiguity(self) -> Optional[str]:
-        """Why the times cannot be joined to bars. The command also checks the calendar, for example for starts of months."""
+        """Returns why the signals cannot be matched to bars, or None. `tally backtest` also checks calendar periods."""
         if not self.is_comparable or self.is_dense:
             return None
         by_day = self.are_dates or self.bars.are_daily
@@ -85,7 +86,7 @@ class SignalTimes:
         return f"the signals seem to be stamped with the starts of {periods}, so they may depend on later prices. {REMEDY}"
 
     def labelled(self) -> Any:
-        """The signals for --signal-stamp open, which would not read the midnights of a ts_utc as dates."""
+        """Prepares the signals for --signal-stamp open. Dates named ts_utc are renamed, or they would be read as instants."""
         if self.are_dates and not self.is_dense:
             names = {"ts_utc": "time"}
             renamed = self.signals.rename_axis(index=names)
@@ -96,13 +97,13 @@ class SignalTimes:
         return frames.has_row_numbers(self.signals) or self.times.name in self.signals.columns
 
     def _have_name_of_bars(self) -> bool:
-        """Whether reset_index() may have made the column. A column ts_utc keeps its meaning in a signal file."""
+        """Whether the time column has the name of the bars' index, as after reset_index(). The name ts_utc does not count."""
         return self.is_comparable and self.times.name in {times.name for times in self.bars.indexes} - {"ts_utc"}
 
     def _may_be_labels(self) -> bool:
         if not len(self.unmatched):
             return True
-        # Times that match no bar are the work of resample(), or were chosen on purpose.
+        # Times that match no bar either come from resample() or are deliberate event times.
         if self._are_closes():
             return bool(numpy.isin(self.stamps, self.bars.stamps).any()) and (self._have_longer_period() or self._are_months())
         if self._are_in_column():
@@ -110,7 +111,7 @@ class SignalTimes:
         return self.times.is_normalized or self.period > self.bars.length or 2 * len(self.unmatched) < len(self.stamps)
 
     def _end_sessions(self) -> bool:
-        """Whether each time is that of the last bar before a night. No period starts there."""
+        """Whether every signal is on the last bar of a session. Such a time cannot be the start of a longer period."""
         continued = self.bars.stamps[:-1][numpy.diff(self.bars.stamps) < self.bars.length + NIGHT_NS_MIN]
         return not numpy.isin(self.stamps, continued).any()
 
@@ -151,7 +152,7 @@ def _stamps_of(times: Any) -> Any:
 
 
 def _time_columns_of(file: Any) -> Any:
-    """Falls back to the first column, without the further header rows that yfinance writes."""
+    """Reads a CSV file's time columns. Falls back to the first column, without the extra header rows that yfinance writes."""
     named = pandas.read_csv(file, usecols=lambda name: name.lower() in TIME_NAMES)
     if not named.empty:
         return named
@@ -160,7 +161,7 @@ def _time_columns_of(file: Any) -> Any:
 
 
 def _with_day_or_month_first(texts: Any) -> Any:
-    """The reading that puts the rows in order within the shortest time. None if neither does."""
+    """Parses dates day-first and month-first. Returns the ordered result with the shorter span, or None if neither is ordered."""
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
         readings = [pandas.DatetimeIndex(pandas.to_datetime(texts, utc=True, dayfirst=dayfirst, errors="coerce"))
@@ -185,12 +186,12 @@ def _times_of(table: Any) -> Any:
         if {"date", "time"} <= set(parts) and parts["time"].astype(str).str.match(r"\d+:").all():
             named = [pandas.Index(parts["date"]).astype(str) + " " + pandas.Index(parts["time"]).astype(str)]
         for times in named + [level for level in levels if level.dtype.kind in "MO"]:
-            if times.dtype.kind in "iu":  # since 1970
+            if times.dtype.kind in "iu":  # Unix time
                 unit = next((unit for unit, end in (("s", 1e11), ("ms", 1e14), ("us", 1e17)) if times.max() < end), "ns")
                 times = pandas.to_datetime(times, unit=unit, utc=True)
             if times.dtype.kind != "M" and pandas.Index(times)[:1].astype(str).str.match(r"\d\d?[./-]\d").any():
                 return _with_day_or_month_first(times)
             return pandas.DatetimeIndex(times if times.dtype.kind == "M" else pandas.to_datetime(times, utc=True))
     except (ValueError, TypeError):
-        pass  # the command reads more forms, and reports those that it cannot
+        pass  # `tally backtest` parses more formats, and reports any that it cannot parse
     return None

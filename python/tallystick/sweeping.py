@@ -137,7 +137,10 @@ def _number(value: object) -> float:
 
 
 def _configured(command: list[str], axes: Mapping[str, list[Decimal]], request: _Request, work: Path) -> dict[str, object]:
-    """The parameters' values, unless two strategies differ in them. The second batch of a single run executes nothing."""
+    """Queries the configured parameter values, omitting those on which two strategies disagree.
+
+    The query is batch 2 of a sweep with a single run. That batch is empty, so no backtest runs.
+    """
     single = [f"--sweep={name}={_axis_text(values[:1])}" for name, values in axes.items()]
     batch = subprocess.run([*command, *single, "--batch=2/2"], capture_output=True)
     if batch.returncode != 0:

@@ -98,7 +98,7 @@ class Series(Generic[T]):
 
 
 class RoleBars(Series[float]):
-    """One role's bars as floats, with NaN for a missing bar. `exact` has them as integers in units of 1e-9, with None."""
+    """One role's bars as floats, with NaN for a missing bar. `exact` has integers in units of 1e-9, with None instead of NaN."""
 
     def __init__(self, window: Window, role: str) -> None:
         super().__init__(window, role, float, math.nan)

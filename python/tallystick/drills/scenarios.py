@@ -1,7 +1,7 @@
-"""The course of the two drills.
+"""The steps of the two failover drills: a lost machine and a frozen leader. A "laptop" is one machine of the cluster.
 
-In each failover one product has an order in flight, and the other has a position. Both prices fall through their stop-losses
-at the fault. The time to the second product's exit is measured, because no order in doubt delays it.
+In each failover one product has an order in flight, and the other has a position. Both prices fall through their stop-losses at
+the fault. The drill times the second product's exit, because no order of unknown status delays it.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from .laptops import Cluster, DrillFailure, Laptop
 from .partial_failure import Outcome, PartialFailure
 from .phone import Phone
 
-# The fates of the order in flight.
+# The possible outcomes of the order in flight.
 FATES = {"unsent": "has not left the machine", "lost": "never reaches the broker", "late": "reaches the broker late",
          "unanswered": "is filled, but the response is lost"}
 
@@ -33,7 +33,7 @@ class Failover:
     order: str  # entry or exit
     fate: str
     exit_seconds: float | None = None  # from the fault until the other product's exit reached the broker
-    resolved: bool = False  # by the operator
+    resolved: bool = False  # whether the operator resolved the order manually
 
 
 class Drill:
@@ -46,7 +46,7 @@ class Drill:
     def lose_each_laptop(self) -> None:
         originals = self.cluster.running()
         for fate in self.random.sample(["lost", "late", "unanswered"], 3):
-            laptop = self._lead_from([one for one in originals if one.service.running])
+            laptop = self._choose_leader([one for one in originals if one.service.running])
             self._fail_over(laptop, fate, "loses its processes and its disk", laptop.destroy)
             self.exchange.release_order(lost=fate != "late")
             self._require_flat()
@@ -80,7 +80,7 @@ class Drill:
     def set_up(self) -> None:
         self.cluster.create()
         self.cluster.settle()
-        # The first day's limits must not come back with a new leader or a new machine.
+        # Change the limits, to check later that a new leader or a new machine does not revert to the initial ones.
         profile = self.cluster.directory / "changed.yaml"
         first = self.cluster.laptops[0]
         profile.write_text(first.tally("config", "show")["profile"].replace("drawdownMax: 0.2", "drawdownMax: 0.15"))
@@ -92,7 +92,7 @@ class Drill:
             raise DrillFailure(f"the changed limits are not in force: {self._settings['risk limits']}")
         self.report("Three laptops run a YAML and a Python strategy against the mock broker.")
 
-    def _lead_from(self, candidates: list[Laptop]) -> Laptop:
+    def _choose_leader(self, candidates: list[Laptop]) -> Laptop:
         if (leader := self.cluster.leader()) in candidates:
             return leader
         leader.tally("cluster", "transfer", "--to", candidates[0].name)
@@ -118,11 +118,11 @@ class Drill:
         self.report(f"  {self.cluster.leader().name} leads. The stop-loss of {other} reached the broker "
                     f"after {failover.exit_seconds:.1f} s.")
         if fate != "unanswered":
-            self._settle_doubt(failover)
+            self._resolve_unknown_order(failover)
 
     def _hold_order(self, laptop: Laptop, failover: Failover) -> None:
         if failover.fate == "unsent":
-            # No bar passes a frozen broker process, so an operator causes this order.
+            # A frozen broker process delivers no bars, so a manual signal triggers this order.
             self.cluster.settle()
             send_signal([self.cluster.wait("the broker process", lambda: self._broker_pid(laptop))], signal.SIGSTOP)
             laptop.tally("signal", "send", "--source", STRATEGIES[failover.product], "--product", failover.product,
@@ -133,14 +133,14 @@ class Drill:
         self.exchange.move(ENTRY_PRICE if failover.order == "entry" else STOP_PRICE, failover.product)
         self.cluster.wait(f"the {failover.order} order in {failover.product}", lambda: self.exchange.holds_order)
 
-    def _settle_doubt(self, failover: Failover) -> None:
-        """Returns when the new leader has drawn its conclusion, which is the worst moment for the old order to arrive."""
+    def _resolve_unknown_order(self, failover: Failover) -> None:
+        """Waits until the new leader has handled the order of unknown status. That is the worst moment for it to arrive."""
         def is_stuck() -> bool:
             return "PRODUCT_STUCK" in str(self.cluster.problems())
 
         operator = self.random.choice(self.cluster.running())
         late_orders = self.exchange.rules.late_orders
-        if late_orders == "unique_id" and failover.order == "entry":  # it is sent again only if the strategy still wants it
+        if late_orders == "unique_id" and failover.order == "entry":  # an entry is resent only if its signal still applies
             self.cluster.wait("a decision on the entry", lambda: is_stuck() or not self.cluster.problems(), 0.5)
             if not is_stuck():
                 return self._require_flat()

@@ -1,4 +1,4 @@
-"""The second half of `tally drill rehearse`, which has validated the options and prepared the directory."""
+"""Runs the rehearsals of `tally drill rehearse`, after the C++ command has validated the options and prepared the directory."""
 
 from __future__ import annotations
 

@@ -18,7 +18,8 @@ from .clock import MILLISECOND, from_iso, interval_length, to_iso
 from .plan import Bar, Json, SizeLimits, plain
 from .processes import short_path
 
-# The first four are capabilities. The others are optional fields of an instrument, and events other than bars.
+# Optional protocol features. The first four are declared capabilities. "market_hours" adds optional instrument fields, and
+# "events" streams events other than bars.
 FEATURES = frozenset({"clock", "quotes", "adjusted_history", "paged_fills", "market_hours", "events"})
 ERROR_CODES = {"rate_limited": "rate_limited", "outage": "unknown", "lost": "unknown", "duplicate": "unknown",
                "market_closed": "unavailable", "expired": "unavailable", "rejected": "rejected", "unsupported": "unsupported",
@@ -26,7 +27,7 @@ ERROR_CODES = {"rate_limited": "rate_limited", "outage": "unknown", "lost": "unk
                "day_only": "rejected"}
 BARS_PER_PAGE = 1000
 ROWS_PER_PAGE = 3  # few, so that paging is exercised
-ROWS_PER_REQUEST = 100  # the page of a real broker, which counts once toward its rate limit
+ROWS_PER_REQUEST = 100  # a real broker's page size. This many rows count as one request toward the rate limit
 UNSENT_LINES_MAX = 10_000
 
 
@@ -115,7 +116,7 @@ def wire_fact(posting: Posting) -> Json:
 
 
 class Connection:
-    """One adapter process. Each method with the prefix `on_` is a method of the protocol."""
+    """The connection to one adapter process. Each `on_` method implements the protocol method of that name."""
 
     def __init__(self, stream: socket.socket, broker: MockBroker, features: frozenset[str], log: Path) -> None:
         self.stream, self.broker, self.features, self.log = stream, broker, features, log

@@ -37,23 +37,23 @@ class BrokerRules:
     rounds_to_cents: bool = True
     late_orders: str = "deadline"  # deadline, unique_id, or empty
     allows_short: bool = True
-    allows_credit: bool = True  # as declared. `buying_power` decides
+    allows_credit: bool = True  # only the declared capability. Orders are checked against `buying_power`
     buying_power: Decimal | None = None  # the largest gross exposure, as a multiple of the equity
     sizes: dict[str, SizeLimits] = field(default_factory=dict, hash=False)
     has_grace_time: bool = False  # it may process or list an order up to GRACE_TIME after its deadline
     fills_in_parts: bool = False
     list_lag: int = 0
     clock_offset: int = 0
-    has_odd_amounts: bool = False  # in its balance and its fees
+    has_odd_amounts: bool = False  # the balance and the fees include fractions of a cent
     has_flawed_bars: bool = False
     has_coin_fees: bool = False  # it takes the fee of a purchase from the quantity
     rests_stops: bool = True
     stop_blocks_opposite: bool = False  # a wash-trade rule, as at Alpaca
     adjusts_stops: bool = False  # a forward split adjusts a sell stop instead of cancelling it
     converts_buy_stops: bool = False  # into stop-limit orders, as Alpaca does
-    cancel_time: int = 3 * SECOND  # for which an accepted cancel is pending. The order can still fill
+    cancel_time: int = 3 * SECOND  # how long an accepted cancel stays pending. The order can still fill meanwhile
     reports_pending_cancels: bool = False
-    requests_per_minute: int = 200  # all but those for prices, in fixed windows. Zero is no limit
+    requests_per_minute: int = 200  # counted in fixed windows, excluding market data requests. Zero means no limit
     day_only: frozenset[str] = frozenset()  # the products that take no GTC order, and therefore no protective stop
 
     def with_terms_of(self, plan: Plan) -> BrokerRules:
@@ -63,7 +63,7 @@ class BrokerRules:
                        buying_power=Decimal(1) if not plan.allows_credit else 2 * leverage if plan.of_account else None)
 
     def with_noise(self, seed: int = 1) -> BrokerRules:
-        """None of this may change a trade or need an operator."""
+        """Adds harmless quirks of real brokers. None of them may change a trade or require an operator."""
         return replace(self, has_grace_time=True, fills_in_parts=True, list_lag=SECOND, has_odd_amounts=True,
                        has_flawed_bars=True, clock_offset=(1500 if seed % 2 else -1500) * MILLISECOND)
 
@@ -79,10 +79,10 @@ class Order:
     filled: Decimal = Decimal(0)
     listed_at: int = 0
     matches_at: int = 0
-    stop: Decimal | None = None  # the level of a protective stop. It is not reduce-only, so a stale one does its damage
-    triggered_at: Decimal | None = None  # the price
-    limit: Decimal | None = None  # of a converted stop
-    cancel_sender: object = None  # whose cancel was accepted
+    stop: Decimal | None = None  # the stop price. A stop is not reduce-only, so a stale stop can open a position
+    triggered_at: Decimal | None = None  # the price at which the stop triggered
+    limit: Decimal | None = None  # the limit price, if the stop was converted to a stop-limit order
+    cancel_sender: object = None  # the sender of the accepted cancel request
 
     @property
     def cancel_is_pending(self) -> bool:
@@ -102,13 +102,13 @@ class Fill(NamedTuple):
     time: int
     rounding: Decimal  # the cash that was moved, less the exact amount
     quantity: Decimal
-    coin_fee: Decimal = Decimal(0)  # instead of `fee`
+    coin_fee: Decimal = Decimal(0)  # a fee in the base currency, charged instead of `fee`
 
 
 class Posting(NamedTuple):
     """A split or a dividend that the broker has applied."""
     id: str
-    fact: Json  # as in the plan
+    fact: Json  # the corporate action, in the format of Plan.facts
     time: int
     amount: Decimal  # the dividend before tax, or the cash in lieu
     tax: Decimal
@@ -133,7 +133,7 @@ def split_ratio(fact: Json) -> Decimal:
 
 
 def flawed(bar: Bar, tick: Decimal) -> Bar:
-    """Only a bar without a wick gets a range that is too narrow, so that a repair restores the true bar."""
+    """Makes a bar invalid by narrowing its range. Only a side without a wick changes, so a repair restores the true bar."""
     bottom, top = sorted((bar.open, bar.close))
     if top - bottom <= 2 * tick:
         return bar
@@ -141,7 +141,7 @@ def flawed(bar: Bar, tick: Decimal) -> Bar:
 
 
 class MockBroker:
-    """A server holds `lock` for the whole of a request, and calls admit() first."""
+    """The simulated brokerage account. A server must hold `lock` throughout a request, and call admit() first."""
 
     def __init__(self, plan: Plan, clock: ShiftedClock, rules: BrokerRules) -> None:
         self.plan, self.clock, self.rules = plan, clock, rules
@@ -149,7 +149,7 @@ class MockBroker:
         self.markets = {product: Market(bars, plan.bar_length, plan.end) for product, bars in plan.bars.items()}
         self.cash = ODD_BALANCE if rules.has_odd_amounts else Decimal(0)
         self.in_transit: list[tuple[int, Decimal]] = []  # bank transfers, with the time at which each moves the cash
-        self.peak_equity = self.drawdown = Decimal(0)  # the largest since reset_peak()
+        self.peak_equity = self.drawdown = Decimal(0)  # both are maxima since reset_peak()
         self.positions = dict.fromkeys(plan.products, Decimal(0))
         self.orders: list[Order] = []
         self.fills: list[Fill] = []
@@ -157,10 +157,10 @@ class MockBroker:
         self.listeners: list[Callable[[Event], None]] = []
         self.requests = 0
         self.oversold: list[Order] = []  # stops that traded more than the account held
-        self.cancelled_twice: list[Order] = []  # by one sender, while the first cancel was pending
+        self.cancelled_twice: list[Order] = []  # orders that one sender cancelled again while its first cancel was pending
         self.requests_in_minute = 0
         self.published_until = dict.fromkeys(plan.products, plan.start)  # the bars that open earlier are available
-        self.unstreamed_closes: set[int] = set()  # an outage has swallowed the event of a bar
+        self.unstreamed_closes: set[int] = set()  # close times of bars that were not streamed because of an outage
 
         # Set by faults.
         self.failure = ""  # the kind of error that every request gets
@@ -168,9 +168,9 @@ class MockBroker:
         self.holds_order = False
         self.held_order = OrderName("", "")
         self.unknown_order: OrderName | None = None  # every lookup of it fails
-        self.halt = ""  # of all trading: orders are "refused", or they "rest" without a fill
-        self.before_stop_cancel: Callable[[], None] | None = None  # runs once, while the request is on its way
-        self.loses_next_cancel = ""  # it is "accepted" or stays "unanswered", and has no effect
+        self.halt = ""  # during a trading halt, orders are "refused", or they "rest" without a fill
+        self.before_stop_cancel: Callable[[], None] | None = None  # runs once, just before the cancel of a stop is processed
+        self.loses_next_cancel = ""  # the next cancel is "accepted" or stays "unanswered", and has no effect
         self.refuses_market_orders = False
         self.stop_remainder = ""  # the next stop fills in part, and is then "canceled" or stays "open"
         self._held_message_is_lost = False
@@ -224,7 +224,7 @@ class MockBroker:
 
     def trade_by_hand(self, product: str, quantity: Decimal) -> None:
         with self.lock, suppress(BrokerError):
-            for stop in self.resting_stops(product):  # they lock the position
+            for stop in self.resting_stops(product):  # resting stops lock the position
                 self.end(stop, "canceled")
             self._accept("", product, quantity)
 
@@ -263,7 +263,7 @@ class MockBroker:
                 or abs(self.value_of(product, quantity)) < sizes.min_notional)
 
     def time_to_open(self, product: str) -> int:
-        """Until just after the next open, or zero in an open market."""
+        """Returns the time until just after the next open, or zero if the market is open."""
         market, now = self.markets[product], self.clock.now()
         return 0 if market.is_open(now) else (market.next_change(now) or now) - now + SECOND
 
@@ -357,7 +357,7 @@ class MockBroker:
             while self._timers and (timer := min(self._timers, key=lambda timer: timer[0]))[0] <= moment:
                 self._timers.remove(timer)
                 self.clock.jump_to(timer[0])
-                with suppress(BrokerError):  # nobody waits for the response any more
+                with suppress(BrokerError):  # the request has timed out, so the error has no recipient
                     timer[1]()
             self.clock.jump_to(moment)
             for fact in [fact for fact in self._facts_due if self.posting_time(fact) <= moment]:
@@ -436,7 +436,7 @@ class MockBroker:
             raise BrokerError("rejected", "a stop and an opposite order may be a wash trade")
 
     def _trigger_price(self, order: Order, bar: Bar) -> Decimal | None:
-        """After a gap it is the open."""
+        """Returns the price at which the stop triggers in this bar, or None. After a gap, that price is the open."""
         assert order.stop
         if (bar.open - order.stop) * order.quantity >= 0:
             return bar.open
@@ -445,7 +445,7 @@ class MockBroker:
         return order.stop if was_there and (worst - order.stop) * order.quantity >= 0 else None
 
     def _market_price(self, product: str, bar: Bar) -> Decimal:
-        """It stays at a stop's trigger for a minute, in which the account may sell that stop's remainder."""
+        """Returns the bar's open, or a stop's trigger price for a minute after its fill, while the account may sell the rest."""
         since = max(bar.time, self.clock.now() - 60 * SECOND)
         return next((fill.order.triggered_at for fill in reversed(self.fills)
                      if fill.time >= since and fill.order.product == product and fill.order.triggered_at), bar.open)

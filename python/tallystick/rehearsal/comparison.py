@@ -57,13 +57,13 @@ def trades_text(trades: list[Trade]) -> str:
 class Comparison:
     def __init__(self, backtest: AccountRecord, live: AccountRecord, broker: MockBroker, outages: list[Outage]) -> None:
         self.backtest, self.live, self.broker, self.plan, self.outages = backtest, live, broker, broker.plan, outages
-        self._diverged: set[str] = set()  # investors
+        self._diverged: set[str] = set()  # investors with a fill that differs from the backtest
         self._rounding = sum((abs(fill.rounding) for fill in broker.fills), Decimal(0)) + sum(
             CENT for posting in broker.postings if posting.amount)
         # A backtest pays every fee in cash, so its positions are larger by the fee rate, and so are their profits.
         self._size_tolerance = 2 * Decimal(self.plan.backtest["venue"]["taker_fee"]) * broker.rules.has_coin_fees
         self._sliced = {body["intent"] for _, body in live.events("IntentReleased") if body["rule"] == "ASK_AGAIN"}
-        self._unexcused: set[str] = set()  # those of them with a difference that no fault caused
+        self._unexcused: set[str] = set()  # diverged investors with a difference that no fault caused
         self._other_capital: set[str] = set()  # investors whose capital a fault has changed
         self._other_position: set[str] = set()  # subscriptions whose current position a fault has changed
 
@@ -127,7 +127,7 @@ class Comparison:
         return changes * self._size_tolerance
 
     def _note_assignment(self, drift: Json) -> None:
-        """Only a trade by hand, and its fee, may need one."""
+        """Records the effect of an assigned reconciliation break. Only a manual trade and its fee justify an assignment."""
         if all(order.client_id for order in self.broker.orders):
             return
         self._other_capital.add(drift.get("investor") or self.plan.subscriptions[drift["subscription"]].investor)
@@ -139,7 +139,10 @@ class Comparison:
         self._other_capital.add(self.plan.subscriptions[name].investor)
 
     def _inherited(self, name: str, wanted: list[Trade], got: list[Trade]) -> str:
-        """After a fault, an exit may close another position, and an entry may be in proportion to another capital."""
+        """Returns the earlier cause that explains a size difference, or "".
+
+        After a fault, an exit may close a position of a different size, and an entry may be sized from a different capital.
+        """
         investor, _, product = self.plan.subscriptions[name]
         (wanted_exit, wanted_entry), (got_exit, got_entry) = self.backtest.exit_and_entry(wanted), self.live.exit_and_entry(got)
         if wanted and got and {trade.price for trade in wanted} != {trade.price for trade in got}:
@@ -165,7 +168,7 @@ class Comparison:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")
         if any(trade.intent in self._sliced for trade in got):
-            # Each slice sizes the rest again, and never enlarges it.
+            # The remaining quantity is recalculated after each slice, and can only shrink.
             prices = [Decimal(intent["price"]) for intent in (expected, *(self.live.intents[trade.intent] for trade in got))]
             least *= min(prices) / max(prices)
             causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
@@ -197,7 +200,7 @@ class Comparison:
         return "the timing of a fee" if 0 < change <= max(accrued, default=0) else ""
 
     def _since_signal(self, name: str, time: int) -> tuple[int, int]:
-        """From the signal or the command that a trade in this bar follows, until the bar's end."""
+        """Returns the interval from the signal or command that caused a trade in this bar to the end of the bar."""
         investor, source, product = self.plan.subscriptions[name]
         signal = self.backtest.latest_signal(source, product, time)
         departures = [at for at, command in self.plan.life
@@ -208,7 +211,7 @@ class Comparison:
         return self._fault_between(*self._since_signal(name, time))
 
     def _limit_denial(self, name: str, time: int) -> str:
-        """A fault does not excuse a limit that binds only live, even while the fault lasts."""
+        """Describes a size limit that denied the trade only in the live run, or returns "". No fault excuses such a denial."""
         since, until = self._since_signal(name, time)
         expected, actual = ({body["rule"]: body["reason"] for at, body in record.events("IntentReleased")
                              if since <= at < until and body["intent"].rpartition("#")[0] == name}

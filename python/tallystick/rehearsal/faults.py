@@ -1,4 +1,4 @@
-"""The faults. Each is a generator that breaks something, yields how long it stays broken, and then repairs it."""
+"""Fault injection for rehearsals. Each fault is a generator that breaks something, yields the duration, and then repairs it."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def stay_off_for_five_bars(stack: Stack, random: Random) -> Durations:
 
 
 def sleep(stack: Stack, random: Random) -> Durations:
-    """A request that was on its way arrives after the wake."""
+    """Suspends the machine. An order request in flight arrives after the machine wakes up."""
     stack.node.freeze(True)
     stack.broker_process.freeze(True)
     stack.broker.failure = "outage"  # a suspended machine misses the streams
@@ -92,7 +92,7 @@ def restore_old_broker_directory(stack: Stack, random: Random) -> Durations:
 
 
 def move_to_another_machine(stack: Stack, random: Random) -> Durations:
-    """The old machine's request arrives minutes later. If the broker has no defence against that, it arrives at once."""
+    """Moves the account. The old machine's order arrives minutes later, or at once if the broker cannot reject late orders."""
     stack.kill()
     shutil.rmtree(stack.broker_directory)
     if not stack.broker.rules.late_orders:
@@ -125,7 +125,7 @@ def command(stack: Stack, message: str, **fields: object) -> list[Json]:
 
 
 def halt(stack: Stack, random: Random) -> Durations:
-    """If it names one investor, the others' shares of an open order are sent again."""
+    """Halts the account or one investor. In the second case, the other investors' shares of an open order are resent."""
     investor = random.choice(list(stack.broker.plan.deposits))
     scope = {"scope": {"kind": "investor", "name": investor}} if random.random() < 0.5 else {}
     command(stack, "HaltTrading", reason="drill", **scope)
@@ -151,7 +151,7 @@ def halt_and_enter_late(stack: Stack, random: Random) -> Durations:
 
 
 def leave_order_unknown(stack: Stack, random: Random) -> Durations:
-    """The request is lost, and the broker never says so. Only an operator can end the order."""
+    """Loses the order request and makes every lookup of it fail. Only an operator can resolve the order."""
     stack.broker.unknown_order = stack.broker.held_order
     stack.broker.release_order(lost=True)
     yield int(random.uniform(1.5, 4) * stack.broker.plan.bar_length)
@@ -165,14 +165,14 @@ def process_order_late(stack: Stack, random: Random) -> Durations:
 
 
 def list_order_late(stack: Stack, random: Random) -> Durations:
-    """The request times out, but is executed. For a while, only the position shows that."""
+    """The request times out, but is executed. The position changes at once, and the order is listed only later."""
     lag = random.randint(20, 50) * SECOND if stack.broker.rules.has_grace_time else SECOND
     stack.broker.release_order(lost=False, lag=lag)
     yield lag
 
 
 def halt_the_market(stack: Stack, random: Random) -> Durations:
-    """The broker does not announce it."""
+    """Halts trading at the exchange, without any notification from the broker."""
     stack.broker.halt = random.choice(["refused", "rest", "rest"])
     stack.broker.release_order(lost=False)
     yield stack.broker.time_to_open(stack.broker.held_order.product) + 8 * MINUTE
@@ -208,8 +208,8 @@ def expire_stops(stack: Stack, random: Random) -> Durations:
 class Fault(NamedTuple):
     inject: Injection
     time: int
-    trigger: str  # it strikes while the next order's "request" or "response" is on its way; empty: at `time`
-    until: int = 0  # replaces the fault's own duration
+    trigger: str  # inject while the next order's "request" or "response" is in flight. If empty, inject at `time`
+    until: int = 0  # if set, the end time, which overrides the fault's own duration
 
     def __str__(self) -> str:
         return self.inject.__name__.replace("_", " ") + (f", during an order's {self.trigger}" if self.trigger else "")
@@ -268,7 +268,7 @@ def with_outage_across_split(faults: list[Fault], random: Random, broker: MockBr
     opens = broker.markets[split["product"]].hours_of(min(step for step in plan.steps if step >= close)).opens
     inject = random.choice(OUTAGES)
     outage = Fault(inject, close + random.choice([-1, 8, 8, 8]) * SECOND, "", opens + plan.bar_length // 12)
-    if random.random() < 0.5:  # then a bar in new shares is among the missed ones
+    if random.random() < 0.5:  # extend the outage, so that it also misses a post-split bar
         outage = outage._replace(until=outage.until + plan.bar_length)
     before = [fault for fault in faults[1:] if fault.time < close - 6 * plan.bar_length and not fault.trigger]
     return [*before, outage, *(fault for fault in faults[1:] if fault.time > outage.time)]

@@ -1,4 +1,4 @@
-"""The days on which a subscription was out of position in an open market, although the status was green."""
+"""Finds the days on which a position did not match its signal in an open market, while the status was green (no warnings)."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from .invariants import Observation, Violation
 from .record import BacktestRecord
 from .stack import Stack
 
-TOLERATED_TIME = 6 * MINUTE  # the status has five
+TOLERATED_TIME = 6 * MINUTE  # the status must report a mismatch after five minutes
 # The smallest size, as a share of the backtest's. A fault may change an entry's price, or delay a deposit that doubles it.
 SIZE_MIN, SIZE_MIN_AFTER_FAULT = Decimal("0.9"), Decimal("0.4")
-# Flat by somebody's choice, or by the design of the strategy or the limits.
+# Rule codes for which a flat position is intended, because of a user's choice, the strategy or the limits.
 INTENDED = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT",
             "PROTECTIVE_STOP", "STOP_LEVEL_CROSSED", "CLOSED_OUT"}
 
@@ -28,7 +28,7 @@ class PositionWatch:
         return min((since + TOLERATED_TIME for since in self._since.values() if since + TOLERATED_TIME > now), default=None)
 
     def check(self, seen: Observation, after_fault: bool) -> Iterator[Violation]:
-        if seen.alarms:  # a late entry gets the whole time again
+        if seen.alarms:  # restart the timers, so that a late entry gets the full tolerated time
             self._since = {}
             return
         size_min = SIZE_MIN_AFTER_FAULT if after_fault else SIZE_MIN
@@ -57,7 +57,7 @@ class PositionWatch:
                 yield name, signal.time
 
     def _size(self, name: str, now: int) -> Decimal:
-        """Of the backtest's entry so far."""
+        """Returns the quantity of the backtest's entry that has filled by `now`, adjusted for splits."""
         product = self.stack.subscriptions[name].product
         trades = [trade for trade in self.backtest.entry_trades(name, now) if trade.time <= now]
         entry = abs(self.backtest.exit_and_entry(trades)[1])
@@ -65,6 +65,6 @@ class PositionWatch:
         return self.broker.in_current_shares(product, entry, opened)
 
     def _is_due(self, name: str, direction: int, now: int) -> bool:
-        """The plain backtest counts too, because a limit that denies an entry in the reference must not hide it here."""
+        """Whether the backtest has entered by now. The backtest without limits counts too, so a limit cannot hide an entry."""
         records = [self.backtest, self.backtest.plain] if direction > 0 else [self.backtest]
         return any((time := record.entry_time(name, now)) is not None and time <= now for record in records)

@@ -14,7 +14,7 @@ from .record import AccountRecord
 from .stack import PartFailure, Stack
 
 DIRECTIONS = {1: "long", 0: "flat", -1: "short"}
-DELAYS = ["EXIT_OVERDUE", "ENTRY_DELAYED"]  # they last until the fill
+DELAYS = ["EXIT_OVERDUE", "ENTRY_DELAYED"]  # problem codes that stay listed until the order fills
 # The mock broker rejects no valid order for good, so a rejection is temporary too.
 TEMPORARY_OBSTACLES = {"NOT_RECONCILED", "MARK_MISSING", "MARK_STALE", "NOT_TRADING", "MARKET_CLOSED", "BROKER_UNAVAILABLE",
                        "RATE_LIMITED", "NOT_AT_VENUE", "ORDER_DENIED", "ORDER_REJECTED"}
@@ -60,8 +60,8 @@ class Observation:
         crossed_at_night = {row["product"] for row in hosted.get("stops", []) if Decimal(row["distance"] or 1) <= 0
                             and not stack.broker.markets[row["product"]].is_open(self.time)}
         needs_node = {row["subject"] for row in self.problems if row["code"] == "EXIT_NEEDS_NODE"}
-        # A strategy that lacks history is warming up in the backtest too, and the comparison judges a missed entry. The other
-        # problems must not delay any other exit.
+        # Problem codes that are not violations. A strategy that lacks history is warming up in the backtest too, and
+        # comparison.py checks missed entries. The remaining problems are expected, but must not delay any other exit.
         self.expected = {"STRATEGY_WARMING_UP", "ENTRY_MISSED",
                          *(["TRADING_HALTED"] if stack.is_halted or self.has_drawdown_halt else []),
                          *(["EXIT_NEEDS_NODE"] if needs_node <= crossed_at_night else []),
@@ -75,7 +75,7 @@ class Observation:
 
 
 def check_running_account(seen: Observation, stack: Stack, backtest: AccountRecord, overdue: bool) -> Iterator[Violation]:
-    """The account may lag only while its status says so. `overdue`: it has had enough time to recover from the last fault."""
+    """The account may lag only while its status reports that. `overdue` means that the last fault's recovery time is over."""
     broker = stack.broker
     if stack.failed_part:
         yield from check_other_parts(seen, stack, backtest, stack.failed_part)
@@ -214,7 +214,7 @@ def check_halts(live: AccountRecord) -> Iterator[Violation]:
 
 
 def check_assignments(live: AccountRecord, stack: Stack) -> Iterator[Violation]:
-    """Followers of one source exit together, so any of them may get a trade that was made by hand for one."""
+    """Checks who was assigned manual trades. Subscriptions to one source exit together, so any of them may get such a trade."""
     traded = {stack.subscriptions[name][1:] for name in stack.hand_trades}
     for at, drift in live.events("DriftResolved"):
         name = drift.get("subscription", "")

@@ -1,4 +1,4 @@
-"""The office work of a run: the plan's commands for investors, and the bank transfers that follow from them."""
+"""Back-office activity during a rehearsal: the plan's investor commands, and the resulting bank transfers."""
 
 from __future__ import annotations
 
@@ -33,10 +33,10 @@ class Life:
         self.stack, plan = stack, stack.broker.plan
         self.due = [(close + COMMAND_DELAY + plan.late_bar_wait * (close in plan.incomplete_closes), command)
                     for close, command in plan.life]
-        self._sent: set[str] = set()  # the status may lag
+        self._sent: set[str] = set()  # numbers of the transfers already sent, which a lagging status may still list
 
     def go_on(self, tasks: list[Json]) -> None:
-        """Call it only while the account works. A command that falls into an outage waits for the recovery."""
+        """Submits due commands and sends payouts. Call it only while the account is healthy, so commands wait out an outage."""
         while self.due and self.due[0][0] <= self.stack.broker.clock.now():
             command = self.due.pop(0)[1]
             if command["message"] in INVESTMENTS:  # the backtest trades the money from now on, so it must have arrived
@@ -44,19 +44,19 @@ class Life:
             submit_with_money(self.stack, command, BANK_DELAY)
         for task in tasks:
             if task["code"] == "RESERVE_HELD":  # the backtest keeps no reserve
-                key = f"leaver-{zlib.crc32(task['text'].encode())}"  # it is a retry if the task is still listed
+                key = f"leaver-{zlib.crc32(task['text'].encode())}"  # a stable key makes a repeat idempotent
                 self.stack.submit({"message": "ReleaseReserve", "key": key, "by": "rehearsal", "investor": task["subject"]})
         if any(task["code"] == "MONEY_TO_SEND" and task["subject"] not in self._sent for task in tasks):
             self._send_money()
 
     def check(self, seen: Observation) -> Iterator[Violation]:
-        """Call it only if no recent fault can explain a warning."""
+        """Reports transfer warnings as violations. Call it only if no recent fault can explain them."""
         for task in seen.tasks if self.stack.broker.plan.life else []:
             if task["code"] == "LEAVER_TO_PAY" or (task["code"] in CASH_TASKS and task["severity"] != "info"):
                 yield Violation("transfer", f"the status shows {task['code']}", task["text"])
 
     def _send_money(self) -> None:
-        """The operator confirms nothing, because the broker's balance posts the transfer."""
+        """Sends the due payouts. No confirmation is needed, because the account detects each one in the broker's balance."""
         amounts = {str(row["number"]): Decimal(row["amount"]) for row in json.loads(self.stack.operate("transfer", "list"))}
         for task in json.loads(self.stack.operate("status"))["accounts"][0]["hosted"]["tasks"]:
             if task["code"] != "MONEY_TO_SEND" or task["subject"] not in amounts.keys() - self._sent:

@@ -43,7 +43,7 @@ class Market:
         return Session(bar_time + self._hours.opens, bar_time + self._hours.closes)
 
     def time_of_extremes(self, bar: Bar) -> int:
-        """At this instant the bar touches its high and its low, which only resting stops notice."""
+        """Returns the instant at which the bar touches its high and its low. These prices affect only resting stops."""
         opens, closes = self.hours_of(bar.time)
         return closes - (closes - opens) // 4
 
@@ -51,19 +51,19 @@ class Market:
         return any(now < session.closes for session in self.latest_sessions(now))
 
     def latest_sessions(self, now: int) -> list[Session]:
-        """The last two that have opened, oldest first."""
+        """Returns the last two sessions that have opened, oldest first."""
         count = bisect_right(self._opens, now)
         return self.sessions[max(0, count - 2):count]
 
     def next_change(self, now: int) -> int | None:
-        """None if the market never closes."""
+        """Returns the time of the next open or close, or None if the market never closes."""
         count = bisect_right(self._opens, now)
         if count == len(self.sessions):  # the data does not show the end of the last session
             return self.sessions[-1].closes + DAY if count > 1 else None
         return self.sessions[count - 1].closes if self.is_open(now) else self._opens[count]
 
     def latest_bar(self, now: int) -> Bar | None:
-        """The last one that has begun to trade."""
+        """Returns the last bar that has begun to trade."""
         count = bisect_right(self._times, now - self._hours.opens)
         return self.bars[count - 1] if count else None
 
@@ -72,7 +72,7 @@ class Market:
         return bar if bar and now < self.hours_of(bar.time).closes else None
 
     def last_trade(self, now: int) -> tuple[Decimal, int] | None:
-        """Its price and its time."""
+        """Returns the price and time of the latest trade."""
         bar = self.latest_bar(now)
         if not bar:
             return None
@@ -80,5 +80,5 @@ class Market:
         return (bar.open, now) if now < closes else (bar.close, closes)
 
     def bars_between(self, start: int, end: int) -> list[Bar]:
-        """Those that open in [start, end)."""
+        """Returns the bars that open in [start, end)."""
         return self.bars[bisect_left(self._times, start):bisect_left(self._times, end)]

@@ -1,4 +1,4 @@
-"""The simulated operator, who acts only while the status is not green, and runs the remedies that it prints."""
+"""The simulated on-call operator. When `tally status` reports a problem, it runs the printed remedy (the suggested command)."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from .plan import Json, plain
 from .record import BacktestRecord
 from .stack import Stack
 
-RESPONSE_TIME = 12 * SECOND  # a problem that ends sooner calls nobody
+RESPONSE_TIME = 12 * SECOND  # the operator ignores a problem that ends sooner
 REMEDY_TIME = 40 * SECOND
-DOUBT_TIME = 2 * MINUTE  # longer than the account needs to settle an order by itself
+DOUBT_TIME = 2 * MINUTE  # longer than the account needs to resolve an order of unknown status by itself
 CALL_TIME = 3 * MINUTE  # further remedies within this time belong to the same call
 # While one of these is listed, the account may still solve the other problems by itself.
 RECOVERING = {"BROKER_DISCONNECTED", "ACCOUNT_CATCHING_UP", "STATUS_UNKNOWN"}
@@ -37,7 +37,7 @@ def name_of(alarm: Json) -> str:
 
 
 def printed_commands(alarm: Json, start: str) -> list[str]:
-    """The remedy's text also has the commands that need a check or a name first."""
+    """Extracts commands from the remedy's text, including those that first need a manual check or have a placeholder."""
     return re.findall(f"`({start} [^`]*)`", alarm["remedy"])
 
 
@@ -46,7 +46,7 @@ class Operator:
         self.stack, self.broker, self.backtest, self.calls = stack, stack.broker, backtest, calls
         self._noticed: dict[str, int] = {}
         self._without_remedy: dict[str, tuple[int, str]] = {}  # tasks, with their time and cause
-        self._treated: dict[str, tuple[int, str]] = {}  # the time and the result; an empty result if nothing is left to do
+        self._treated: dict[str, tuple[int, str]] = {}  # time and output of each remedy. Empty output: no follow-up is due
 
     @property
     def is_busy(self) -> bool:
@@ -57,11 +57,11 @@ class Operator:
         return sum(len(call.problems) for call in self.calls)
 
     def forget(self) -> None:
-        """A new fault may undo a remedy."""
+        """Forgets all problems and remedies, because a new fault may undo a remedy."""
         self._noticed, self._treated = {}, {}
 
     def attend(self, seen: Observation, fault: str) -> Iterator[Violation]:
-        """`fault` names the one that may have caused the problems."""
+        """Responds to the observed problems. `fault` names the fault that may have caused them."""
         names = [name_of(alarm) for alarm in seen.alarms]
         self._treated = {name: result for name, result in self._treated.items() if name in names}
         if RECOVERING & {alarm["code"] for alarm in seen.alarms} or (seen.has_drawdown_halt and not self._is_at_a_close(seen)):
@@ -105,7 +105,7 @@ class Operator:
         self.calls[-1].problems.append(problem)
 
     def _resolve_orders_in_doubt(self, seen: Observation, fault: str) -> None:
-        """This remedy has a condition: the operator must first see at the broker that the order does not exist."""
+        """Resolves orders of unknown status, after checking at the broker that they do not exist."""
         orders = {alarm["subject"] for alarm in seen.problems if alarm["code"] == "ORDER_IN_DOUBT" and (
             self.broker.unknown_order or seen.time - self._noticed.get(name_of(alarm), seen.time) > DOUBT_TIME)}
         orders -= {order.client_id for order in self.broker.orders}
@@ -146,7 +146,7 @@ class Operator:
                    if f"{row.source} {row.product}" == subject and (name in seen.mismatches or not seen.mismatches))
 
     def _assignment(self, alarm: Json) -> list[str]:
-        """The status cannot know for whom a trade was made by hand."""
+        """Fills in the placeholders of `tally drift resolve`. Only the operator knows whose position was traded manually."""
         product = alarm["subject"]
         owners = [name for name in self.stack.hand_trades if self.stack.subscriptions[name].product == product]
         prices = [fill.price for fill in self.broker.fills if not fill.order.client_id and fill.order.product == product]
@@ -154,13 +154,13 @@ class Operator:
                 for command in printed_commands(alarm, "tally drift resolve") if prices]
 
     def _is_at_a_close(self, seen: Observation) -> bool:
-        """The backtest's operator can end a halt only then."""
+        """Whether a bar has just closed. The backtest's operator can end a halt only at that time."""
         plan = self.broker.plan
         opened = seen.time - plan.bar_length
         return 0 <= opened - plan.steps[bisect_right(plan.steps, opened) - 1] < CALL_TIME
 
     def _check_drawdown(self) -> Iterator[Violation]:
-        """The broker does not know the accrued income, so its figure may be a little lower."""
+        """Checks that a drawdown halt is justified. The broker ignores accrued income, so its drawdown may be a little lower."""
         limit = Decimal(json.loads(self.stack.operate("risk", "show"))["limits"]["drawdown_max"])
         if self.broker.drawdown < limit * Decimal("0.9"):
             yield Violation("halt", f"the account halted for a drawdown, but has lost only {self.broker.drawdown:.1%}")

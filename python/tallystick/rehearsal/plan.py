@@ -18,7 +18,7 @@ class RehearsalError(Exception):
 
 
 class Bar(NamedTuple):
-    time: int  # of its open
+    time: int  # open time
     open: Decimal
     high: Decimal
     low: Decimal
@@ -33,7 +33,7 @@ class Product(NamedTuple):
 
 
 class SizeLimits(NamedTuple):
-    """Of one order at the broker. Zero is no limit."""
+    """The broker's size limits for one order. Zero means no limit."""
     min_quantity: Decimal = Decimal(0)
     max_quantity: Decimal = Decimal(0)
     min_notional: Decimal = Decimal(0)
@@ -71,15 +71,15 @@ class Plan:
         self.allows_credit: bool = plan["allows_credit"]
         self.has_quotes: bool = plan["has_quotes"]
         self.sizes = {product: SizeLimits(*map(Decimal, sizes)) for product, sizes in plan["sizes"].items()}
-        self.settings: list[Json] = plan["settings"]  # commands
+        self.settings: list[Json] = plan["settings"]  # commands that apply the account's settings
         self.has_stops = any(command.get("stops") for command in self.settings)
-        self.life: list[tuple[int, Json]] = plan["life"]  # commands, each after a bar's close
+        self.life: list[tuple[int, Json]] = plan["life"]  # investor commands, each with the bar close that it follows
         self.start: int = plan["start"]
         self.bar_length: int = plan["bar_length"]
         self.timeframe: str = self.backtest["timeframe"]
         self.currency: str = self.backtest["account"]["currency"]
         self.facts: list[Json] = plan["facts"]
-        self.period_ends: dict[str, list[int]] = plan["period_ends"]  # of the weekly and monthly strategies
+        self.period_ends: dict[str, list[int]] = plan["period_ends"]  # by name, for weekly and monthly strategies
         self.commands: list[Json] = plan["commands"]
         self.strategies: list[Json] = [{**used, **file} for used, file in zip(self.backtest["strategies"], plan["strategies"])]
         self.deposits = {row["investor"]: Decimal(row["deposit"]) for row in self.backtest["investors"]}

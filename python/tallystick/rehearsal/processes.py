@@ -16,7 +16,7 @@ from typing import Any, Iterator
 
 from .plan import Json, RehearsalError
 
-TIMEOUT_SECONDS = 120  # of real time, for anything that should happen at once
+TIMEOUT_SECONDS = 120  # real time. It applies to operations that should finish at once
 
 
 @contextmanager

@@ -37,7 +37,7 @@ class Trade(NamedTuple):
 
 
 def intent_of(row: Json, batch: str) -> str:
-    """An owner's share of a resting stop has no intent, so it is named after its order."""
+    """Returns an allocation row's intent id. A protective stop has no intent, so its id is derived from the order's number."""
     subscription, _, number = row["intent"].rpartition("#")
     return f"{subscription}#{'stop-' + batch.rpartition('#')[2] if number == '0' else number}"
 
@@ -55,7 +55,7 @@ class AccountRecord:
         self.statement: Json = json.loads(run_tally(programs, ["statement"], data, environment))
         lines = run_tally(programs, ["topic", "read", *TOPICS, "--shard", self.statement["account"]], data, environment)
         self._events = [json.loads(line) for line in lines.splitlines()]
-        # A strategy's key ends with its bar's close.
+        # The idempotency key of a strategy's signal ends with the close time of its bar.
         self.signals = [Signal(int(body["key"].rpartition("-")[2]), body["source"], body["product"], body["direction"],
                                body.get("stop_loss_ratio")) for _, body in self.events("SignalReceived")]
         self.trades = [Trade(body.get("at", at), intent_of(row, body["batch"]), Decimal(row["quantity"]),
@@ -72,7 +72,7 @@ class AccountRecord:
         return ((event["at"], event["body"]) for event in self._events if event["body"]["message"] in messages)
 
     def equity(self) -> dict[str, Decimal]:
-        """Including payouts, so that it also covers an investor who has left."""
+        """Returns each investor's equity plus withdrawals, so that investors who have left can be compared too."""
         return {row["investor"]: Decimal(row["virtual_capital"]) + Decimal(row["withdrawals"])
                 for row in self.statement["investors"]}
 
@@ -99,11 +99,11 @@ class BacktestRecord(AccountRecord):
 
     @cached_property
     def plain(self) -> BacktestRecord:
-        """The backtest without the account's limits, the broker's terms and the guest."""
+        """The backtest without the account's limits, the broker's restrictions and the rehearsal's extra "guest" investor."""
         return BacktestRecord(self.programs, self.plan, "plain")
 
     def entry_trades(self, name: str, now: int) -> list[Trade]:
-        """Those by which the subscription enters on the signal that is the latest at `now`."""
+        """Returns the subscription's entry trades for the latest signal at `now`."""
         _, source, product = self.plan.subscriptions[name]
         signal = self.latest_signal(source, product, now)
         return [trade for trade in self.trades
@@ -114,7 +114,7 @@ class BacktestRecord(AccountRecord):
         return next((trade.time for trade in self.entry_trades(name, now)), None)
 
     def equity(self) -> dict[str, Decimal]:
-        """At the last closes. A backtest's journal has only the prices that a decision needed."""
+        """Revalues equity at the final closing prices. A backtest's journal has only the prices that a decision needed."""
         equity = super().equity()
         for investor in self.statement["investors"]:
             for row in investor["subscriptions"]:

@@ -17,7 +17,7 @@ from .record import AccountRecord
 
 class Result(NamedTuple):
     fills: int
-    profit: Decimal  # of the account's own investors
+    profit: Decimal  # total P&L of the account's own investors, without those that the rehearsal adds
 
     @staticmethod
     def of(record: AccountRecord, plan: Plan) -> Result:
@@ -38,7 +38,7 @@ class Report:
     violations: dict[Violation, int] = field(default_factory=dict)  # with the time at which each began
     differences: list[Difference] = field(default_factory=list)
     calls: list[Call] = field(default_factory=list)
-    days_out_of_position: set[int] = field(default_factory=set)  # under a green status
+    days_out_of_position: set[int] = field(default_factory=set)  # days with a wrong position but no warning in the status
     results: dict[str, Result] = field(default_factory=dict)  # live, backtest and plain_backtest
 
     def add(self, time: int, violation: Violation) -> None:

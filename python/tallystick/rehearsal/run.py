@@ -26,7 +26,7 @@ from .report import Report, Result
 from .stack import Stack
 
 BAR_DELAYS = (200 * MILLISECOND, 2 * SECOND)
-# After an event the clock advances by these steps, until the account is at rest.
+# After an event the clock advances by these steps, until the account is idle.
 TICKS = [int(seconds * SECOND) for seconds in [1.2] * 6 + [3] * 4 + [6] * 6 + [15] * 4 + [60] * 10]
 RESTARTS_MAX = 200
 REACTION_TIME = 40 * SECOND  # a violation counts if it lasts this long
@@ -182,7 +182,7 @@ class Run:
             self.stack.settle()
 
     def _ticks(self) -> Iterator[int]:
-        """They start again after a fill or a remedy, because the next step follows at once."""
+        """Yields the clock steps. They restart from the smallest after a fill or a remedy, because the account reacts at once."""
         def progress() -> tuple[int, int]:
             return len(self.broker.fills), self._operator.remedies
         for _ in range(RESTARTS_MAX):
@@ -195,7 +195,7 @@ class Run:
                 return
 
     def _watch(self) -> None:
-        """Lets time pass in small steps until the account is at rest, or the next event is due."""
+        """Advances the clock in small steps and checks the account, until it is idle or the next event is due."""
         self._settle()
         first_seen: dict[Violation, int] = {}
         for tick in self._ticks():
@@ -229,7 +229,7 @@ class Run:
                 return
 
     def _attend(self, seen: Observation) -> None:
-        """Nobody looks after the account while a fault lasts."""
+        """Checks the positions. Unless a fault is active, also runs the simulated operator and the investor commands."""
         violations = list(self._positions.check(seen, bool(self.report.outages)))
         if self._recovered_by is not None:
             violations += self._operator.attend(seen, self._recent_fault(seen))
@@ -241,7 +241,7 @@ class Run:
             self.report.add(seen.time, violation)
 
     def _recent_fault(self, seen: Observation) -> str:
-        """An order that a fault has delayed may wait for the next open, and an entry until it expires."""
+        """Names the fault that may explain the alarms. Its effects can last until the next open, or until an entry expires."""
         if not self.report.outages or not seen.alarms:
             return ""
         fault, _, ended = self.report.outages[-1]

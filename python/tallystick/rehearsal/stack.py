@@ -58,11 +58,11 @@ def merged_by_name(strategies: list[Json]) -> list[Json]:
 class PartFailure(NamedTuple):
     name: str  # such as "hang alerts"
     stopped_strategies: set[str]
-    is_reported: bool  # by now
+    is_reported: bool  # whether the status must already show the failure
 
 
 class Stack:
-    """With `as_service`, tallyd runs the broker process, as in an account from `tally init`."""
+    """Starts, stops and queries the processes. With `as_service`, tallyd supervises the broker process, as after `tally init`."""
 
     def __init__(self, programs: Path, directory: Path, broker: MockBroker, adapter: Adapter, cleanup: ExitStack,
                  as_service: bool = False) -> None:
@@ -77,15 +77,15 @@ class Stack:
         self._strategies = [strategy_setting(strategy, directory / f"strategy-{number}")
                             for number, strategy in enumerate(merged_by_name(broker.plan.strategies), 1)]
         self.is_halted = False
-        self.subscriptions: dict[str, Subscription] = {}  # those that were added so far
-        self.departed: set[str] = set()  # investors
+        self.subscriptions: dict[str, Subscription] = {}  # the subscriptions added so far
+        self.departed: set[str] = set()  # investors whose accounts were closed
         self.hand_trades: list[str] = []  # the subscriptions for which somebody traded by hand
-        self.resumed_at = 0  # after the last halt that was injected
+        self.resumed_at = 0  # when the last injected halt ended
         self.failed_part: PartFailure | None = None
-        self.was_recovering = False  # from the previous fault, when the current one struck
-        self.last_alarm_at = 0  # when the status was last seen not to be green
+        self.was_recovering = False  # whether the current fault began during the recovery from the previous one
+        self.last_alarm_at = 0  # when the status last showed a warning
         self.while_settling: Callable[[], object] | None = None  # called once a second
-        self.part_failures: list[str] = []  # the names of all so far
+        self.part_failures: list[str] = []  # names of the worker and process failures injected so far
         self._broker_restarts = 0
         self.node = Program([str(programs / "tallyd"), "--data", "node", "--profile", "profile.yaml"],
                             directory / "node.log", self.environment, self._threads)
@@ -143,11 +143,11 @@ class Stack:
         self.broker_process.kill()
 
     def stop_broker_process(self) -> None:
-        """It stays down until start(). A service would restart it, and therefore stops as a whole."""
+        """Stops the broker process until start(). With `as_service`, kills the node too, which would otherwise restart it."""
         (self.node if self.as_service else self.broker_process).kill()
 
     def crash_broker_process(self) -> None:
-        """A service restarts it at once. Its pauses grow in real time, so the third crash takes the service down too."""
+        """Kills the broker process. tallyd restarts it with a backoff in real time, so the third crash kills tallyd too."""
         if not self.as_service or self._broker_restarts == 2:
             self.stop_broker_process()
             return
@@ -169,7 +169,7 @@ class Stack:
         return self._control.request(operation, **fields)
 
     def submit(self, command: Json) -> list[Json]:
-        """Returns the events that follow from it."""
+        """Submits a command and returns the resulting events."""
         cascade = self.request("submit", producer="rehearsal", message=command)["cascade"]
         events = [event["body"] for entry in cascade for event in entry["events"]]
         for event in events:
@@ -183,7 +183,11 @@ class Stack:
         return run_tally(self._programs, list(arguments), data or self.node_directory, self.environment)
 
     def resolve_order(self, remedy: list[str]) -> None:
-        """A service restarts its broker process. A separate one must be stopped, and the node does not know its files."""
+        """Runs the `tally broker resolve` command that the status printed.
+
+        With `as_service`, tallyd restarts the broker process. Otherwise the caller must stop that process first, and the
+        command's paths are replaced, because the node does not know them.
+        """
         logins = self.logins()
         if not self.as_service:
             remedy = [*remedy[:remedy.index("--data")], "--data", "broker", "--config", "broker.yaml"]

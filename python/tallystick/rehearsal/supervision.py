@@ -1,6 +1,7 @@
-"""The faults of one supervised part: a worker hangs or crashes, or a child process freezes.
+"""Faults of one supervised component ("part"): a worker hangs or crashes, or a child process freezes.
 
-Supervision counts real time, so these faults wait for it. invariants.py checks that the other exits go on meanwhile.
+Supervision timeouts use real time, so these faults wait in real time. invariants.py checks that exits which do not depend on the
+failed component continue meanwhile.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ def possible_failures(stack: Stack) -> list[str]:
 
 
 def fail_a_part(stack: Stack, random: Random) -> Iterator[int]:
-    """No failure occurs twice in a run."""
+    """Injects a random component failure that has not occurred in this run yet."""
     stack.settle()
     untried = [failure for failure in possible_failures(stack) if failure not in stack.part_failures]
     if not untried:
@@ -69,7 +70,7 @@ def switch_freeze(pid: int, on: bool) -> None:
 
 
 def stopped_strategies(stack: Stack, part: str) -> set[str]:
-    """Those whose exits may wait. That is all of them if the account is still recovering from another fault."""
+    """Returns the strategies whose exits this failure may delay. During the recovery from another fault, that is all."""
     documents = {row["definition"]["strategy"]: row["document"] for row in stack.broker.plan.strategies}
     if part in NEEDED_BY_EVERY_EXIT or stack.was_recovering or problem_codes(stack) - {"ENTRY_MISSED", "TRADING_HALTED"}:
         return set(documents)
@@ -94,7 +95,7 @@ def await_recovery(stack: Stack, kind: str, name: str, switch: Callable[[bool], 
 
 
 def await_restart(stack: Stack, name: str, pid: int, switch: Callable[[bool], None]) -> Iterator[int]:
-    """The fault lasts past the next bar, because a program has nothing to do until then."""
+    """Hangs a child process until it is restarted. That lasts past the next bar, before which a strategy program is idle."""
     plan, now = stack.broker.plan, stack.broker.clock.now
     closes = (step + plan.bar_length for step in plan.steps)
     until = next((close for close in closes if close > now() and close not in plan.incomplete_closes), plan.end) + EXIT_TIME
@@ -108,7 +109,7 @@ def await_restart(stack: Stack, name: str, pid: int, switch: Callable[[bool], No
     stack.while_settling = has_ended  # a slow restart outlasts the five seconds for which the status shows the problem
     switch(True)
     yield until - now()
-    if now() >= until:  # otherwise the time for faults has ended
+    if now() >= until:  # otherwise the run's final fault-free period has cut the fault short
         stack.wait(f"the unresponsive {name} to be killed", has_ended)
         yield 2 * SECOND
         stack.wait(f"the {name} to be restarted", lambda: has_ended() and child_processes(stack).get(name, pid) != pid and (
