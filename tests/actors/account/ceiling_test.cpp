@@ -1,4 +1,4 @@
-// Which terms an investor may choose, and changes that state only some of them.
+// Tests of ceilings (the riskiest subscription settings that an investor may choose) and of partial setting changes.
 #include "tests/actors/account/pooled_account.hpp"
 
 using namespace tally;
@@ -68,7 +68,7 @@ TEST_CASE("An investor cannot undo an operator's deactivation, nor change the pr
   CHECK(account.submit(roll) == "OPERATOR_REQUIRED");
 }
 
-TEST_CASE("An investor's ceiling lowers terms above it, and raises only what the investor may choose") {
+TEST_CASE("Lowering a ceiling reduces the settings above it, but raising it changes no setting") {
   CappedAnn account;
   const auto ceiling = [&](std::int64_t leverage) {
     return SetInvestorCeiling{account.key(), OperatorId("ada"), InvestorId("ann"), Ratio::whole(leverage)};
@@ -109,7 +109,7 @@ TEST_CASE("An investor without a ceiling can add a subscription only without lev
   CHECK(account.submit(add).empty());
 }
 
-TEST_CASE("A change of product that waited for a stopped investor is denied") {
+TEST_CASE("A product change that was queued for a stopped investor entity is denied") {
   CappedAnn account;
   account.rig.host().on_fault(
       [](const EntityRef& entity, Offset, std::uint32_t) { return entity.kind == EntityKind::investor ? "x" : ""; });

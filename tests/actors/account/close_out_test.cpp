@@ -1,4 +1,4 @@
-// The standing instructions, and the close-out from the price that starts it to the exit.
+// Tests of standing instructions and of the margin close-out (forced liquidation), from the triggering price to the exit.
 #include "actors/treasury/close_out.hpp"
 
 #include <random>
@@ -10,7 +10,7 @@ using namespace tally::account;
 
 namespace {
 
-// Bob's cash satisfies the broker. Cy has 20,000.
+// Cy has 20,000. Bob's deposit is large enough that the account as a whole meets the broker's margin requirement.
 struct GuardedPool : PooledAccount {
   explicit GuardedPool(std::int64_t leverage = 1) {
     deposit("bob", 1'000'000);
@@ -60,7 +60,7 @@ TEST_CASE("A close-out warns once at 75 %, closes at the first price below 50 %,
   account.check_replay();
 }
 
-TEST_CASE("A close-out counts the whole equity and the leverage limit of the entry, and spares paid positions") {
+TEST_CASE("A close-out uses total equity and the leverage limit at entry, and keeps fully paid positions") {
   GuardedPool account(3);
   account.join("ann", 1'000);
   account.signal("ann", 1);
@@ -141,7 +141,7 @@ TEST_CASE("On the live clock, a jump closes out only after a later price and a r
   account.check_replay();
 }
 
-TEST_CASE("On the live clock, a gap of the size of a small split waits for the broker's position, but not for long") {
+TEST_CASE("On the live clock, a gap that resembles a small split delays the close-out briefly to check the broker's position") {
   GuardedPool account(3);
   account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules, true});
   account.signal("cy", 1);
@@ -185,7 +185,7 @@ TEST_CASE("A close-out values futures, options and foreign shares by their multi
     if (!defined.currency.empty()) market.rate = ExchangeRate{Price::parse(rate), "test", account.rig.now};
     const MarkCaptured mark{product, market.mark, "test", account.rig.now, {}, market.rate};
     account.rig.host().watches().see({&mark, 1});
-    account.price(price);  // the broker fills at this one
+    account.price(price);  // sets the broker's fill price
   };
   // Dee invests 20,000 at a price of 100.
   const auto enter = [&](std::int8_t direction, std::int64_t leverage) {

@@ -116,7 +116,7 @@ TEST_CASE("A withdrawal in a closed market waits for the open") {
   account.check_quiet();
 }
 
-TEST_CASE("A withdrawal that waits for the open outlasts an unavailable broker and an exit that is taken back") {
+TEST_CASE("A withdrawal that waits for the open survives a broker outage and a cancelled exit") {
   EveningWithdrawal account(NightOrders::refused, false);
   account.withdraw();
   account.signal("a", 0);
@@ -163,7 +163,7 @@ TEST_CASE("A withdrawal whose sale is rejected at the open warns that it paid le
   CHECK(alert.text.starts_with("A withdrawal by ann paid 100.00 of the 4,000.00 requested. A position could not be sold"));
 }
 
-TEST_CASE("A withdrawal of more than is available reports its cause, but a closing does not") {
+TEST_CASE("A reduced withdrawal raises an alert with its cause, unless it closes the investor's account") {
   PooledAccount account;
   account.join("ann", 10'000);
   account.signal("ann", 1);
@@ -176,14 +176,14 @@ TEST_CASE("A withdrawal of more than is available reports its cause, but a closi
     account.withdraw("ann", "10000", true);
     CHECK(reduction_alert(account.rig).text.ends_with("is held back. The rest needs a new withdrawal."));
   }
-  SECTION("A closing") {
+  SECTION("The investor's account is closed") {
     account.broker_books("-50", "fee");
     account.submit(CloseInvestor{account.key(), OperatorId("ada"), InvestorId("ann")});
     CHECK(account.alerts("WITHDRAWAL_REDUCED") == 0);
   }
 }
 
-TEST_CASE("Under rules 8, a withdrawal in a closed market gives up") {
+TEST_CASE("Under rules version 8, a withdrawal in a closed market ends without a payout") {
   PooledAccount account(nullptr, 8);
   account.join("ann", 10'000);
   account.signal("ann", 1);

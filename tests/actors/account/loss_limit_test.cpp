@@ -1,4 +1,4 @@
-// The loss limit, from the price that reaches it to the payout.
+// Tests of a subscription's loss limit, from the triggering price to the payout.
 #include "tests/actors/account/pooled_account.hpp"
 
 using namespace tally;
@@ -6,7 +6,7 @@ using namespace tally::account;
 
 namespace {
 
-// Ann has 500 in free cash, and 1,000 in a subscription that is withdrawn below 900.
+// Ann has 500 in free cash, and 1,000 in a subscription that is closed and paid out if its equity falls below 900.
 struct LimitedAnn : PooledAccount {
   LimitedAnn() {
     deposit("ann", 1'500);

@@ -1,4 +1,4 @@
-// When a payout must wait for the broker or for a stopped entity, and how the treasury divides what it holds back.
+// Tests of payouts that must wait for the broker or for a stopped entity, and of the treasury's allocation of held-back funds.
 #include "actors/treasury/treasury.hpp"
 #include "tests/actors/account/pooled_account.hpp"
 
@@ -100,7 +100,7 @@ TEST_CASE("A deposit in transit is held back from its depositor, and from the ot
   CHECK(books.of("bob").held_back() == Money::whole(200));
 }
 
-TEST_CASE("A fee that is reported after its bearer has sold is not offset by another holder's income") {
+TEST_CASE("A fee that is reported after its payer has sold is not offset by another holder's income") {
   PooledAccount account;
   account.join("ann", 1'000);
   account.join("bob", 1'000);
@@ -120,7 +120,7 @@ TEST_CASE("A price that arrives late does not replace a newer one in an investor
   CHECK(account.solvency("ann").equity == Money::whole(1'000));
 }
 
-TEST_CASE("A clearance that waited for a stopped investor is checked again") {
+TEST_CASE("A payout approval that was queued for a stopped investor entity is checked again") {
   PooledAccount account;
   account.deposit("ann", 500);
   account.join("ann", 1'000);

@@ -1,5 +1,5 @@
-// An account with several investors in one product, at a broker that fills every order at the mark without a fee. Prices reach
-// the entities through their watches, as in a node.
+// Test fixture: an account with several investors in one product, at a broker that fills every order at the mark without a fee.
+// Entities receive prices through their price watches (triggers at a price level), as in a node.
 #pragma once
 
 #include <string>
@@ -17,9 +17,9 @@ class PooledAccount {
  public:
   const ProductId product{"P"};
   scenario::Stage rig;
-  bool broker_responds = true;   // to reconciliation requests
-  bool broker_fills = true;      // otherwise orders stay open
-  std::optional<Money> balance;  // as the broker reports it
+  bool broker_responds = true;   // whether the broker responds to reconciliation requests
+  bool broker_fills = true;      // if false, orders stay open
+  std::optional<Money> balance;  // the cash balance that the broker reports
 
   explicit PooledAccount(const char* guarantor = nullptr, std::uint16_t rules = newest_rules) {
     rig.venue = scenario::HandVenue(0);
@@ -101,7 +101,7 @@ class PooledAccount {
     submit(RequestReconciliation{key(), "operator"});
     return rig.last<ReconciliationCompleted>().clean;
   }
-  // For the newest position or cash drift.
+  // Builds a command that resolves the newest position or cash drift (reconciliation break).
   ResolveDrift resolution() { return {key(), OperatorId("ada"), treasury().drifts.rbegin()->first, "by hand", {}, {}}; }
   std::string assign(const char* name, std::optional<Price> at_price = {}) {
     ResolveDrift command = resolution();

@@ -13,14 +13,14 @@ class ProtectedAccount {
   scenario::Stage& rig = pool.rig;
   ProductId product = pool.product;
   std::deque<Message> reports;
-  std::string rejects_stops, rejects_orders;  // the broker's text; empty: it accepts them
+  std::string rejects_stops, rejects_orders;  // rejection messages. If empty, the broker accepts the orders
   bool ignores_cancels = false;
   bool blocks_opposite = false;
-  bool holds_orders = false;  // it fills no market order
+  bool holds_orders = false;  // if true, the broker leaves market orders unfilled
 
   ProtectedAccount() { rig.venue = scenario::HandVenue(400); }
 
-  // At a price of 100 it buys `shares`. Its source is the first letter of its name.
+  // Adds a subscription with enough capital for `shares` at a price of 100. Its signal source is the first letter of `name`.
   void join(const std::string& name, std::int64_t shares, std::optional<EntryTerms> entry = {}) {
     AddSubscription add = pool.subscription(name.c_str(), shares * 100);
     add.source = SignalSourceId(name.substr(0, 1));
@@ -37,7 +37,7 @@ class ProtectedAccount {
     return {pool.key(), SignalSourceId(source), product, {static_cast<std::int8_t>(direction)}, Ratio::parse(ratio)};
   }
   void signal(const char* source, int direction, const char* ratio = "0.05") { submit(signal_of(source, direction, ratio)); }
-  // Orders then have deadlines and can stall, unlike at a simulated venue.
+  // Reports the terms of a real broker, so that orders have deadlines and can stall, unlike at a simulated venue.
   void report_broker_terms() { submit(BrokerTermsReported{.sender = "broker", .order_window_ms = 5'000, .at = rig.now}); }
   void report_instrument(std::int64_t stop_lot) {
     InstrumentReported instrument;
@@ -52,7 +52,7 @@ class ProtectedAccount {
     submit(MarketHoursReported{product, {rig.now, rig.now + seconds * ns_per_s}, rig.now});
   }
 
-  // The node takes one input, and the broker does nothing.
+  // Submits one input to the node without running the broker.
   void input(Message message) {
     rig.submit(std::move(message));
     run_node();
@@ -73,7 +73,7 @@ class ProtectedAccount {
     }
   }
 
-  // The price moves at the broker, where each crossed stop fills `percent` of its rest.
+  // Moves the broker's price. Each triggered stop fills `percent` of its remaining quantity.
   void move_market(Price price, int percent = 100) {
     rig.now = rig.now + ns_per_s;
     rig.market[product] = {price, Price::parse("0.01")};
@@ -101,7 +101,7 @@ class ProtectedAccount {
                                .old_shares = old_shares}});
     rig.market[product].mark = price_after_split(rig.market[product].mark, new_shares, old_shares);
   }
-  // Whatever was on its way is lost. With `backup`, so is the journal after that offset.
+  // Restarts the node and drops the messages in flight. With `backup`, also truncates the journal at that offset.
   void restart(std::optional<Offset> backup = {}) {
     reports.clear();
     if (backup) {
@@ -148,7 +148,7 @@ class ProtectedAccount {
     std::ranges::sort(open, {}, &OrderCommanded::stop);
     return open;
   }
-  // Such as "sell 30 at 90, sell 100 at 95".
+  // Describes the open stops, for example "sell 30 at 90, sell 100 at 95".
   std::string resting() const {
     std::string text;
     for (const OrderCommanded& stop : stops())
@@ -246,7 +246,7 @@ class ProtectedAccount {
   std::set<ClientOrderId> accepted_;
   Offset checked_ = 0;
   Quantity converted_;
-  bool was_in_doubt_ = false;  // an opposite exit may then be tried
+  bool was_in_doubt_ = false;  // if true, an exit opposite to a stop is allowed
   std::map<SubscriptionId, Quantity> held_;
   std::map<IntentId, Quantity> targets_;  // zero for an exit
   std::map<BatchId, std::pair<std::vector<BatchRow>, std::map<IntentId, Quantity>>> plans_;

@@ -1,4 +1,6 @@
-// The rules of protective stops, one case each. stop_history_test.cpp combines them at random.
+// Tests of protective stops, one for each rule. stop_history_test.cpp combines the rules at random.
+// A stop "yields" when it is cancelled or reduced so that another order can be sent. An exit "needs a node" if no order at the
+// broker covers it, so that it executes only while Tallystick is running.
 #include "actors/stop_level.hpp"
 #include "tests/actors/account/protected_account.hpp"
 
@@ -95,7 +97,8 @@ TEST_CASE_METHOD(LongWithStop, "Only an entry that is later than the stop's fill
   CHECK(at_broker().text() == (is_later ? "98" : "0"));
 }
 
-TEST_CASE_METHOD(LongWithStop, "A late entrant shares the level, which neither a repeated signal nor a new multiple moves") {
+TEST_CASE_METHOD(LongWithStop,
+                 "A late subscriber gets the same stop level, and neither a repeated signal nor a new multiple moves it") {
   price("125");
   protect("a", "2");
   join("a3", 50);
@@ -134,7 +137,8 @@ TEST_CASE_METHOD(LongWithStop, "No entry is sent while the price is beyond the l
   CHECK(resting() == "sell 68 at 95");
 }
 
-TEST_CASE_METHOD(LongWithStop, "Stops never exceed the net position, the nearest rests first, and the node watches the rest") {
+TEST_CASE_METHOD(LongWithStop,
+                 "Stop orders cover at most the net position, nearest level first, and the node monitors the remainder") {
   join("b1", 50);
   join("c1", 80);
   protect("b");
@@ -197,7 +201,7 @@ TEST_CASE_METHOD(QueueingBroker, "A short's stop yields to a queued exit") {
   CHECK(queued() + resting() == "98");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "Under rules 8, a stop holds back an exit until the open") {
+TEST_CASE_METHOD(QueueingBroker, "Under rules version 8, a stop delays an exit until the open") {
   submit(ShardStarted{"node", "test", rig.now, 0, 8});
   begin_night();
   signal("a", 0);
@@ -227,7 +231,7 @@ TEST_CASE_METHOD(QueueingBroker, "A stop grows back in a closed market if the qu
   CHECK(resting() == "sell 100 at 95");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "In a closed market, no stop yields to an order beside which it cannot rest again") {
+TEST_CASE_METHOD(QueueingBroker, "In a closed market, a stop does not yield to an order that would prevent its replacement") {
   join("c1", 10);
   SECTION("an entry") {
     begin_night();
@@ -289,7 +293,7 @@ TEST_CASE_METHOD(QueueingBroker, "A refused exit needs no node once the position
   CHECK(at_broker().text() + needs_node() == "0");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "A price after hours leaves a resting stop to the broker") {
+TEST_CASE_METHOD(QueueingBroker, "An after-hours price beyond the level does not cancel a resting stop") {
   begin_night();
   price("94", 0);
   wait(600);
@@ -329,7 +333,7 @@ TEST_CASE_METHOD(LongWithStop, "The level follows from the close on which the so
   CHECK(stops().at(0).stop.text() == (splits ? "47.5" : "95"));
 }
 
-TEST_CASE("A crossed stop distance is only noted, because its source may be about to exit") {
+TEST_CASE("A crossed stop distance raises only an info alert, because the source may be about to exit") {
   ProtectedAccount account;
   const std::uint16_t rules = GENERATE(8, 9);
   account.submit(ShardStarted{"node", "test", account.rig.now, 0, rules});
@@ -430,7 +434,7 @@ TEST_CASE_METHOD(LongWithStop, "The node exits if a crossed stop does not fill, 
   CHECK(at_broker().text() + resting() == "0");
 }
 
-TEST_CASE_METHOD(LongWithStop, "A crossed stop keeps its 15 seconds if the clock is set back") {
+TEST_CASE_METHOD(LongWithStop, "A crossed stop still has 15 seconds to fill if the clock is set back") {
   wait(7'200);
   price("94", 0);
   rig.now = rig.now + -3'600 * ns_per_s;

@@ -1,4 +1,4 @@
-// What an account still knows when it goes on from snapshots.
+// Tests of the account state that must survive a restart from snapshots.
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
@@ -11,9 +11,9 @@ using scenario::Play;
 
 namespace {
 
-struct Opened {
+struct RestartableAccount {
   Play play;
-  Opened() { play.open_account(); }
+  RestartableAccount() { play.open_account(); }
   void restart() {
     play.stage.restart();
     play.answer_state_requests();
@@ -23,8 +23,8 @@ struct Opened {
 
 }  // namespace
 
-TEST_CASE("A deposit and a release that are said again after a restart are booked once") {
-  Opened account;
+TEST_CASE("A deposit and a capital release that are retried after a restart are booked once") {
+  RestartableAccount account;
   const DepositFunds deposit{IdempotencyKey("again"), InvestorId("ivy"), Money::whole(500)};
   const ReleaseCapital release{IdempotencyKey("back"), InvestorId("ivy"), SubscriptionId("sub"), Money::whole(10)};
   account.play.stage.submit(deposit);
@@ -37,15 +37,15 @@ TEST_CASE("A deposit and a release that are said again after a restart are booke
 }
 
 TEST_CASE("An operator's halt outlives a restart") {
-  Opened account;
+  RestartableAccount account;
   account.play.stage.submit(HaltTrading{IdempotencyKey("h"), OperatorId("ada"), "stop"});
   account.restart();
   account.play.signal(1);
   CHECK(account.play.stage.all<OrderCommanded>().empty());
 }
 
-TEST_CASE("A fill that is told after a restart finds its closed order, and a drift is open until somebody takes it") {
-  Opened account;
+TEST_CASE("A fill reported after a restart matches its closed order, and a drift stays open until it is assigned") {
+  RestartableAccount account;
   Play& play = account.play;
   play.signal(1);
   const ClientOrderId order = play.send_order();

@@ -1,4 +1,4 @@
-// Withdrawals against everything that can make an investor's equity uncertain.
+// Tests of withdrawals while an investor's equity is uncertain, for example during a drift (reconciliation break).
 #include "tests/actors/account/pooled_account.hpp"
 
 using namespace tally;
@@ -48,14 +48,15 @@ TEST_CASE("A withdrawal under way waits for a liquidation, and then pays what is
   account.check_replay();
 }
 
-TEST_CASE("A position drift stops its holders, and the others only for the loss that the holders cannot bear") {
+TEST_CASE(
+    "A position drift blocks its holders' withdrawals, and limits the others' only by the loss that the holders cannot cover") {
   LeveragedAnn account;
   SECTION("The holder's equity covers the loss") {
     account.broker_trades(-50, 90);
     CHECK(account.withdraw("ann", "1", true) == "DRIFT_OPEN");
     CHECK(account.withdraw("bob", "3000").empty());
   }
-  SECTION("It does not") {
+  SECTION("The holder's equity does not cover the loss") {
     account.broker_trades(-50, 70);
     CHECK(account.withdraw("bob", "2500.01") == "FUNDS_HELD_BACK");
     CHECK(account.withdraw("bob", "2500").empty());
@@ -141,7 +142,7 @@ TEST_CASE("Income that belongs to a later holder does not reduce what is held ba
   CHECK(account.solvency("ann").held_back() == Money::whole(100));
 }
 
-TEST_CASE("A short's part of an unassigned dividend is held back, and shares of both signs assign it") {
+TEST_CASE("A short's part of an unassigned dividend is held back, and can be assigned with positive and negative shares") {
   PooledAccount account;
   account.join("ann", 4'000);
   account.join("cy", 1'500);
@@ -187,7 +188,7 @@ TEST_CASE("A fee and a signed payment in one drift are both held back") {
   CHECK(account.solvency("cy").held_back() == Money::whole(40));
 }
 
-TEST_CASE("A cost in another currency is held back at its price or estimate, and stops its bearers without either") {
+TEST_CASE("A foreign currency cost is held back at its price or estimate, and blocks its payers' withdrawals if it has neither") {
   PooledAccount account;
   account.deposit("bob", 100);
   account.join("ann", 1'000);
@@ -251,7 +252,7 @@ TEST_CASE("After a price jump, a holder's withdrawal sells and pays nothing unti
   account.check_replay();
 }
 
-TEST_CASE("A smaller price move holds no withdrawal") {
+TEST_CASE("A small price move does not delay a withdrawal") {
   PooledAccount account;
   account.join("ann", 1'000);
   account.signal("ann", 1);
@@ -337,7 +338,7 @@ TEST_CASE("Missing cash fails the reconciliation and stops all withdrawals until
   CHECK(account.rig.last<ReconciliationCompleted>().cash->missing == Money::whole(300));
   CHECK(account.withdraw("bob", "1") == "CASH_MISSING");
 
-  account.deposit("cy", 500);  // it arrives, and explains nothing
+  account.deposit("cy", 500);  // this deposit reaches the broker, so the difference remains
   account.balance = Money::whole(2'200);
   CHECK_FALSE(account.reconcile());
   CHECK(account.alerts("CASH_MISSING") == 1);
@@ -472,7 +473,7 @@ TEST_CASE("At a venue without shorts and credit, a subscription uses only its ow
   account.check_replay();
 }
 
-TEST_CASE("Under rules 5 the treasury decides nothing, and a withdrawal is paid without it") {
+TEST_CASE("Under rules version 5, a withdrawal is paid without the treasury's approval") {
   PooledAccount account(nullptr, 5);
   account.deposit("bob", 3'000);
   account.join("ann", 1'000, 5);

@@ -122,7 +122,7 @@ class StopHistory : public ProtectedAccount {
     if (after != before) ++seen_["dividend after a fill in an outage"];
   }
 
-  // The broker takes orders, and this one even fills them.
+  // Trades while the market is reported closed. The test broker accepts the orders and even fills them.
   void trade_while_closed() {
     const std::size_t cancels = rig.all<OrderCancelCommanded>().size();
     close_market(100);
@@ -138,7 +138,8 @@ class StopHistory : public ProtectedAccount {
     if (kind <= 1) expire_stop();
     if (kind == 1) {
       restart(backup);
-      reports.emplace_back(rig.venue.expire(first, rig.now));  // a broker process repeats the end of an order that is open here
+      // A broker process resends the final status of an order that the restored journal shows as open.
+      reports.emplace_back(rig.venue.expire(first, rig.now));
       ++seen_["restored backup"];
     }
     if (kind == 2) crash_during_outage();
@@ -183,7 +184,7 @@ class StopHistory : public ProtectedAccount {
     REQUIRE(pool.treasury().drifts.empty());
   }
 
-  // An entry in the direction of a triggered stop needs a signal or an operator's command from that time on.
+  // Checks that after a stop has triggered, an entry in the same direction follows a new signal or operator command.
   void check_journal() {
     std::map<SignalSourceId, Time> opened;
     std::map<std::pair<SignalSourceId, int>, Time> stopped;

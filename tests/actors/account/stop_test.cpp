@@ -1,6 +1,6 @@
-// Stop means stop, over random lives of a whole account: after a stop at any moment nothing of its scope opens but what the venue
-// made of orders that it had before, nothing works in the end, and the books are exact. Nor does what was signalled before
-// openings were armed again.
+// Property tests of trading halts over random account histories. After a halt at any moment, only orders that the venue already
+// had may open positions in the halted scope. In the end no order is open, and the books balance. Signals from before trading is
+// resumed open no positions either.
 #include <cstdlib>
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -15,27 +15,28 @@ using namespace tally::account;
 
 namespace {
 
-// What was opened of each intent, and by which orders. Nothing may open by an order after `stop` for signals up to `heard`.
-class Openings {
+// Tracks the quantity that each intent opened, and by which orders. No order after the journal offset `stop` may open a position
+// for a signal up to the offset `signals_until`.
+class HaltedEntryChecker {
  public:
-  Openings(Stage& rig, std::set<SubscriptionId> stopped, Offset stop, Offset heard = ~Offset{})
-      : stopped_(std::move(stopped)), stop_(stop), heard_(heard) {
+  HaltedEntryChecker(Stage& rig, std::set<SubscriptionId> stopped, Offset stop, Offset signals_until = ~Offset{})
+      : stopped_(std::move(stopped)), stop_(stop), signals_until_(signals_until) {
     for_each_entry(rig.journal(), rig.shard(), 1, rig.journal().end(rig.shard()), [&](const Entry& entry) { read(entry); });
   }
   const std::string& broken() const { return broken_; }
 
  private:
-  struct Wish {
+  struct IntentProgress {
     Quantity close;
     Quantity got;
-    Offset heard = 0;
+    Offset signal_offset = 0;
   };
 
   void read(const Entry& entry) {
     for (const Event& event : entry.events) {
       if (const auto* signal = std::get_if<SignalReceived>(&event.body)) signals_[signal->key] = entry.offset;
       if (const auto* created = std::get_if<IntentCreated>(&event.body))
-        wishes_[created->intent] = {created->close, {}, signals_[created->signal]};
+        intents_[created->intent] = {created->close, {}, signals_[created->signal]};
       if (const auto* order = std::get_if<OrderCommanded>(&event.body)) commanded_[order->order] = entry.offset;
       if (const auto* split = std::get_if<FillSplit>(&event.body))
         take(split->rows, commanded_.at(split->order) > stop_, "order " + std::string(split->order.text()));
@@ -46,18 +47,19 @@ class Openings {
 
   void take(const std::vector<SplitRow>& rows, bool after, const std::string& what) {
     for (const SplitRow& row : rows) {
-      Wish& wish = wishes_.at(row.intent);
-      wish.got += row.quantity;
-      if (after && wish.heard <= heard_ && abs(wish.got) > abs(wish.close) && stopped_.contains(row.intent.subscription))
+      IntentProgress& progress = intents_.at(row.intent);
+      progress.got += row.quantity;
+      if (after && progress.signal_offset <= signals_until_ && abs(progress.got) > abs(progress.close) &&
+          stopped_.contains(row.intent.subscription))
         broken_ = what + " opened for " + text_of(row.intent) + " after the stop at " + std::to_string(stop_);
     }
   }
 
   std::set<SubscriptionId> stopped_;
   Offset stop_;
-  Offset heard_;
+  Offset signals_until_;
   std::map<IdempotencyKey, Offset> signals_;
-  std::map<IntentId, Wish> wishes_;
+  std::map<IntentId, IntentProgress> intents_;
   std::map<ClientOrderId, Offset> commanded_;
   std::string broken_;
 };
@@ -80,7 +82,7 @@ void run(std::uint64_t seed) {
   history.settle();
   REQUIRE(laws.broken() == "");
   REQUIRE(laws.unfinished() == "");
-  REQUIRE(Openings(history.rig, {members.begin(), members.end()}, stop).broken() == "");
+  REQUIRE(HaltedEntryChecker(history.rig, {members.begin(), members.end()}, stop).broken() == "");
   REQUIRE(history.rig.venue.open_orders().empty());
   REQUIRE(laws.replay_differs() == "");
 }
@@ -91,7 +93,7 @@ void run_rearmed(std::uint64_t seed) {
   History history(seed, options);
   Laws laws(history.rig);
   Stage& rig = history.rig;
-  rig.restart();  // from here on by the newest rules
+  rig.restart();  // switches to the newest rules version
   for (int step = 0; step < 50 + static_cast<int>(seed * 7 % 300); ++step) history.step();
   const TradingScope scope = history.some_scope();
   const auto members = subscriptions_in(rig.state<RiskAuthority>(rig.shard().text()), scope);
@@ -100,26 +102,25 @@ void run_rearmed(std::uint64_t seed) {
   for (int step = 0; step < static_cast<int>(seed % 20); ++step) history.step();
   rig.submit(RequestRearm{IdempotencyKey("ask"), OperatorId("eve"), "seen", scope});
   const std::uint64_t request = rig.state<RiskAuthority>(rig.shard().text()).rearm_count;
-  const Offset heard = rig.journal().end(rig.shard());
+  const Offset signals_until = rig.journal().end(rig.shard());
   rig.submit(ConfirmRearm{IdempotencyKey("arm"), OperatorId("eve"), request});
   for (int step = 0; step < 150; ++step) history.step();
   history.settle();
   INFO("TALLY_SEED=" << seed << ", stopped " << text_of(scope));
   REQUIRE(laws.broken() == "");
   REQUIRE(laws.unfinished() == "");
-  REQUIRE(Openings(rig, {members.begin(), members.end()}, stop, heard).broken() == "");
+  REQUIRE(HaltedEntryChecker(rig, {members.begin(), members.end()}, stop, signals_until).broken() == "");
   REQUIRE(laws.replay_differs() == "");
 }
 
 }  // namespace
 
-TEST_CASE("What was signalled before openings are armed again opens nothing afterwards") {
+TEST_CASE("Signals from before a halt is lifted open no positions afterwards") {
   if (const char* seed = std::getenv("TALLY_SEED")) return run_rearmed(std::strtoull(seed, nullptr, 10));
   for (std::uint64_t seed = 1; seed <= 200; ++seed) run_rearmed(seed);
 }
 
-TEST_CASE(
-    "After a stop at any moment nothing opens that the venue did not have before, nothing works in the end, books are exact") {
+TEST_CASE("After a halt at any moment, only orders already sent open positions, no order stays open, and the books balance") {
   if (const char* seed = std::getenv("TALLY_SEED")) return run(std::strtoull(seed, nullptr, 10));
   for (std::uint64_t seed = 1; seed <= 200; ++seed)
     if (seed_rotation::includes(seed)) run(seed);

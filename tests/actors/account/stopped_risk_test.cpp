@@ -1,4 +1,4 @@
-// An entity was stopped: what closes is done when it is resumed, what would have opened is not.
+// Tests of inputs that were queued for a stopped entity. When it resumes, exits are executed and entries are dropped.
 #include "app/job/scenarios/play.hpp"
 #include "tests/support/catch.hpp"
 
@@ -36,14 +36,14 @@ struct StoppedRisk {
 
 }  // namespace
 
-TEST_CASE("An opening that waited for risk is not wanted an hour later, whether prices came meanwhile or none") {
+TEST_CASE("An entry queued for a stopped risk authority is dropped an hour later, with or without new prices") {
   StoppedRisk stopped(false);
   stopped.play.signal(-1);
   stopped.resume_after_an_hour(GENERATE(false, true));
   CHECK(stopped.play.stage.all<OrderCommanded>().empty());
 }
 
-TEST_CASE("A flat that waited for risk is done an hour later, and the opening after it is not") {
+TEST_CASE("An exit queued for a stopped risk authority is executed an hour later, but the following entry is not") {
   StoppedRisk stopped(true);
   REQUIRE(stopped.play.booked() > Quantity{});
   stopped.play.signal(0);
@@ -52,13 +52,13 @@ TEST_CASE("A flat that waited for risk is done an hour later, and the opening af
   CHECK(stopped.play.booked() == Quantity{});
 }
 
-TEST_CASE("What was signalled before any entity was resumed opens nothing when its turn comes later") {
+TEST_CASE("A queued signal opens no position if any entity was resumed while it waited") {
   StoppedRisk stopped(true);
   Play& play = stopped.play;
   play.stage.host().on_fault(nullptr);
   const EntityRef ivy{EntityKind::investor, Symbol("ivy")};
   play.signal(0);
-  play.signal(-1);  // waits for the closing
+  play.signal(-1);  // waits for the exit to fill
   play.stage.host().on_fault(
       [&](const EntityRef& entity, Offset, std::uint32_t) { return std::string(entity == ivy ? "drill" : ""); });
   play.stage.submit(DepositFunds{IdempotencyKey("d"), InvestorId("ivy"), Money::whole(1)});

@@ -84,7 +84,7 @@ TEST_CASE("Longs and shorts that cancel out settle an announced dividend on its 
   a.check_paid("ann", "150");
 }
 
-TEST_CASE("An announcement repeats a booked dividend, but not another announcement") {
+TEST_CASE("An announcement is deduplicated against a booked dividend, but not against another announcement") {
   AnnouncedAccount a({{"ann", "100"}});
   SECTION("booked by an operator") {
     a.book(a.dividend("1.5"));

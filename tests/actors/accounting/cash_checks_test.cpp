@@ -1,4 +1,5 @@
-// The checks before a payout or a seal, and the treasury's gate.
+// Tests of the reconciliation before a payout or a seal (the close of an accounting period), and of the commands that the
+// treasury blocks while an entity is stopped.
 #include "actors/treasury/command_gate.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "tests/actors/accounting/leaving_account.hpp"
@@ -6,7 +7,7 @@
 using namespace tally;
 using namespace tally::account;
 
-TEST_CASE("A closing after a mistyped dividend sells at once, and pays only after the mistake is undone") {
+TEST_CASE("Closing an investor after a mistyped dividend sells at once, but pays only after the mistake is undone") {
   CheckedAccount account;
   REQUIRE(account.book(account.dividend("12")).empty());
   account.broker_has(100'000 - 12'000);
@@ -41,19 +42,19 @@ TEST_CASE("A transfer in transit does not hide mistyped income from a payout") {
 TEST_CASE("A payout waits for a reconciliation that began after its request and the last booking, but its sale does not") {
   CheckedAccount account;
   account.broker_responds = false;
-  const auto answer_newest = [&] {
+  const auto respond_to_newest = [&] {
     account.broker_has();
     account.answer(account.rig.last<VenueStateRequested>());
   };
-  SECTION("One that began before the request") {
+  SECTION("The reconciliation began before the request") {
     account.reconcile();
     account.withdraw("ann", "30000", true);
-    answer_newest();
+    respond_to_newest();
   }
-  SECTION("One that began before a booking") {
+  SECTION("The reconciliation began before a booking") {
     account.withdraw("ann", "30000", true);
     account.book(account.dividend("1"));
-    answer_newest();
+    respond_to_newest();
   }
   SECTION("An unreachable broker") {
     account.withdraw("ann", "30000", true);
@@ -63,14 +64,14 @@ TEST_CASE("A payout waits for a reconciliation that began after its request and 
   }
   CHECK(account.of("ann").position < Quantity::whole(1'000));
   CHECK(account.hold_of("ann") == "RECONCILIATION_PENDING");
-  answer_newest();
+  respond_to_newest();
   CHECK(account.paid("ann") == Money::whole(30'000));
   CHECK(account.alerts("WITHDRAWAL_BOOKED") == 1);
   CHECK(account.alerts("WITHDRAWAL_COLLECTED") == account.alerts("WITHDRAWAL_WAITING"));
   account.check_books();
 }
 
-TEST_CASE("A withdrawal that outlasts its command becomes one transfer") {
+TEST_CASE("A withdrawal that completes after a delay creates exactly one transfer") {
   CheckedAccount account;
   account.broker_responds = false;
   const WithdrawFunds command{account.key(), InvestorId("bob"), Money::whole(500)};
@@ -91,7 +92,7 @@ TEST_CASE("A withdrawal that outlasts its command becomes one transfer") {
   account.check_books();
 }
 
-TEST_CASE("A position drift does not hide missing cash, and its own cost is not missing") {
+TEST_CASE("A position drift does not hide missing cash, and its purchase cost does not count as missing") {
   const std::int64_t bought = GENERATE(100, -100), lost = GENERATE(0, 60'000);
   const bool is_reported = GENERATE(true, false);
   CAPTURE(bought, lost, is_reported);
@@ -113,7 +114,7 @@ TEST_CASE("A position drift does not hide missing cash, and its own cost is not 
   CHECK(account.solvency("bob").held_back() == Money{});
 }
 
-TEST_CASE("Under rules 8, a transfer in transit does not hide a loss from a payout or a seal") {
+TEST_CASE("Under rules version 8, a transfer in transit does not hide a loss from a payout or a seal") {
   const std::string transfer = GENERATE("announced", "recorded", "unsent");
   const bool has_drift = GENERATE(false, true);
   CAPTURE(transfer, has_drift);
@@ -139,7 +140,7 @@ TEST_CASE("Under rules 8, a transfer in transit does not hide a loss from a payo
   account.check_books();
 }
 
-TEST_CASE("Small income beside a position drift is not the arrival of an announced deposit") {
+TEST_CASE("Small income during a position drift is not mistaken for an announced deposit") {
   CheckedAccount account(8);
   account.deposit("cy", 30'000);
   account.agree();
@@ -151,7 +152,7 @@ TEST_CASE("Small income beside a position drift is not the arrival of an announc
   CHECK(account.paid("bob") == Money::whole(40'000));
 }
 
-TEST_CASE("A deposit in transit beside a position drift is held back from its depositor, and is not missing") {
+TEST_CASE("A deposit in transit during a position drift is held back from its depositor, and does not count as missing") {
   const std::int64_t bought = GENERATE(100, -100);
   const bool is_reported = GENERATE(true, false), is_compared = GENERATE(true, false);
   CAPTURE(bought, is_reported, is_compared);
@@ -186,7 +187,7 @@ TEST_CASE("Without a balance, a trade without a price that cancels a liquidation
   if (purchase == "later") buy_unreported(50);
   if (purchase == "reported") account.broker_trades(50, 0);
   for (int step = 0; step < 5 && purchase == "in steps"; ++step) buy_unreported(10);
-  for (const std::int64_t fee : {-1, 1})  // and its refund
+  for (const std::int64_t fee : {-1, 1})  // a fee and its refund
     account.submit(VenueFactReported{
         ExecutionId(account.key().text()), {}, account.product, {}, {}, Money::whole(fee), "", "fee", account.rig.now});
   CHECK(account.solvency("ann").available == Money{});
@@ -255,7 +256,7 @@ TEST_CASE("A period is not closed with a malformed seal, before its end, or befo
   CHECK(account.submit(account.seal({})) == "CLOSING_MARKS_PENDING");
 }
 
-TEST_CASE("While an entity is stopped, only the listed commands pass the treasury's gate") {
+TEST_CASE("While an entity is stopped, the treasury accepts only allowlisted commands") {
   CheckedAccount account;
   const EntityRef bob{EntityKind::investor, Symbol("bob")};
   account.rig.host().on_fault([&](const EntityRef& entity, Offset, std::uint32_t) { return entity == bob ? "x" : ""; });
@@ -272,7 +273,7 @@ TEST_CASE("While an entity is stopped, only the listed commands pass the treasur
   CHECK(account.submit(undo) == "INSUFFICIENT_CASH");
 }
 
-TEST_CASE("The standing of a key shows how its fact ended, and a retry changes nothing") {
+TEST_CASE("The status of an idempotency key shows the outcome of its booking, and a retry changes nothing") {
   CheckedAccount account;
   BookFact command{account.key(), clerk, account.dividend("1")};
   const auto after_submit = [&] {

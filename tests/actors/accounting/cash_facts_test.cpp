@@ -1,4 +1,5 @@
-// Dividends, funding, borrow fees, interest and charges. Titles name the worked examples that give the numbers.
+// Tests of cash "facts" (payments that are not trades): dividends, funding, borrow fees, interest and charges. Labels such as D1
+// in the titles name the worked examples that give the numbers.
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;
@@ -46,7 +47,7 @@ TEST_CASE("D2: a dividend belongs to the holders at the start of the ex-date, on
     CHECK(a.of("ann").receivable == money("32.5375"));
     CHECK(a.of("cy").payable == money("13.0625"));
     a.withdraw("ann", "2000000", true);
-    CHECK(a.paid("ann") == Money::whole(FactAccount::capital));  // not the receivable
+    CHECK(a.paid("ann") == Money::whole(FactAccount::capital));  // excludes the dividend receivable
   }
   a.days(7);
   if (!on_time) REQUIRE(a.submit(late).empty());
@@ -137,7 +138,7 @@ TEST_CASE("A fill counts for a dividend by its own time, whenever it is reported
   dividend.effective_at = before + ns_per_s;
   REQUIRE(a.book(dividend).empty());
   a.rig.now = before + 2 * ns_per_s;
-  fill(20, a.rig.now);  // arrives before the deadline does
+  fill(20, a.rig.now);  // arrives before the dividend's timer fires
   CHECK(a.got("ann", FactKind::dividend) == money("10"));
   fill(5, before);
   CHECK(a.got("ann", FactKind::dividend) == money("15"));
@@ -215,7 +216,9 @@ TEST_CASE("B1: the shorts share each day's borrow fee, and the month's accruals 
   a.check_books();
 }
 
-TEST_CASE("I1: everybody has one interest rate a day, and the net side shares the difference to the broker's posting") {
+TEST_CASE(
+    "I1: all investors accrue at the same daily interest rate, and the net side shares the difference from the broker's "
+    "posting") {
   FactAccount a;
   a.deposit("ann", 50'000);
   a.deposit("bob", 12'000);

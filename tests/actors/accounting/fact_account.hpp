@@ -1,5 +1,5 @@
-// An account whose subscriptions get exact positions, at a broker that agrees with every trade. Each investor has a subscription
-// of the same name in the product P.
+// Test fixture for "facts" (corporate actions and payments that are not trades). Tests set exact positions, and the broker's
+// records match them. Each investor has a subscription of the same name in the product P.
 #pragma once
 
 #include "tests/actors/account/pooled_account.hpp"
@@ -8,7 +8,7 @@ namespace tally::account {
 
 inline Money money(const char* text) { return Money::parse(text); }
 
-// The worked examples are exact fractions. A row may differ from them by 2e-18.
+// Whether `amount` is within 2e-18 of an exact fraction from a worked example.
 inline bool is_fraction(Money amount, std::int64_t numerator, std::int64_t denominator) {
   const Int128 error = amount.units() * denominator - Money::whole(numerator).units();
   return error >= -2 * Int128{denominator} && error <= 2 * Int128{denominator};
@@ -113,7 +113,8 @@ class FactAccount : public PooledAccount {
            rig.all<PositionsSettled>().size();
   }
 
-  // Every event adds up, the treasury's books equal those of the subscriptions and investors, and the journal replays.
+  // Checks that each event's rows add up, that the treasury matches the subscriptions and investors, and that the journal
+  // replays.
   void check_books() {
     check_sums<CashAttributed>();
     check_sums<PositionsConverted>();

@@ -1,4 +1,4 @@
-// Reserves, write-offs, and the income and fractions that leavers hold.
+// Tests of leavers (investors who close their accounts): cost reserves, write-offs, late income and fractional shares.
 #include "tests/actors/accounting/leaving_account.hpp"
 
 using namespace tally;
@@ -60,7 +60,7 @@ TEST_CASE("A reserve that a debtor cannot cover is held back from the guarantor,
   account.check_books();
 }
 
-TEST_CASE("A payout shifts no share of an uncovered reserve, so a repeated closing pays nothing") {
+TEST_CASE("A payout does not reallocate an uncovered reserve, so closing the investor again pays nothing") {
   const bool leaves_first = GENERATE(false, true);
   LeavingAccount account;
   account.at_real_broker();
@@ -159,7 +159,7 @@ TEST_CASE("A debt below 1.00 is held back without a critical alert, until it gro
   }
 }
 
-TEST_CASE("The fee that the last sale has accrued stays behind") {
+TEST_CASE("The fee accrued on the final sale is withheld from the payout") {
   CheckedAccount account;
   account.broker_responds = false;
   account.close("ann");
@@ -232,7 +232,7 @@ TEST_CASE("A shortfall is written off to the guarantor first, once, and can be u
   account.check_books();
 }
 
-TEST_CASE("A write-off or a closing repays a subscription's debt exactly") {
+TEST_CASE("Writing off or closing an investor repays a subscription's debt exactly") {
   const bool is_written_off = GENERATE(true, false);
   LeavingAccount account;
   account.deposit("bob", 100'000);

@@ -1,4 +1,4 @@
-// Accounts for the tests of payouts, seals and leavers.
+// Fixtures for the tests of payouts, period closes ("seals") and departing investors.
 #pragma once
 
 #include "actors/treasury/seal_check.hpp"
@@ -30,7 +30,7 @@ struct LeavingAccount : FactAccount {
   void set_fee(FactKind kind, const char* rate) {
     REQUIRE(submit(SetFeeTerms{key(), clerk, {{kind, Ratio::parse(rate), InvestorId("manager"), {}, {}, 0}}}).empty());
   }
-  // For the last 30 days, and borne by Cy.
+  // Posts the broker's interest or borrow fee for the last 30 days, and charges it to Cy.
   void post(FactKind kind, std::int64_t cost) {
     const bool is_interest = kind == FactKind::interest;
     AccountFact posting{kind, rig.now, is_interest ? ProductId{} : product};
@@ -53,7 +53,7 @@ struct LeavingAccount : FactAccount {
   }
 };
 
-// Ann has 1,000 shares and 20,000 of free cash, and Bob has 50,000. The broker agrees.
+// Ann has 1,000 shares and 20,000 of free cash, and Bob has 50,000. The broker's balance matches the books.
 struct CheckedAccount : LeavingAccount {
   explicit CheckedAccount(std::uint16_t rules = newest_rules) : LeavingAccount(nullptr, rules) {
     deposit("bob", 50'000);

@@ -1,4 +1,5 @@
-// Transfers in transit under rules 8, whose journals must still replay. pending_transfers_test.cpp covers the present rules.
+// Tests of transfers in transit under version 8 of the decision rules, whose journals must still replay.
+// pending_transfers_test.cpp covers the current version.
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;
@@ -6,7 +7,7 @@ using namespace tally::account;
 
 namespace {
 
-// Ann has 1,000 shares, and Bob and Cy have 50,000 each. The broker agrees.
+// Ann has 1,000 shares, and Bob and Cy have 50,000 each. The broker's balance matches the books.
 struct TransitAccount : FactAccount {
   const OperatorId ada{"ada"};
 
@@ -64,7 +65,7 @@ TEST_CASE("A withdrawal counts as at the broker until it is confirmed or the bal
   account.withdraw("cy", "30000");
   std::int64_t cash = 70'012;
   SECTION("Still there") { cash = 100'012; }
-  SECTION("Shown") {
+  SECTION("The balance shows that it has left") {
     CHECK(account.drift_at(70'000) == Money{});
     account.advance(account.newest(), TransferAction::send);
   }
@@ -181,7 +182,7 @@ TEST_CASE("An undone deposit does not extend the transit time of a withdrawal") 
   CHECK(account.treasury().cash_check.surplus == Money::whole(3'000));
 }
 
-TEST_CASE("Beside a position drift, one of two announced deposits may arrive whole, but hides no loss") {
+TEST_CASE("During a position drift, one of two announced deposits may arrive in full, but hides no loss") {
   const std::int64_t other = GENERATE(8'000, 1'000'000), lost = GENERATE(0, 2'000);
   CAPTURE(other, lost);
   TransitAccount account;
@@ -193,7 +194,7 @@ TEST_CASE("Beside a position drift, one of two announced deposits may arrive who
   CHECK(account.paid("bob") == Money::whole(lost == 0 ? 50'000 : 0));
 }
 
-TEST_CASE("Small income is no part of a deposit in transit") {
+TEST_CASE("Small income is not mistaken for part of a deposit in transit") {
   TransitAccount account(false);
   account.deposit("cy", 5'000);
   account.drift_at(100'012);
@@ -201,7 +202,7 @@ TEST_CASE("Small income is no part of a deposit in transit") {
   CHECK(account.solvency("bob").held_back() == Money{});
 }
 
-TEST_CASE("Whole transfers in transit, in any order and beside small income, hold nothing back from the others") {
+TEST_CASE("Transfers that arrive in full, in any order and with small income, hold nothing back from other investors") {
   TransitAccount account(false);
   account.withdraw("cy", "10000");
   account.withdraw("cy", "23000");

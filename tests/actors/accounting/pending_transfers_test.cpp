@@ -1,4 +1,5 @@
-// Pending transfers, the range of the expected balance, and the amounts that are held back.
+// Tests of pending bank transfers: the range of broker balances that they explain, and the amounts held back from payouts. A
+// transfer is "posted" once it is known to have reached or left the broker.
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/cash_doubt.hpp"
@@ -10,7 +11,7 @@ using namespace tally::account;
 
 namespace {
 
-// Ann has 1,000 shares at 100, and Bob and Cy have 50,000 each. The broker agrees.
+// Ann has 1,000 shares at 100, and Bob and Cy have 50,000 each. The broker's balance matches the books.
 struct BankAccount : FactAccount {
   const OperatorId ada{"ada"};
 
@@ -25,7 +26,7 @@ struct BankAccount : FactAccount {
   }
   static std::int64_t whole(Money amount) { return static_cast<std::int64_t>(amount.units() / Money::whole(1).units()); }
 
-  // The broker's balance changes. Returns the drift.
+  // Changes the broker's balance, reconciles, and returns the resulting drift (reconciliation break).
   std::int64_t moves(std::int64_t amount) {
     *balance += Money::whole(amount);
     reconcile();
@@ -57,7 +58,7 @@ struct BankAccount : FactAccount {
 
 }  // namespace
 
-TEST_CASE("Transfers are pending for any time, move in any order, and hold back only a deposit from its owner") {
+TEST_CASE("Transfers may stay pending indefinitely and post in any order, and only a pending deposit is held back") {
   std::vector<std::int64_t> amounts{-23'000, -10'000, 4'000};
   for (int order = GENERATE(range(0, 6)); order > 0; --order) std::ranges::next_permutation(amounts);
   BankAccount account;
@@ -230,7 +231,7 @@ TEST_CASE("A pending transfer follows its booking to another investor") {
   CHECK(account.open().empty());
 }
 
-TEST_CASE("One payment is credited once in any order, and a second one when it is marked") {
+TEST_CASE("A deposit is credited once whatever the order of its steps, and an equal one only if it is marked as separate") {
   const std::string order = GENERATE("ARC", "RAC", "ACR", "ADC", "DAC", "ACD");  // announce, record, confirm, record with a date
   CAPTURE(order);
   BankAccount account;
@@ -298,7 +299,7 @@ TEST_CASE("A payout that was sent first is charged once") {
   account.check_books();
 }
 
-TEST_CASE("Cash that was already missing does not post an equal payout, and is not charged beside it") {
+TEST_CASE("Cash that was already missing does not post an equal payout, and is not charged in addition to it") {
   BankAccount account;
   const std::int64_t fee = GENERATE(0, 25);
   account.moves(-1'000 - fee);
@@ -311,7 +312,7 @@ TEST_CASE("Cash that was already missing does not post an equal payout, and is n
   CHECK(account.moves(0) == -fee);
 }
 
-TEST_CASE("A transfer that the bank returns stays its investor's") {
+TEST_CASE("A transfer that the bank returns is attributed to its investor") {
   BankAccount account;
   account.deposit("dee", 1'500);
   account.withdraw("bob", "400");
@@ -336,7 +337,7 @@ TEST_CASE("A payout that the bank refuses becomes unsent, and can be undone") {
   CHECK(account.alarms() == 0);
 }
 
-TEST_CASE("A payout that was confirmed too early is nobody's income") {
+TEST_CASE("A payout that was confirmed too early cannot be assigned as income") {
   BankAccount account;
   account.withdraw("bob", "5000");
   account.step(account.newest());
@@ -352,7 +353,7 @@ TEST_CASE("A payout that leaves the broker before its approval raises an alert")
   CHECK(account.alerts("PAID_WITHOUT_APPROVAL") == 1);
 }
 
-TEST_CASE("A seal mentions only the pending deposits from before the period's end") {
+TEST_CASE("A period close lists only the pending deposits from before the period's end") {
   BankAccount account;
   account.deposit("bob", 700);
   account.days(1);
@@ -362,7 +363,7 @@ TEST_CASE("A seal mentions only the pending deposits from before the period's en
   CHECK(seal_remark(account.treasury(), {}, account.rig.now).starts_with("Deposits of 700.00 USD had not"));
 }
 
-TEST_CASE("The transfers that are open under rules 8 are carried over, however old they are") {
+TEST_CASE("Transfers that are open under rules version 8 are migrated, however old they are") {
   BankAccount account(8);
   account.withdraw("cy", "300");
   account.moves(-300);

@@ -1,4 +1,4 @@
-// Splits, deliveries and settlements. Titles name the worked examples that give the numbers.
+// Tests of splits, deliveries and settlements. Labels such as S1 in the titles name the worked examples that give the numbers.
 #include <random>
 
 #include "actors/treasury/fact_validation.hpp"
@@ -42,7 +42,7 @@ TEST_CASE("S1: a split keeps the cost basis and the equity, and ends the hold af
   a.check_books();
 }
 
-TEST_CASE("S2, S3: a reverse split gives the last shares to the largest fractions, and the broker's word corrects it") {
+TEST_CASE("S2, S3: a reverse split allocates leftover shares by largest remainder, and the broker's report corrects it") {
   FactAccount a;
   a.price("2.13");
   a.hold({{"ann", "127", "2.50"}, {"bob", "58", "2.40"}, {"cy", "-35", "2.20"}, {"dee", "4", "3"}});
@@ -224,8 +224,8 @@ TEST_CASE("For random holders, allocations add up, keep each equity, and ignore 
 TEST_CASE("A split is denied if its new shares were traded before its date, or if a holder is unknown") {
   FactAccount a;
   a.hold({{"ann", "100"}});
-  const std::vector<FactHolder> stranger{{InvestorId("zed"), {}, Quantity::whole(1)}};
-  CHECK(a.submit(BookFact{a.key(), OperatorId("ada"), a.split(2, 1), stranger}) == "UNKNOWN_HOLDER");
+  const std::vector<FactHolder> unknown_holder{{InvestorId("zed"), {}, Quantity::whole(1)}};
+  CHECK(a.submit(BookFact{a.key(), OperatorId("ada"), a.split(2, 1), unknown_holder}) == "UNKNOWN_HOLDER");
   a.days(1);
   TreasuryState state = a.treasury();
   HeldMarket& market = state.markets.at(a.product);

@@ -156,7 +156,7 @@ TEST_CASE("An undone assignment restores the lots that it closed, and opens its 
   a.check_books();
 }
 
-TEST_CASE("Money that was allotted, sent or charged on blocks a reversal") {
+TEST_CASE("A booking cannot be undone after its money was allotted, sent or paid out as a fee") {
   UndoAccount a;
   a.hold({{"ann", "500"}});
   a.mark("100");
@@ -250,7 +250,7 @@ TEST_CASE("The treasury keeps a bounded number of bookings, for a bounded time")
   CHECK(state.bookings.serials.begin()->first.number == bookings_kept_max + 2);
 }
 
-TEST_CASE("A split against the price or the broker is questioned, and so is a huge or repeated dividend") {
+TEST_CASE("A split that contradicts the price or the broker is flagged, and so is a huge or repeated dividend") {
   UndoAccount a;
   a.hold({{"ann", "57"}});
   a.mark("100");

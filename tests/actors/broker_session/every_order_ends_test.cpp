@@ -1,4 +1,4 @@
-// Cancels that do not arrive, orders that nothing is heard of: the session sees to them until they have ended.
+// Tests that the broker session follows up on lost cancels and unacknowledged orders until every order has a final status.
 #include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
@@ -8,7 +8,7 @@ using namespace tally::session_test;
 
 namespace {
 
-// Lets time pass until the session's own deadline and gives it; what it said.
+// Advances to the session's next deadline, delivers it, and returns the emitted messages.
 Said wake(Session& session) {
   const Time at = session.state().watch_at;
   REQUIRE(at != Time{});
@@ -24,7 +24,7 @@ ClientOrderId working(Session& session, std::uint64_t number = 1) {
 
 HaltTrading halt(std::string_view by = "ada") { return {IdempotencyKey("k"), OperatorId(by), "stop"}; }
 
-// An order that may open: only openings expire.
+// Sends an entry order. The session recognizes an entry by the expiry time of its risk approval.
 ClientOrderId opening(Session& session, std::uint64_t number) {
   RiskApproved approved;
   approved.batch = batch(number);
@@ -36,11 +36,11 @@ ClientOrderId opening(Session& session, std::uint64_t number) {
 
 void start(Session& session, std::uint16_t rules = newest_rules) { session.take(ShardStarted{"n", "b", session.now, 0, rules}); }
 
-// The venue's word that it ended the order, with so much filled.
+// The venue's report that the order has ended, with a cumulative quantity of `filled`.
 ExecutionReported ended(ClientOrderId id, std::int64_t filled, ExecutionType type = ExecutionType::canceled) {
-  ExecutionReported said = report(id, type, "c");
-  said.cumulative_quantity = lots(filled);
-  return said;
+  ExecutionReported reported = report(id, type, "c");
+  reported.cumulative_quantity = lots(filled);
+  return reported;
 }
 
 Said answer(Session& session, std::uint64_t request, const VenueStateReported& records) {
@@ -50,8 +50,7 @@ Said answer(Session& session, std::uint64_t request, const VenueStateReported& r
 
 }  // namespace
 
-TEST_CASE(
-    "A cancel that nothing answers is said again after pauses that double, up to about a minute, until the order has ended") {
+TEST_CASE("An unanswered cancel is resent with exponential backoff, up to about a minute, until the order ends") {
   Session session;
   const ClientOrderId id = working(session);
   session.take(CancelRequested{batch(1)});
@@ -59,10 +58,10 @@ TEST_CASE(
   std::size_t alerts = 0;
   for (int i = 0; i < 9; ++i) {
     const Time before = session.now;
-    const Said said = wake(session);
-    REQUIRE(only<OrderCancelCommanded>(said).size() == 1);
-    alerts += only<AlertTriggered>(said).size();
-    for (const AlertTriggered& alert : only<AlertTriggered>(said)) CHECK(alert.rule.text() == "CANCEL_WITHOUT_EFFECT");
+    const Said reported = wake(session);
+    REQUIRE(only<OrderCancelCommanded>(reported).size() == 1);
+    alerts += only<AlertTriggered>(reported).size();
+    for (const AlertTriggered& alert : only<AlertTriggered>(reported)) CHECK(alert.rule.text() == "CANCEL_WITHOUT_EFFECT");
     pauses.push_back((session.now - before) / ns_per_s);
   }
   CHECK(pauses == std::vector<std::int64_t>{1, 2, 4, 8, 16, 32, 64, 64, 64});
@@ -95,7 +94,7 @@ TEST_CASE("A reconciliation that repeats a cancel does not skip its alert") {
   CHECK_FALSE(has<AlertTriggered>(wake(session)));
 }
 
-TEST_CASE("A venue that refuses a cancel for now is asked again; a fill does not hurry it") {
+TEST_CASE("A cancel that the venue temporarily rejects is retried, and a fill does not shorten the backoff") {
   Session session;
   const ClientOrderId id = working(session);
   session.take(CancelRequested{batch(1)});
@@ -104,18 +103,18 @@ TEST_CASE("A venue that refuses a cancel for now is asked again; a fill does not
   CHECK(has<OrderCancelCommanded>(wake(session)));
 }
 
-TEST_CASE("A cancel that was cut off is said again as soon as the venue says that the order is there") {
+TEST_CASE("A lost cancel is resent as soon as the venue reports the order as open") {
   Session session;
   const ClientOrderId id = working(session);
   session.take(CancelRequested{batch(1)});
-  const auto said = [&](std::uint64_t request) {
+  const auto reported = [&](std::uint64_t request) {
     return session.take(venue_state(request, {}, {report(id, ExecutionType::status)}));
   };
-  SECTION("asked after the cancel, the answer shows that it did nothing") {
+  SECTION("a status request from after the cancel proves that it was lost") {
     session.take(VenueStateRequested{1, "reconnect", AccountId(account)});
-    CHECK(only<OrderCancelCommanded>(said(1)).size() == 1);
+    CHECK(only<OrderCancelCommanded>(reported(1)).size() == 1);
   }
-  SECTION("asked before it, the answer shows nothing") {
+  SECTION("a status request from before the cancel proves nothing") {
     Session other;
     const ClientOrderId before = working(other);
     other.take(VenueStateRequested{1, "reconnect", AccountId(account)});
@@ -124,20 +123,20 @@ TEST_CASE("A cancel that was cut off is said again as soon as the venue says tha
   }
 }
 
-TEST_CASE("An order that the venue says nothing of is in doubt within seconds, and then an operator's matter, once") {
+TEST_CASE("An unacknowledged order is in doubt within seconds, and later raises one alert") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   const Time sent = session.now;
   session.sent(id);
   CHECK(has<OrderInDoubt>(wake(session)));
   CHECK(session.now - sent <= 10 * ns_per_s);
-  const Said told = wake(session);
-  CHECK(only<AlertTriggered>(told).at(0).rule == RuleId("ORDER_UNANSWERED"));
+  const Said escalation = wake(session);
+  CHECK(only<AlertTriggered>(escalation).at(0).rule == RuleId("ORDER_UNANSWERED"));
   CHECK(session.state().looks.empty());
   CHECK(session.state().watch_at == Time{});
 }
 
-TEST_CASE("An order that is answered at once costs no deadline") {
+TEST_CASE("An order that is acknowledged at once needs no follow-up deadline") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   session.take(report(id, ExecutionType::accepted));
@@ -145,27 +144,27 @@ TEST_CASE("An order that is answered at once costs no deadline") {
   CHECK(session.state().watch_at == Time{});
 }
 
-TEST_CASE("Every order that left has one OrderSubmitted, before anything else that the venue says of it") {
+TEST_CASE("Every sent order has exactly one OrderSubmitted, before any event from the venue's reports") {
   const auto type = GENERATE(ExecutionType::accepted, ExecutionType::rejected, ExecutionType::canceled, ExecutionType::trade);
-  const bool word_first = GENERATE(false, true);
+  const bool send_confirmed_first = GENERATE(false, true);
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
-  Said said;
-  const auto add = [&](Said more) { said.insert(said.end(), more.begin(), more.end()); };
-  if (word_first) add(session.sent(id));
+  Said reported;
+  const auto add = [&](Said more) { reported.insert(reported.end(), more.begin(), more.end()); };
+  if (send_confirmed_first) add(session.sent(id));
   add(session.take(type == ExecutionType::trade ? trade(id, "e1", lots(5)) : report(id, type)));
-  if (!word_first) add(session.sent(id));
-  REQUIRE(only<OrderSubmitted>(said).size() == 1);
-  CHECK(std::holds_alternative<OrderSubmitted>(said.front()));
+  if (!send_confirmed_first) add(session.sent(id));
+  REQUIRE(only<OrderSubmitted>(reported).size() == 1);
+  CHECK(std::holds_alternative<OrderSubmitted>(reported.front()));
 }
 
-TEST_CASE("An order that never left was never submitted") {
+TEST_CASE("An order that is refused locally has no OrderSubmitted") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   CHECK_FALSE(has<OrderSubmitted>(session.sent(id, SendOutcome::refused_locally)));
 }
 
-TEST_CASE("A halt of the account cancels what opens at once, and nothing that only closes") {
+TEST_CASE("An account halt cancels entry orders at once, but not exit orders") {
   Session session;
   const ClientOrderId opens = opening(session, 1);
   const ClientOrderId closes = session.order(2, lots(5));
@@ -173,10 +172,10 @@ TEST_CASE("A halt of the account cancels what opens at once, and nothing that on
   REQUIRE(cancels.size() == 1);
   CHECK(cancels.front().order == opens);
   CHECK_FALSE(session.at(closes).cancel_wanted);
-  CHECK(session.take(halt()).empty());  // the venue has it
+  CHECK(session.take(halt()).empty());  // the cancel was already sent
 }
 
-TEST_CASE("A halt that names nobody, or not everybody, is not the session's") {
+TEST_CASE("The session ignores a halt that has no operator or covers only part of the account") {
   Session session;
   opening(session, 1);
   CHECK(session.take(halt("")).empty());
@@ -185,7 +184,7 @@ TEST_CASE("A halt that names nobody, or not everybody, is not the session's") {
   CHECK(session.take(scoped).empty());
 }
 
-TEST_CASE("An order in doubt when everything stops is cancelled as soon as the venue shows it") {
+TEST_CASE("An order that is in doubt during a halt is cancelled as soon as the venue reports it") {
   Session session;
   const ClientOrderId id = opening(session, 1);
   session.sent(id, SendOutcome::ambiguous);
@@ -193,7 +192,7 @@ TEST_CASE("An order in doubt when everything stops is cancelled as soon as the v
   CHECK(has<OrderCancelCommanded>(session.take(report(id, ExecutionType::accepted))));
 }
 
-TEST_CASE("An order is not over while the venue has filled more than it told of: nobody may order the rest again") {
+TEST_CASE("An order stays open while fill reports are missing, so that its remainder is not ordered twice") {
   Session session;
   const ClientOrderId id = working(session);
   session.take(CancelRequested{batch(1)});
@@ -207,7 +206,7 @@ TEST_CASE("An order is not over while the venue has filled more than it told of:
   CHECK(session.take(ended).empty());
 }
 
-TEST_CASE("Whatever an order was when its end overtook its last fills, it is over with the last of them") {
+TEST_CASE("If the final status arrives before the last fills, the order ends with the last fill, from any state") {
   const auto before = GENERATE(
       values<std::string_view>({"commanded", "submitted", "in doubt", "accepted", "partly filled", "changing", "cancelling"}));
   const auto type = GENERATE(ExecutionType::canceled, ExecutionType::expired);
@@ -221,30 +220,30 @@ TEST_CASE("Whatever an order was when its end overtook its last fills, it is ove
   if (before == "partly filled") session.take(trade(id, "e0", lots(1)));
   if (before == "changing") session.take(OrderChangeRequested{batch(1), OrderType::market, {}});
   if (before == "cancelling") session.take(CancelRequested{batch(1)});
-  const std::int64_t told = before == "partly filled" ? 1 : 0;
+  const std::int64_t lots_already_filled = before == "partly filled" ? 1 : 0;
 
-  const Said end = session.take(ended(id, told + 3, type));
+  const Said end = session.take(ended(id, lots_already_filled + 3, type));
   CHECK(only<OrderInDoubt>(end).size() == 1);
   CHECK_FALSE(has<OrderCanceled>(end));
-  CHECK(session.take(ended(id, told + 3, type)).empty());
+  CHECK(session.take(ended(id, lots_already_filled + 3, type)).empty());
   CHECK(session.take(report(id, ExecutionType::accepted)).empty());
   const Said next = session.take(trade(id, "e1", lots(1)));
-  CHECK(has<OrderInDoubt>(next));  // so that the venue is asked for the rest
+  CHECK(has<OrderInDoubt>(next));  // triggers a query for the missing fills
   CHECK_FALSE(has<OrderCanceled>(next));
-  CHECK(only<OrderCanceled>(session.take(trade(id, "e2", lots(2)))).at(0).unfilled == lots(2 - told));
+  CHECK(only<OrderCanceled>(session.take(trade(id, "e2", lots(2)))).at(0).unfilled == lots(2 - lots_already_filled));
 }
 
-TEST_CASE("An order whose last fill never comes is over when the venue was asked, and the fill is still booked after that") {
+TEST_CASE("An order with a missing fill ends after a venue query, and the fill is still booked if it arrives later") {
   Session session;
   start(session);
   const ClientOrderId id = working(session);
   session.take(ended(id, 2));
-  CHECK(next_follow_up(session.at(id)) == Time{});  // the venue is asked by who compares
+  CHECK(next_follow_up(session.at(id)) == Time{});  // the reconciliation queries the venue
   CHECK(only<OrderCanceled>(answer(session, 1, venue_state(1))).at(0).unfilled == lots(5));
   CHECK(has<OrderFilled>(session.take(trade(id, "e1", lots(2)))));
 }
 
-TEST_CASE("An end that the venue's records tell, without the last fill, is asked about once more") {
+TEST_CASE("If the venue's records show a final status without the last fill, the venue is queried once more") {
   Session session;
   start(session);
   const ClientOrderId id = working(session);
@@ -257,24 +256,24 @@ TEST_CASE("An end that the venue's records tell, without the last fill, is asked
   CHECK(only<OrderCanceled>(answer(session, 2, records)).at(0).unfilled == lots(found ? 3 : 5));
 }
 
-TEST_CASE("A venue that ended an order and has it open when it is asked contradicts itself") {
+TEST_CASE("An order that the venue ended but later lists as open is reported as a contradiction") {
   Session session;
   start(session);
   const ClientOrderId id = working(session);
   session.take(ended(id, 2));
-  const Said said = answer(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}));
-  CHECK(only<ReportMismatched>(said).at(0).rule == RuleId("ILLEGAL_TRANSITION"));
+  const Said reported = answer(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}));
+  CHECK(only<ReportMismatched>(reported).at(0).rule == RuleId("ILLEGAL_TRANSITION"));
   CHECK(has<OrderCanceled>(answer(session, 2, venue_state(2))));
 }
 
-TEST_CASE("By older rules an order that the venue had accepted ends at once, whatever it has filled") {
+TEST_CASE("Under older rules, an accepted order ends with its final status even if fills are missing") {
   Session session;
   start(session, 4);
   const ClientOrderId id = working(session);
   CHECK(only<OrderCanceled>(session.take(ended(id, 2))).at(0).unfilled == lots(5));
 }
 
-TEST_CASE("An opening that waited for the stopped session is not sent; a closing is") {
+TEST_CASE("An entry that was queued for the stopped session is not sent, but an exit is") {
   Session session;
   const auto late = [&](bool opens) {
     RiskApproved approved;

@@ -1,4 +1,5 @@
-// The ids and deadlines that the journal fixes, and the evidence on which a missing order ends.
+// Tests of placements (the submissions of an order to the broker, each with a journaled id and deadline), and of the evidence
+// that is needed to end an order that the broker does not list.
 #include "messages/order_obstacle.hpp"
 #include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
@@ -46,7 +47,7 @@ TEST_CASE("A placement keeps its deadline and its sender when it is requested ag
   CHECK(session.replayed().state().find(session.id)->placements == session.at(session.id).placements);
 }
 
-TEST_CASE("A placement is denied unless it is the next one of an order that is still wanted") {
+TEST_CASE("A placement is denied unless it is the next in sequence for an open order without a cancel request") {
   SessionAtBroker session;
   std::uint32_t number = 2;
   SECTION("cancelled") { session.take(CancelRequested{batch(1)}); }
@@ -87,7 +88,7 @@ TEST_CASE("An unacknowledged order raises no alert while the broker process may 
   CHECK_FALSE(session.at(session.id).closed());
 }
 
-TEST_CASE("Only a leading code makes a refusal temporary") {
+TEST_CASE("A rejection is temporary only if its reason starts with a known code") {
   struct Case {
     const char *rule, *reason, *obstacle;
   };
@@ -106,7 +107,7 @@ TEST_CASE("Only a leading code makes a refusal temporary") {
   }
 }
 
-TEST_CASE("A rejection carries the cause that the broker process states, whatever the broker's words are") {
+TEST_CASE("A rejection carries the cause that the broker process reports, regardless of the broker's text") {
   for (const OrderCause cause : {OrderCause::other, OrderCause::market_closed, OrderCause::insufficient_funds}) {
     SessionAtBroker session;
     ExecutionReported refusal = report(session.id, ExecutionType::rejected);
@@ -146,8 +147,8 @@ TEST_CASE("The cancel of an order in doubt is repeated with each reconciliation,
 
 TEST_CASE("The fee in kind of a trade that is not booked whole becomes a break") {
   SessionAtBroker session;
-  const Said said = session.take(TradeReported{ExecutionId("1"), trade(session.id, "1", lots(7)), lots(1), {}, {}});
-  const ReportMismatched fee = only<ReportMismatched>(said).at(0);
+  const Said emitted = session.take(TradeReported{ExecutionId("1"), trade(session.id, "1", lots(7)), lots(1), {}, {}});
+  const ReportMismatched fee = only<ReportMismatched>(emitted).at(0);
   CHECK(fee.rule.text() == "FEE_IN_KIND");
   CHECK(fee.quantity == lots(-1));
 }

@@ -1,4 +1,4 @@
-// Protective stops in the broker session: halts, doubt, orphans, splits and renewal.
+// Tests of protective stops in the broker session: halts, unknown status, orphaned orders, splits and renewal.
 #include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
@@ -103,7 +103,7 @@ TEST_CASE("A stop can fill in the new shares of a split, which counts once") {
   CHECK(session.status(session.id) == OrderStatus::filled);
 }
 
-TEST_CASE("Only a stop in a coin is cancelled for its age") {
+TEST_CASE("Only crypto stops are cancelled because of their age") {
   ProtectedSession session;
   CHECK_FALSE(has<OrderCancelCommanded>(session.reconcile({session.id}, {btc})));
   session.now = session.now + 61 * ns_per_day;

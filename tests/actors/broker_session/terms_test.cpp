@@ -1,4 +1,4 @@
-// Orders that do not go to the market at once, other terms for them, and fees that are not taken in the account's currency.
+// Tests of non-market orders, order amendments, and fees in assets other than the account's currency.
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
 
@@ -7,7 +7,7 @@ using namespace tally::session_test;
 
 namespace {
 
-NetOrderRequested patient() {
+NetOrderRequested limit_order_request() {
   NetOrderRequested ask{batch(1), Side::buy, lots(5), 1};
   ask.type = OrderType::stop_limit;
   ask.stop = dollars(101);
@@ -37,17 +37,17 @@ TradeReported kept(ClientOrderId id, std::string_view execution, Quantity last, 
 
 }  // namespace
 
-TEST_CASE("An order leaves with the terms that its book asked for") {
+TEST_CASE("An order is sent with the terms that the netting book requested") {
   Session session;
   session.approve(1, lots(5));
-  const auto order = only<OrderCommanded>(session.take(patient())).at(0);
+  const auto order = only<OrderCommanded>(session.take(limit_order_request())).at(0);
   CHECK(order.type == OrderType::stop_limit);
   CHECK(order.stop == dollars(101));
   CHECK(order.limit == dollars(103));
   CHECK(order.time_in_force == TimeInForce::day);
 }
 
-TEST_CASE("Other terms are said once the venue knows the order, and again until it answers") {
+TEST_CASE("An amendment is sent once the order is acknowledged, and is resent until the venue responds") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   CHECK_FALSE(has<OrderChangeCommanded>(session.take(to_market)));
@@ -56,7 +56,7 @@ TEST_CASE("Other terms are said once the venue knows the order, and again until 
   CHECK(change.number == 1);
   CHECK(change.quantity == lots(5));
   CHECK(only<OrderChangeCommanded>(wake(session)).at(0).number == 1);
-  session.take(trade(id, "e1", lots(2)));  // by the old terms
+  session.take(trade(id, "e1", lots(2)));  // fills before the amendment takes effect
   CHECK(only<OrderChanged>(session.take(answer(id, true))).at(0).changed);
   CHECK(session.take(answer(id, true)).empty());
   CHECK(session.at(id).type == OrderType::market);
@@ -66,7 +66,7 @@ TEST_CASE("Other terms are said once the venue knows the order, and again until 
   CHECK(session.replayed().state().looks.empty());
 }
 
-TEST_CASE("An order whose terms the venue keeps, or says nothing of, works on as it was") {
+TEST_CASE("An order stays open and unchanged if its amendment is rejected or unanswered") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   session.take(report(id, ExecutionType::accepted));
@@ -81,7 +81,7 @@ TEST_CASE("An order whose terms the venue keeps, or says nothing of, works on as
   CHECK_FALSE(session.at(id).change);
 }
 
-TEST_CASE("A host that takes over says again what may not have left, and a cancel has the last word") {
+TEST_CASE("After a failover, a pending amendment is resent, and a cancel overrides it") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   session.take(report(id, ExecutionType::accepted));
@@ -93,7 +93,7 @@ TEST_CASE("A host that takes over says again what may not have left, and a cance
   CHECK(session.status(id) == OrderStatus::pending_cancel);
 }
 
-TEST_CASE("What the venue keeps of a trade as its fee is a fee of that worth, and the account has so much less") {
+TEST_CASE("A fee in kind is valued at the fill price and reduces the quantity received") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   const auto fill = only<OrderFilled>(session.take(kept(id, "e1", lots(5), "0.005"))).at(0);
@@ -106,38 +106,38 @@ TEST_CASE("What the venue keeps of a trade as its fee is a fee of that worth, an
   CHECK(session.status(id) == OrderStatus::filled);
 }
 
-TEST_CASE("What is kept of a trade that nobody here ordered is not the account's") {
+TEST_CASE("The fee in kind of an external trade is deducted from the account's position") {
   Session session;
   session.take(ShardStarted{"node", "build", session.now, 0, 4});
-  TradeReported stranger = kept(ClientOrderId("by-hand"), "e1", lots(2), "0.002");
-  stranger.trade.at = session.now;
-  CHECK(only<ReportMismatched>(session.take(stranger)).at(0).quantity == Quantity::parse("1.998"));
-  CHECK(session.take(stranger).empty());
+  TradeReported external_trade = kept(ClientOrderId("by-hand"), "e1", lots(2), "0.002");
+  external_trade.trade.at = session.now;
+  CHECK(only<ReportMismatched>(session.take(external_trade)).at(0).quantity == Quantity::parse("1.998"));
+  CHECK(session.take(external_trade).empty());
 }
 
-TEST_CASE("A fee in another product of the account travels with its fill, and is no drift") {
+TEST_CASE("A fee paid in another product of the account is booked with its fill and causes no drift") {
   Session session;
   session.take(ShardStarted{"node", "build", session.now, 0, 6});
   TradeReported paid = kept(session.order(1, lots(5)), "e1", lots(5), "0");
   paid.fee_asset = "BNB";
   paid.fee_amount = Money::parse("0.01125");
   paid.fee_product = ProductId("BNB-USDT");
-  const Said said = session.take(paid);
-  CHECK(only<OrderFilled>(said).at(0).fee_quantity == Quantity::parse("0.01125"));
-  CHECK_FALSE(has<ReportMismatched>(said));
+  const Said emitted = session.take(paid);
+  CHECK(only<OrderFilled>(emitted).at(0).fee_quantity == Quantity::parse("0.01125"));
+  CHECK_FALSE(has<ReportMismatched>(emitted));
   CHECK(session.take(paid).empty());
 }
 
-TEST_CASE("A fee in another asset is told once, with its asset") {
+TEST_CASE("A fee in another asset is reported once, with the name of that asset") {
   Session session;
   session.take(ShardStarted{"node", "build", session.now, 0, 4});
   const ClientOrderId id = session.order(1, lots(5));
   TradeReported paid = kept(id, "e1", lots(5), "0");
   paid.fee_asset = "BNB";
   paid.fee_amount = Money::parse("0.01");
-  const auto told = only<ReportMismatched>(session.take(paid)).at(0);
-  CHECK(told.currency == "BNB");
-  CHECK(told.fee == Money::parse("0.01"));
-  CHECK(told.quantity == Quantity{});
+  const auto fee_mismatch = only<ReportMismatched>(session.take(paid)).at(0);
+  CHECK(fee_mismatch.currency == "BNB");
+  CHECK(fee_mismatch.fee == Money::parse("0.01"));
+  CHECK(fee_mismatch.quantity == Quantity{});
   CHECK(session.take(paid).empty());
 }

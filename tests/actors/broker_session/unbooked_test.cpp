@@ -1,4 +1,5 @@
-// What the venue did and no book can take: told with its size, so that it is the account's drift at once.
+// Tests of venue trades that no netting book can allocate. The session reports their quantity, so that they become a drift
+// (reconciliation break) at once.
 #include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
@@ -10,9 +11,9 @@ namespace {
 
 Quantity parts(const char* text) { return Quantity::parse(text); }
 
-// A session by today's rules whose product trades in whole ones, 50 units each.
-struct Today : Session {
-  Today() {
+// A session under the newest rules. Its product has a lot size of 1 and a multiplier of 50.
+struct WholeLotSession : Session {
+  WholeLotSession() {
     take(ShardStarted{"n", "b", now, 0, newest_rules});
     ProductDefined product;
     product.product = btc;
@@ -28,28 +29,28 @@ ExecutionReported at(ExecutionReported trade, const char* price, const char* fee
   return trade;
 }
 
-// Sums of what was told of one order's trades.
+// Totals of the events emitted for one order's trades.
 struct Sums {
   Quantity filled;
   Quantity unbooked;
-  Money paid;  // by fills
+  Money paid;  // total cost of the booked fills
 
-  void add(const Said& said) {
-    for (const OrderFilled& fill : only<OrderFilled>(said)) {
+  void add(const Said& emitted) {
+    for (const OrderFilled& fill : only<OrderFilled>(emitted)) {
       const Quantity quantity = fill.side == Side::buy ? fill.last_quantity : -fill.last_quantity;
       filled += quantity;
       paid += notional(fill.last_price, quantity, 50) + fill.fee;
     }
-    for (const ReportMismatched& left : only<ReportMismatched>(said)) unbooked += left.quantity;
+    for (const ReportMismatched& left : only<ReportMismatched>(emitted)) unbooked += left.quantity;
   }
 };
 
 }  // namespace
 
-TEST_CASE("Half a lot is told as unbooked at once, and booked with the trade that makes it whole, to the last unit of money") {
+TEST_CASE("Half a lot is reported as unbooked at once, and is booked exactly with the trade that completes the lot") {
   const Side side = GENERATE(Side::buy, Side::sell);
   const int sign = side == Side::buy ? 1 : -1;
-  Today session;
+  WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(20), side);
   Sums sums;
   sums.add(session.take(at(trade(id, "e1", lots(10), {}, side), "100", "1")));
@@ -77,8 +78,8 @@ TEST_CASE("Half a lot is told as unbooked at once, and booked with the trade tha
   CHECK(sums.paid == (sign > 0 ? cost : -cost) + Money::whole(2));
 }
 
-TEST_CASE("Whatever the parts, what is filled and what is told as unbooked are what the venue traded") {
-  Today session;
+TEST_CASE("The filled and unbooked quantities always add up to the venue's traded quantity") {
+  WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(7));
   Sums sums;
   Quantity traded;
@@ -92,23 +93,23 @@ TEST_CASE("Whatever the parts, what is filled and what is told as unbooked are w
   CHECK(sums.filled == lots(7));
 }
 
-TEST_CASE("A trade of a stranger's order is told with its size, once, however the venue tells of it") {
-  Today session;
+TEST_CASE("A trade of an unknown order is reported once with its quantity, from the stream or from the venue's records") {
+  WholeLotSession session;
   const ExecutionReported sold = at(trade(ClientOrderId("LIQUIDATION"), "x1", lots(3), {}, Side::sell), "80", "5");
-  const ReportMismatched told = only<ReportMismatched>(session.take(sold)).at(0);
-  CHECK(told.quantity == -lots(3));
-  CHECK(told.price == Price::whole(80));
-  CHECK(told.fee == Money::whole(5));
+  const ReportMismatched reported = only<ReportMismatched>(session.take(sold)).at(0);
+  CHECK(reported.quantity == -lots(3));
+  CHECK(reported.price == Price::whole(80));
+  CHECK(reported.fee == Money::whole(5));
   CHECK(session.take(sold).empty());
-  CHECK(session.take(venue_state(1, {sold})).size() == 1);  // the records' positions have it
+  CHECK(session.take(venue_state(1, {sold})).size() == 1);  // the reported positions already include the trade
 
   const ExecutionReported by_hand = trade(ClientOrderId("MANUAL"), "x2", lots(1));
   CHECK(only<ReportMismatched>(session.take(venue_state(2, {by_hand}))).at(0).quantity == Quantity{});
   CHECK(session.take(by_hand).empty());
 }
 
-TEST_CASE("A trade on the other side, or of a rejected order, is real: it is told with its size") {
-  Today session;
+TEST_CASE("A trade on the wrong side or of a rejected order is reported with its quantity") {
+  WholeLotSession session;
   const ClientOrderId works = session.order(1, lots(5));
   CHECK(only<ReportMismatched>(session.take(trade(works, "e1", lots(2), {}, Side::sell))).at(0).quantity == -lots(2));
   const ClientOrderId refused = session.order(2, lots(5));
@@ -116,21 +117,21 @@ TEST_CASE("A trade on the other side, or of a rejected order, is real: it is tol
   CHECK(only<ReportMismatched>(session.take(trade(refused, "e2", lots(1)))).at(0).quantity == lots(1));
 }
 
-TEST_CASE("By older rules a report that does not fit carries no size, and no book meets half a lot") {
+TEST_CASE("Under older rules, a mismatch has no quantity, and half a lot never reaches the netting book") {
   Session session;
   ProductDefined product;
   product.product = btc;
   product.lot = lots(1);
   session.take(product);
   const ClientOrderId id = session.order(1, lots(5));
-  const Said said = session.take(trade(id, "e1", parts("1.5")));
-  CHECK(only<OrderFilled>(said).at(0).last_quantity == lots(1));
-  CHECK(only<ReportMismatched>(said).at(0).product.empty());
-  CHECK(only<ReportMismatched>(said).at(0).quantity == Quantity{});
+  const Said emitted = session.take(trade(id, "e1", parts("1.5")));
+  CHECK(only<OrderFilled>(emitted).at(0).last_quantity == lots(1));
+  CHECK(only<ReportMismatched>(emitted).at(0).product.empty());
+  CHECK(only<ReportMismatched>(emitted).at(0).quantity == Quantity{});
 }
 
-TEST_CASE("A trade that is told again otherwise moves nothing, and is told to an operator once") {
-  Today session;
+TEST_CASE("A duplicate trade with different values books nothing, and is reported to an operator once") {
+  WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(20));
   const ExecutionReported first = at(trade(id, "e1", parts("10.5")), "100", "1");
   session.take(first);
@@ -143,29 +144,29 @@ TEST_CASE("A trade that is told again otherwise moves nothing, and is told to an
   again = GENERATE_COPY(at(first, "150", "1"), at(first, "100", "2"), at(trade(id, "e1", lots(10)), "100", "1"),
                         at(trade(id, "e1", parts("10.5"), {}, Side::sell), "100", "1"));
   const bool by_records = GENERATE(false, true);
-  const Said said = by_records ? session.take(venue_state(1, {first, again})) : session.take(again);
-  const ReportMismatched told = only<ReportMismatched>(said).at(0);
-  CHECK(told.rule == RuleId("EXECUTION_CHANGED"));
-  CHECK(told.quantity == Quantity{});
-  CHECK(told.fee == Money{});
-  CHECK(only<AlertTriggered>(said).at(0).severity == Severity::critical);
-  CHECK_FALSE(has<OrderFilled>(said));
+  const Said emitted = by_records ? session.take(venue_state(1, {first, again})) : session.take(again);
+  const ReportMismatched reported = only<ReportMismatched>(emitted).at(0);
+  CHECK(reported.rule == RuleId("EXECUTION_CHANGED"));
+  CHECK(reported.quantity == Quantity{});
+  CHECK(reported.fee == Money{});
+  CHECK(only<AlertTriggered>(emitted).at(0).severity == Severity::critical);
+  CHECK_FALSE(has<OrderFilled>(emitted));
   CHECK(session.take(again).empty());
   CHECK(session.take(first).empty());
   CHECK_FALSE(has<ReportMismatched>(session.take(venue_state(2, {again}))));
 }
 
-TEST_CASE("A trade that the venue's records tell twice, and differently, counts as it stands there first") {
-  Today session;
+TEST_CASE("If the venue's records list a trade twice with different values, the first one counts") {
+  WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(20));
   const ExecutionReported first = trade(id, "e1", lots(5));
-  const Said said = session.take(venue_state(1, {first, at(first, "150")}));
-  CHECK(only<OrderFilled>(said).at(0).last_price == dollars(100));
-  CHECK(only<ReportMismatched>(said).at(0).rule == RuleId("EXECUTION_CHANGED"));
+  const Said emitted = session.take(venue_state(1, {first, at(first, "150")}));
+  CHECK(only<OrderFilled>(emitted).at(0).last_price == dollars(100));
+  CHECK(only<ReportMismatched>(emitted).at(0).rule == RuleId("EXECUTION_CHANGED"));
   CHECK(session.take(first).empty());
 }
 
-TEST_CASE("By older rules a trade that is told again otherwise is passed over") {
+TEST_CASE("Under older rules, a duplicate trade with different values is ignored") {
   Session session;
   session.take(ShardStarted{"n", "b", session.now, 0, 4});
   const ClientOrderId id = session.order(1, lots(20));
@@ -173,20 +174,20 @@ TEST_CASE("By older rules a trade that is told again otherwise is passed over") 
   CHECK(session.take(at(trade(id, "e1", lots(5)), "150")).empty());
 }
 
-TEST_CASE("A trade of which the books take a part, and the venue kept one, is booked") {
-  Today session;
+TEST_CASE("A trade with both a fractional lot and a fee in kind is booked") {
+  WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(5));
   const ExecutionReported half = at(trade(id, "e1", parts("1.5")), "100");
-  const Said said = session.take(TradeReported{half.execution, half, parts("0.001"), "", {}});
-  CHECK(only<OrderFilled>(said).at(0).last_quantity == lots(1));
+  const Said emitted = session.take(TradeReported{half.execution, half, parts("0.001"), "", {}});
+  CHECK(only<OrderFilled>(emitted).at(0).last_quantity == lots(1));
   Sums sums;
-  sums.add(said);
+  sums.add(emitted);
   CHECK(sums.filled + sums.unbooked == parts("1.499"));
   CHECK(session.take(half).empty());
 }
 
-TEST_CASE("After its correction a trade may be told at either price") {
-  Today session;
+TEST_CASE("A duplicate of a corrected trade may have the old or the new price") {
+  WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(5));
   session.take(trade(id, "e1", lots(5)));
   FillCorrected corrected;
@@ -200,13 +201,13 @@ TEST_CASE("After its correction a trade may be told at either price") {
   CHECK(session.take(at(trade(id, "e1", lots(5)), "110", "0.1")).empty());
 }
 
-TEST_CASE("A rebate is booked as one") {
+TEST_CASE("A rebate is booked as a negative fee") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   CHECK(only<OrderFilled>(session.take(at(trade(id, "e1", lots(1)), "100", "-0.1"))).at(0).fee == Money::parse("-0.1"));
 }
 
-TEST_CASE("A fill that is told two days after its order ended is booked") {
+TEST_CASE("A fill that is reported two days after its order ended is booked") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
   session.take(report(id, ExecutionType::canceled));
@@ -225,8 +226,8 @@ TEST_CASE("A refused cancel is not sent again by the next report") {
   CHECK_FALSE(has<OrderCancelCommanded>(session.take(trade(id, "e1", lots(1)))));
 }
 
-TEST_CASE("The odd part of a trade is corrected with it: it is booked later at the right price, or not at all") {
-  Today session;
+TEST_CASE("A correction or bust also applies to the unbooked fractional lot of its trade") {
+  WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(20));
   session.take(at(trade(id, "e1", parts("10.5")), "100"));
   FillCorrected corrected;
@@ -243,7 +244,7 @@ TEST_CASE("The odd part of a trade is corrected with it: it is booked later at t
     CHECK(fill.last_price == dollars(102));
     CHECK(fill.fee == Money{});
   }
-  SECTION("and then taken back") {
+  SECTION("and then busted") {
     corrected.price.reset();
     session.take(corrected);
     Sums sums;
@@ -255,8 +256,8 @@ TEST_CASE("The odd part of a trade is corrected with it: it is booked later at t
   CHECK(session.replayed().state().find(id)->odd.cost == session.at(id).odd.cost);
 }
 
-TEST_CASE("Trades without an id are known again by their moment, and by older rules the second was taken for the first") {
-  Today session;
+TEST_CASE("Trades without an id are deduplicated by time, while older rules took the second for a duplicate") {
+  WholeLotSession session;
   const bool ours = GENERATE(false, true);
   const ClientOrderId order = ours ? session.order(1, lots(5)) : ClientOrderId("LIQUIDATION");
   ExecutionReported sold = trade(order, "", lots(3), {}, Side::sell);
@@ -271,8 +272,8 @@ TEST_CASE("Trades without an id are known again by their moment, and by older ru
   CHECK(session.take(sold).empty());
 }
 
-TEST_CASE("What a forgotten order traded is nobody's drift again, however it was forgotten") {
-  Today session;
+TEST_CASE("A repeated trade of an order that was evicted from the session causes no drift") {
+  WholeLotSession session;
   TradeReported paid;
   paid.trade = trade(session.order(1, lots(5)), "e1", lots(5));
   paid.execution = paid.trade.execution;
@@ -281,19 +282,19 @@ TEST_CASE("What a forgotten order traded is nobody's drift again, however it was
   CHECK(has<OrderFilled>(session.take(paid.trade)));  // as the venue's records list it
   session.now = session.now + ns_per_s;
   session.order(2, lots(1));
-  SECTION("for its age") {
+  SECTION("evicted by age") {
     session.now = session.now + BrokerSession::dedupe_window_ns + 1;
     session.order(3, lots(1));
   }
-  SECTION("for the number of those after it") {
+  SECTION("evicted by the limit on closed orders") {
     for (std::uint64_t n = 3; n <= BrokerSession::closed_orders_max + 3; ++n)
       session.take(NetOrderRequested{batch(n), Side::buy, lots(1), 1});
   }
   REQUIRE(session.state().find(paid.trade.order) == nullptr);
   const auto all = only<ReportMismatched>(session.take(paid));
-  REQUIRE(all.size() == 1);  // nothing of its fee in another asset
-  const ReportMismatched& told = all[0];
-  CHECK(told.rule == RuleId("UNKNOWN_ORDER"));
-  CHECK(told.quantity == Quantity{});
-  CHECK(told.fee == Money{});
+  REQUIRE(all.size() == 1);  // the fee in another asset is not reported
+  const ReportMismatched& reported = all[0];
+  CHECK(reported.rule == RuleId("UNKNOWN_ORDER"));
+  CHECK(reported.quantity == Quantity{});
+  CHECK(reported.fee == Money{});
 }

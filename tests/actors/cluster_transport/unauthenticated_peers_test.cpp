@@ -1,4 +1,4 @@
-// Connections that never say who they are.
+// Tests of cluster connections that never authenticate.
 #include <arpa/inet.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -28,12 +28,12 @@ struct Pair {
 
 }  // namespace
 
-TEST_CASE("Where strangers have all places, the address that has most of them gives up its oldest one") {
-  PendingHandshakes strangers;
+TEST_CASE("If all handshake slots are taken, the address with the most slots loses its oldest connection") {
+  PendingHandshakes unauthenticated;
   std::vector<std::unique_ptr<Pair>> pairs;
   const auto enter = [&](const std::string& address) {
     pairs.push_back(std::make_unique<Pair>());
-    return strangers.enter(address, pairs.back()->here.duplicate());
+    return unauthenticated.enter(address, pairs.back()->here.duplicate());
   };
   REQUIRE(enter("10.0.0.2"));
   for (std::size_t n = 1; n < PendingHandshakes::places_max; ++n) REQUIRE(enter("10.0.0.9"));
@@ -43,14 +43,14 @@ TEST_CASE("Where strangers have all places, the address that has most of them gi
   CHECK(pairs[1]->ended());
   CHECK_FALSE(pairs[2]->ended());
   CHECK_FALSE(pairs.back()->ended());
-  // Threads of those that were given up end soon; there is a bound on them all the same.
+  // The threads of evicted connections end soon, but their number is bounded too.
   while (pairs.size() < PendingHandshakes::all_max) REQUIRE(enter("10.0.0.9"));
   CHECK_FALSE(enter("10.0.0.9"));
-  strangers.leave(2);
+  unauthenticated.leave(2);
   CHECK(enter("10.0.0.4"));
 }
 
-TEST_CASE("Peers get in beside any number of strangers, and a handshake that drips is ended") {
+TEST_CASE("Peers can connect despite any number of unauthenticated connections, and a slow handshake times out") {
   Directory files;
   create_authority(files / "ca", "test", valid_for(10));
   for (const NodeId id : {1, 2}) issue_certificate(files / "ca", id, files / std::to_string(id), valid_for(5));
@@ -64,7 +64,7 @@ TEST_CASE("Peers get in beside any number of strangers, and a handshake that dri
   TestNode two(settings);
   CHECK(eventually([&] { return one.reaches(2) && two.reaches(1); }, std::chrono::seconds(5)));
 
-  // The beginning of a good ClientHello, one byte at a time: each of them once kept the connection open for longer.
+  // Send the start of a valid ClientHello one byte at a time. The bytes must not extend the handshake's timeout.
   const std::string hello("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11);
   const auto began = std::chrono::steady_clock::now();
   for (std::size_t at = 0; at < 100 && ::send(dripping.fd(), &hello[at % hello.size()], 1, MSG_NOSIGNAL) == 1; ++at)

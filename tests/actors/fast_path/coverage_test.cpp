@@ -1,4 +1,4 @@
-// The fast path turns itself off for every field and rule that it does not list.
+// Tests that the backtest fast path disables itself for every field and risk rule that it does not explicitly support.
 #include "actors/host/backtest/fast_path/coverage.hpp"
 
 #include <set>

@@ -25,7 +25,7 @@ std::optional<std::uint64_t> first_difference(const Place& place) {
     const World world(place, seed);
     try {
       if (!difference(world.run(By::entities), world.run(By::fast_path)).empty()) return seed;
-    } catch (const std::logic_error&) {  // it noticed by itself, when the entities took over
+    } catch (const std::logic_error&) {  // the fast path's own consistency check failed at the handover to the entities
       return seed;
     }
   }
@@ -34,9 +34,9 @@ std::optional<std::uint64_t> first_difference(const Place& place) {
 
 }  // namespace
 
-TEST_CASE("Whichever way inputs go, figures, trades, states and every byte of the journal are the same") {
+TEST_CASE("The fast path and the entities produce identical statistics, trades, states and journal bytes") {
   const Stage stage;
-  std::uint64_t fills = 0, usual = 0, with_fractions = 0;
+  std::uint64_t fills = 0, fast_input_count = 0, with_fractions = 0;
   const auto compare = [&](std::uint64_t seed) {
     CAPTURE(seed);
     World world(stage.place, seed);
@@ -45,18 +45,18 @@ TEST_CASE("Whichever way inputs go, figures, trades, states and every byte of th
     CHECK(difference(by_entities, world.run(By::fast_path_with_journal)) == "");
     CHECK(by_entities.fast_inputs == 0);
     fills += left.fills;
-    usual += left.fast_inputs;
+    fast_input_count += left.fast_inputs;
     if (world.config().profile.equity_limits != EquityLimits{}) with_fractions += left.fast_inputs;
   };
-  const auto enough = [&] { return fills > 5'000 && usual > 5'000 && with_fractions > 500; };
+  const auto enough = [&] { return fills > 5'000 && fast_input_count > 5'000 && with_fractions > 500; };
   seed_rotation::run_until(1, seeds, compare, enough);
-  CAPTURE(fills, usual, with_fractions);
+  CAPTURE(fills, fast_input_count, with_fractions);
   CHECK(enough());
 }
 
-TEST_CASE("Whoever waits for prices hears of the first that he waits for, however far ahead bars are known") {
+TEST_CASE("A price watch fires at the first price beyond its bounds, however many bars are read ahead") {
   const Stage stage;
-  std::vector<std::uint64_t> some{350, 1'346};  // where a deadline leaves other bounds, and a price soon is beyond them
+  std::vector<std::uint64_t> some{350, 1'346};  // in these seeds, a deadline moves the bounds just before a price crosses them
   for (std::uint64_t seed = 1; seed <= seeds / 4; ++seed)
     if (seed_rotation::includes(seed / 2)) some.push_back(seed);
   for (const std::uint64_t seed : some) {
@@ -77,7 +77,7 @@ TEST_CASE("Each deliberate defect of the fast path is detected") {
   }
 }
 
-TEST_CASE("Orders have the names that their session gives them") {
+TEST_CASE("The fast path generates the same client order ids as the broker session") {
   fast_path::OrderNames names(AccountId("an-account"), ProductId("BTC-USD"));
   for (const std::uint64_t batch : {1ull, 9ull, 10ull, 12'345ull, 1'234'567'890'123ull})
     CHECK(names.of(batch) == client_order_id(Symbol("an-account"), {ProductId("BTC-USD"), BatchKind::shared, batch}, 1, 0));

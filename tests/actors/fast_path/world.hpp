@@ -15,14 +15,14 @@ namespace tally::backtest {
 
 enum class By { entities, fast_path, fast_path_with_journal };
 
-// What a run leaves, as texts that can be compared.
+// The output of a run, in a form that can be compared.
 struct Left {
   std::vector<std::string> lines;                        // trades, segments, samples and figures, in the order of events
-  std::map<std::string, std::vector<std::byte>> states;  // of every entity and both shards
-  std::map<std::string, std::vector<std::vector<std::byte>>> journal;  // by shard, where it is kept: each entry
+  std::map<std::string, std::vector<std::byte>> states;  // serialized state of every entity and both shards
+  std::map<std::string, std::vector<std::vector<std::byte>>> journal;  // entries by shard, if a journal is kept
   std::uint64_t fills = 0;
-  std::uint64_t fast_inputs = 0;  // inputs that no entity took at once
-  std::uint64_t steps = 0;        // of the engine
+  std::uint64_t fast_inputs = 0;  // inputs that the fast path handled
+  std::uint64_t steps = 0;        // engine steps
 };
 
 class World {
@@ -50,8 +50,8 @@ class World {
       add.terms.risk_fraction = pick({Ratio::parse("0.002"), Ratio::parse("0.01"), Ratio::whole(1)});
       add.terms.loss_max = pick({std::optional<Money>(), std::optional(Money::whole(150))});
     }
-    if (!rarely(true, false)) config_.subscriptions.pop_back();  // else two share a product
-    if (pick({true, false})) config_.subscriptions.pop_back();   // one product alone trades
+    if (!rarely(true, false)) config_.subscriptions.pop_back();  // otherwise two subscriptions share a product
+    if (pick({true, false})) config_.subscriptions.pop_back();   // only one product trades
     for (ProductDefined& product : config_.profile.products) product.multiplier = pick({1, 1, 1, 10});
     config_.liquidation = pick({std::optional<Ratio>(Ratio{}), std::optional<Ratio>(), std::optional(Ratio::parse("0.05"))});
     make_bars();
@@ -90,10 +90,10 @@ class World {
     }
   }
 
-  // `by_moment`: bars come a moment at a time, so that nobody can look ahead.
+  // With `by_moment`, bars are fed one time step at a time, so the engine cannot read ahead.
   Left run(By by, bool by_moment = false) const {
     Left left;
-    const auto say = [&left](const auto&... parts) {
+    const auto add_line = [&left](const auto&... parts) {
       std::string line;
       ((line += parts, line += ' '), ...);
       left.lines.push_back(std::move(line));
@@ -104,12 +104,14 @@ class World {
       return false;
     };
     listeners.record.trade = [&](const Trade& it) {
-      say("trade", std::to_string(it.at.ns), it.id.text(), it.order, it.key.strategy, it.key.symbol,
-          it.side == Side::buy ? "buy" : "sell", it.quantity.text(), it.price.text(), it.fee.text());
+      add_line("trade", std::to_string(it.at.ns), it.id.text(), it.order, it.key.strategy, it.key.symbol,
+               it.side == Side::buy ? "buy" : "sell", it.quantity.text(), it.price.text(), it.fee.text());
     };
-    listeners.record.segment = [&](const Trade&, const Segment& it) { say("closed", it.quantity.text(), it.realized.text()); };
+    listeners.record.segment = [&](const Trade&, const Segment& it) {
+      add_line("closed", it.quantity.text(), it.realized.text());
+    };
     listeners.record.equity = [&](Time at, Money equity, Money cash, auto) {
-      say("equity", std::to_string(at.ns), equity.text(), cash.text());
+      add_line("equity", std::to_string(at.ns), equity.text(), cash.text());
     };
     if (by != By::fast_path)
       listeners.journal = [&](Symbol shard, const Entry& entry) {
@@ -134,10 +136,10 @@ class World {
     run.finish();
     left.fills = run.record().happened().fills;
     left.fast_inputs = run.engine().pair().went_straight();
-    say("happened", text_of(run.record().happened()));
-    say("cash", run.record().cash().text(), run.record().fees().text());
+    add_line("happened", text_of(run.record().happened()));
+    add_line("cash", run.record().cash().text(), run.record().fees().text());
     for (const TradingStop& stop : run.record().stops())
-      say("stopped", std::to_string(stop.at.ns), stop.rule.text(), stop.reason);
+      add_line("stopped", std::to_string(stop.at.ns), stop.rule.text(), stop.reason);
     for (DeterministicHost* host : {&run.engine().pair().account(), &run.engine().pair().venue()}) {
       left.states["shard " + std::string(host->core().shard().text())] = store_state(host->core().state());
       host->for_each_cell([&](AnyCell& cell) {
@@ -172,16 +174,16 @@ class World {
     return of.begin()[random_() % of.size()];
   }
 
-  // What is not usual in most worlds, but in some.
+  // Returns `unusual` with a probability of 10 %.
   template <class T>
   T rarely(T unusual, T usual) {
     return random_() % 10 == 0 ? unusual : usual;
   }
 
-  // Minutes of a random walk, with holes.
+  // Generates one-minute bars of a random walk, with gaps.
   void make_bars() {
     const Time begin{1'704'153'600 * ns_per_s};
-    const std::int64_t wild = pick({2, 10, 60});
+    const std::int64_t step_ticks_max = pick({2, 10, 60});
     const std::uint64_t holes = pick({0, 0, 40});
     std::vector<std::int64_t> closes;
     for (const BarSource& bars : config_.bars) closes.push_back(config_.product(bars.product)->tick.units() * 5'000);
@@ -190,7 +192,8 @@ class World {
       for (std::size_t i = 0; i < closes.size(); ++i) {
         const std::int64_t tick = config_.product(config_.bars[i].product)->tick.units();
         const auto step = [&] {
-          return tick * (static_cast<std::int64_t>(random_() % static_cast<std::uint64_t>(2 * wild + 1)) - wild);
+          return tick *
+                 (static_cast<std::int64_t>(random_() % static_cast<std::uint64_t>(2 * step_ticks_max + 1)) - step_ticks_max);
         };
         const std::int64_t open = std::max(closes[i] + (random_() % 4 == 0 ? step() : 0), 50 * tick);
         closes[i] = std::max(open + step(), 50 * tick);
@@ -264,7 +267,7 @@ inline std::string difference(const std::vector<std::vector<std::byte>>& one, co
   return one.size() == other.size() ? "" : "one has more entries";
 }
 
-// What differs first; empty where nothing does.
+// Describes the first difference between two runs. Returns an empty string if they are equal.
 inline std::string difference(const Left& one, const Left& other) {
   for (std::size_t i = 0; i < std::min(one.lines.size(), other.lines.size()); ++i)
     if (one.lines[i] != other.lines[i]) return one.lines[i] + "\n  or " + other.lines[i];

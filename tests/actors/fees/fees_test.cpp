@@ -1,4 +1,5 @@
-// Management fees, performance fees and a signal provider's share. Titles name the worked examples that give the numbers.
+// Tests of management fees, performance fees and a signal provider's share. Labels such as G1 in the titles name the worked
+// examples that give the numbers.
 #include <random>
 
 #include "tests/actors/accounting/fact_account.hpp"
@@ -101,7 +102,7 @@ TEST_CASE("P1, P2: the high-water mark follows deposits, withdrawals and the fee
   a.check_books();
 }
 
-TEST_CASE("P3: the provider is paid on the sum of its products, and each fee on what the previous ones leave") {
+TEST_CASE("P3: the provider's share uses the total over its products, and each fee is net of the previous fees") {
   FeeAccount a;
   a.deposit("ann", 60'000);
   AddSubscription second = a.subscription("ann", 30'000);
@@ -112,7 +113,7 @@ TEST_CASE("P3: the provider is paid on the sum of its products, and each fee on 
   for (const FeeTerms& fee : {a.terms_of(provider, "0.1"), a.terms_of(management, "0.01"), a.terms_of(performance, "0.15")})
     REQUIRE(a.set(fee).empty());
   a.days(91);
-  CHECK(a.of("ann").payable + a.of("ann-eth").payable == money("149.58"));  // which sizing leaves out
+  CHECK(a.of("ann").payable + a.of("ann-eth").payable == money("149.58"));  // sizing excludes this payable
   a.gain("5000", "ann");
   a.gain("-1800", "ann-eth");
   REQUIRE(a.charge().empty());
@@ -122,7 +123,7 @@ TEST_CASE("P3: the provider is paid on the sum of its products, and each fee on 
   CHECK(a.equity("ann") == money("62320.86"));
   a.gain("100", "ann");
   REQUIRE(a.charge().empty());
-  CHECK(a.earned("provider") == money("330"));  // paying the other fees was not the provider's loss
+  CHECK(a.earned("provider") == money("330"));  // the other fees do not count as a loss for the provider's share
   a.check_books();
 }
 

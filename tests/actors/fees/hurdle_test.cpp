@@ -1,4 +1,4 @@
-// The hurdle of the performance fee. tests/lib/node/value_dates_test.cpp has its value dates.
+// Tests of the performance fee's hurdle rate. tests/lib/node/value_dates_test.cpp covers backdated transfers.
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/fee_history.hpp"
 #include "actors/treasury/fee_restatement.hpp"
@@ -81,7 +81,7 @@ TEST_CASE("A deposit accrues the hurdle from its day, a withdrawal takes its par
   CHECK(a.figures() == "paid 0, mark 1000000, hurdle 1700");
 }
 
-TEST_CASE("A leaver pays on the gain above the hurdle so far, and keeps only a loss") {
+TEST_CASE("A departing investor pays on the gain above the accrued hurdle, and only a loss is carried forward") {
   const auto [close, expected] = GENERATE(table<const char*, const char*>(
       {{"110", "paid 1900, mark 0, hurdle 0"}, {"100.3", "paid 0, mark 0, hurdle 0"}, {"90", "paid 0, mark 10000, hurdle 0"}}));
   HurdleAccount a;
@@ -91,7 +91,7 @@ TEST_CASE("A leaver pays on the gain above the hurdle so far, and keeps only a l
   CHECK(a.figures() == expected);
 }
 
-TEST_CASE("Another hurdle first charges under the old one, and an undo cannot apply a lower one to that gain") {
+TEST_CASE("Changing the hurdle first charges under the old one, and an undo cannot apply a lower hurdle to that gain") {
   HurdleAccount a;
   a.pass(5, "110");
   REQUIRE(a.set_hurdle("0.0365").empty());
@@ -168,7 +168,7 @@ TEST_CASE("Days whose rows are no longer kept still correct the hurdle") {
   CHECK(correction(thinned).total_charged() == correction(a.treasury()).total_charged());
 }
 
-TEST_CASE("A hurdle is denied out of range, on another fee, and under the key of another one") {
+TEST_CASE("A hurdle is denied if it is out of range, is set on another kind of fee, or reuses an idempotency key") {
   HurdleAccount a;
   for (const char* hurdle : {"-0.01", "1", "5"}) CHECK(a.set_hurdle(hurdle) == "FEE_TERMS_INVALID");
   CHECK(a.submit(a.terms_with("0.05", FactKind::management_fee)) == "FEE_TERMS_INVALID");

@@ -1,4 +1,4 @@
-// Fees after late news and reversals.
+// Tests of fees that are recalculated after late bookings and reversals.
 #include "actors/treasury/fee_history.hpp"
 #include "actors/treasury/fee_replay.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
@@ -37,7 +37,7 @@ class RestatedAccount : public FactAccount {
 
 }  // namespace
 
-TEST_CASE("A late dividend bears the fees of its own period, also of one that earlier rules have charged") {
+TEST_CASE("A late dividend is charged the fees of its own period, even if older rules charged that period") {
   RestatedAccount a(GENERATE(std::uint16_t{6}, newest_rules));
   const AccountFact dividend = a.dividend("10");
   a.days(3);
@@ -87,7 +87,7 @@ TEST_CASE("An undo after the month's end refunds the fee on a false gain, and ch
   CHECK(outcome(true) == outcome(false));
 }
 
-TEST_CASE("A restated fee goes to the recipient of its time") {
+TEST_CASE("A restated fee goes to the recipient of the original period") {
   RestatedAccount a;
   const AccountFact dividend = a.dividend("10");
   a.days(3);

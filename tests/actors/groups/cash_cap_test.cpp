@@ -1,4 +1,5 @@
-// Entries at a broker: the cap by cash, smaller retries, and an operator's completion or acceptance.
+// Tests of entries at a real broker: the size cap by available cash, retries with a smaller size, and an operator's commands to
+// complete a partial entry or accept a missed one.
 #include "tests/actors/groups/entry_account.hpp"
 
 using namespace tally;
@@ -155,7 +156,8 @@ TEST_CASE("A rotation is capped at the quote after its sale") {
   account.check_books();
 }
 
-TEST_CASE("Insufficient funds are retried four times with a smaller size, but the same words without the cause are final") {
+TEST_CASE(
+    "A rejection with the cause insufficient_funds is retried four times with a smaller size, but the text alone is final") {
   for (const bool typed : {true, false}) {
     QuotedAccount account;
     account.unfilled = {"A"};
@@ -188,7 +190,7 @@ TEST_CASE("An operator completes a partial entry, in a group too") {
   }
 }
 
-TEST_CASE("The rest of an exit is a partial entry if the source turns back") {
+TEST_CASE("A partly filled exit leaves a partial entry if the source returns to its previous direction") {
   for (const bool turns_before_fill : {false, true}) {
     QuotedAccount account;
     account.signal("A", 1);
@@ -275,10 +277,10 @@ TEST_CASE("An entry that is sent again is capped at a new quote") {
 
 TEST_CASE("A limit entry that becomes a market order is capped at a new quote") {
   QuotedAccount account;
-  AddSubscription patient = account.subscription("B", 10'000);
-  patient.entry.emplace().type = OrderType::limit;
-  patient.entry->patience_ms = 60'000;
-  REQUIRE(account.submit(patient).empty());
+  AddSubscription with_limit_entry = account.subscription("B", 10'000);
+  with_limit_entry.entry.emplace().type = OrderType::limit;
+  with_limit_entry.entry->patience_ms = 60'000;
+  REQUIRE(account.submit(with_limit_entry).empty());
   account.unfilled = {"B"};
   account.quote(QuoteStatus::current, "100", "0", "B");
   account.signal("B", 1);

@@ -1,4 +1,5 @@
-// Margin and written options in sizing, and what facts do to a subscription's intents, limits and withdrawals.
+// Tests of sizing with margin and written options, and of the effect of corporate actions on a subscription's intents, limits and
+// withdrawals.
 #include "tests/actors/groups/multi_product_account.hpp"
 
 using namespace tally;
@@ -46,7 +47,7 @@ ProductDefined contract(ContractKind kind, std::int64_t multiplier, Time expires
 
 }  // namespace
 
-TEST_CASE("Each subscription covers the margin of its own position, and a written option counts by what it can cost") {
+TEST_CASE("Each subscription covers the margin of its own position, and a written option counts at its potential cost") {
   struct Case {
     ContractKind kind;
     std::optional<MarginTerms> margin;

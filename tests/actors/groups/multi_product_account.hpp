@@ -18,7 +18,7 @@ class MultiProductAccount {
   scenario::Stage rig;
   std::set<std::string> unfilled;  // products whose orders stay open
   std::set<std::string> rejected;  // products whose orders the broker rejects
-  std::optional<Money> balance;    // as the broker reports it
+  std::optional<Money> balance;    // the cash balance that the broker reports
 
   explicit MultiProductAccount(std::int64_t deposit) {
     rig.venue = scenario::HandVenue(0);
@@ -97,7 +97,7 @@ class MultiProductAccount {
     return std::ranges::count(rig.all<AlertTriggered>(), RuleId(rule), &AlertTriggered::rule);
   }
 
-  // The investor mirrors each subscription exactly, nothing has failed, and a replay gives the same journal.
+  // Checks that the investor's copy of each subscription is exact, that no entity failed, and that the journal replays.
   void check_books() {
     for (const auto& [name, holding] : investor().holdings) {
       const Subscription::State& own = rig.state<Subscription>(name.text());

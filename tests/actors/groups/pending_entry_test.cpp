@@ -1,4 +1,4 @@
-// Pending and late entries, in a whole account.
+// Account-level tests of pending entries, which are retried after a temporary denial, and of an operator's late entries.
 #include <functional>
 
 #include "tests/actors/groups/entry_account.hpp"

@@ -1,4 +1,4 @@
-// Groups: one pool of capital and a number of slots over many products.
+// Tests of rotation groups, which share one pool of capital and a limited number of position slots among many products.
 #include "tests/actors/groups/multi_product_account.hpp"
 
 using namespace tally;
@@ -26,7 +26,7 @@ class Rotation : public MultiProductAccount {
   void closes(const std::vector<std::string>& prices) {
     for (std::size_t i = 0; i < prices.size(); ++i) price(std::string(1, static_cast<char>('A' + i)), prices[i]);
   }
-  // "A1 B0": signals of one time step, in this order.
+  // Sends the signals of one time step, in order. "A1 B0 C-" means long A, flat B and short C.
   void step(const std::string& signals) {
     for (std::size_t at = 0; at < signals.size(); at += 3)
       signal(signals.substr(at, 1), static_cast<std::int8_t>(signals[at + 1] == '-' ? -1 : signals[at + 1] - '0'));
