@@ -1,4 +1,4 @@
-// How a subscription enters the market, and how it moves on to another contract.
+// Tests of a subscription's entry order settings, and of its roll to another contract.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -11,7 +11,7 @@ const InvestorId ada("ada");
 const SubscriptionId sub("ada-1");
 const Price hundred = Price::whole(100);
 
-EntryTerms patient() {
+EntryTerms limit_entry_terms() {
   EntryTerms entry;
   entry.type = OrderType::limit;
   entry.patience_ms = 30'000;
@@ -30,25 +30,25 @@ struct Started : World {
 
 }  // namespace
 
-TEST_CASE("A subscription's openings carry how they enter; its closings do not wait") {
+TEST_CASE("A subscription's entry settings apply to its entries, but not to its exits") {
   Started world;
-  CHECK(one<SubscriptionUpdated>(world.change("c1", patient())).entry == patient());
-  CHECK(one<IntentCreated>(world.signal(1, "k1", hundred, Ratio::parse("0.5"))).entry == patient());
-  CHECK(world.change("c1", patient()).empty());
+  CHECK(one<SubscriptionUpdated>(world.change("c1", limit_entry_terms())).entry == limit_entry_terms());
+  CHECK(one<IntentCreated>(world.signal(1, "k1", hundred, Ratio::parse("0.5"))).entry == limit_entry_terms());
+  CHECK(world.change("c1", limit_entry_terms()).empty());
   CHECK(one<CommandDenied>(world.change("c1", std::nullopt)).rule == RuleId("KEY_REUSED"));
   CHECK_FALSE(one<SubscriptionUpdated>(world.change("c2", std::nullopt)).entry);
 }
 
-TEST_CASE("An entry that would wait for ever, or lies beyond all ticks, is refused") {
+TEST_CASE("Entry settings with a timeout or a tick offset out of range are denied") {
   Started world;
-  EntryTerms entry = patient();
-  SECTION("no patience") { entry.patience_ms = 0; }
-  SECTION("too much") { entry.patience_ms = Investor::patience_ms_max + 1; }
-  SECTION("too far") { entry.ticks = -Investor::entry_ticks_max - 1; }
+  EntryTerms entry = limit_entry_terms();
+  SECTION("no timeout") { entry.patience_ms = 0; }
+  SECTION("timeout too long") { entry.patience_ms = Investor::patience_ms_max + 1; }
+  SECTION("offset too large") { entry.ticks = -Investor::entry_ticks_max - 1; }
   CHECK(one<CommandDenied>(world.change("c1", entry)).rule == RuleId("ENTRY_OUT_OF_RANGE"));
 }
 
-TEST_CASE("A subscription moves on to another contract while it holds nothing") {
+TEST_CASE("A flat subscription can switch to another contract") {
   Started world;
   const ProductId next("ES-2014-03");
   CHECK(one<SubscriptionUpdated>(world.change("c1", {}, next)).product == next);

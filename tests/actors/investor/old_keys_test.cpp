@@ -1,4 +1,4 @@
-// Keys of long ago, against a map.
+// Compares KeyFingerprints, the compact index of old idempotency keys, with a std::map.
 #include "actors/key_fingerprints.hpp"
 
 #include <map>
@@ -9,7 +9,7 @@
 
 using namespace tally;
 
-TEST_CASE("Each of a hundred thousand old keys is found with what was said, and no other key is") {
+TEST_CASE("Each of 100,000 old keys is found with its stored value, and no other key is found") {
   std::mt19937_64 random(7);
   std::map<std::uint64_t, std::uint32_t> known;
   KeyFingerprints keys;

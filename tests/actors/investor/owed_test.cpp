@@ -1,11 +1,11 @@
-// No investor takes out more than is theirs, whatever lies in their hands.
+// Tests that an investor cannot withdraw more than their equity, even if they have more unallotted cash.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
 using namespace tally;
 using namespace tally::world;
 
-TEST_CASE("What one subscription lost beyond its cash is not paid out of the others' money") {
+TEST_CASE("A subscription's loss beyond its capital reduces the amount that its investor can withdraw") {
   World world;
   SubscriptionTerms terms = usual_terms();
   terms.leverage_max = Ratio::whole(5);
@@ -16,7 +16,7 @@ TEST_CASE("What one subscription lost beyond its cash is not paid out of the oth
   world.fill_all(Price::whole(100));
   const Quantity held = world.subscription("ada-1").position;
   REQUIRE(held == Quantity::whole(-50));
-  // At 130 the short has lost 1,500: 500 more than lay there. Of 1,000 that are unallotted 500 are left.
+  // At 130 the short has lost 1,500, which is 500 more than its capital. That leaves 500 of the unallotted 1,000.
   const auto more = world.withdraw("ada", Money::whole(501), "w1", Price::whole(130), false);
   CHECK(all<WithdrawalSettled>(more).empty());
   CHECK(one<CommandDenied>(more).rule == RuleId("INSUFFICIENT_CASH"));

@@ -19,7 +19,7 @@ Function* original(const char* symbol) {
   return reinterpret_cast<Function*>(function);
 }
 
-// One thread's turn in an actor. It follows every earlier turn, and the sending of every message in the mailbox.
+// Marks the scope in which a thread runs an actor. It happens after every earlier turn and every send to the mailbox.
 class Turn {
  public:
   explicit Turn(caf::abstract_actor* actor) : actor_(actor->ctrl()) { __tsan_acquire(actor_); }
@@ -62,7 +62,7 @@ bool scheduled_actor::finalize() {
   return call(this);
 }
 
-// A message that is dropped unread, because its receiver has ended, is deleted after it was sent.
+// Orders the deletion of an unread message, whose receiver has ended, after its sending.
 void memory_managed::request_deletion(bool decremented) const noexcept {
   static const auto call = original<void(const memory_managed*, bool)>("_ZNK3caf14memory_managed16request_deletionEb");
   __tsan_acquire(const_cast<memory_managed*>(this));

@@ -1,4 +1,4 @@
-// The check of the clock, and how a live shard follows it.
+// Tests of the system clock's validation against the broker and the peers, and of a live shard's reaction to corrections.
 #include "actors/host/live/clock_check.hpp"
 
 #include <atomic>
@@ -31,7 +31,7 @@ struct Laptop {
     read.realtime_ns += seconds * ns_per_s;
     check.advance(read);
   }
-  void hear(int reference, std::int64_t off_s = 0, ClockSource source = ClockSource::broker, int samples = 2) {
+  void receive_time(int reference, std::int64_t off_s = 0, ClockSource source = ClockSource::broker, int samples = 2) {
     while (samples-- > 0) check.take(reference, {truth() + off_s * ns_per_s, read.boottime_ns, 0, source});
   }
 
@@ -64,7 +64,7 @@ struct LiveAccount {
     node.submit_for(name, account, "test").get();
   }
 
-  // Returns the time of a new entry.
+  // Sets the shard's clock to `days` after noon, and returns the timestamp of a new journal entry.
   Time set(std::int64_t days, ClockVerdict verdict) {
     shard_verdict = ClockVerdict::checking;
     shard_time = noon + days * ns_per_day;
@@ -102,43 +102,43 @@ struct LiveAccount {
 TEST_CASE("The broker corrects a wrong clock at the start, and one sample is not enough") {
   const std::int64_t error = GENERATE(as<std::int64_t>(), -year_s, -6, 3, 7'200, year_s);
   Laptop laptop(error);
-  laptop.hear(laptop.broker, 0, ClockSource::broker, 1);
+  laptop.receive_time(laptop.broker, 0, ClockSource::broker, 1);
   CHECK(laptop.verdict() == ClockVerdict::checking);
-  laptop.hear(laptop.broker, 0, ClockSource::broker, 1);
+  laptop.receive_time(laptop.broker, 0, ClockSource::broker, 1);
   CHECK(laptop.verdict() == ClockVerdict::corrected);
   CHECK(laptop.check.status().ahead_ms == error * 1'000);
   CHECK(laptop.error_s() == 0);
   laptop.jump(-error);
   CHECK(laptop.error_s() == 0);
-  laptop.hear(laptop.broker);
+  laptop.receive_time(laptop.broker);
   CHECK(laptop.verdict() == ClockVerdict::confirmed);
 }
 
-TEST_CASE("A jump is followed only if it is confirmed, or nobody responds") {
+TEST_CASE("A clock jump is accepted only if a time reference confirms it or none responds") {
   const std::int64_t jump = GENERATE(as<std::int64_t>(), -year_s, year_s);
   Laptop laptop;
-  laptop.hear(laptop.broker);
+  laptop.receive_time(laptop.broker);
   laptop.pass(1);
   laptop.jump(jump);
-  laptop.check.take(laptop.broker, {laptop.truth(), 0});  // it was requested before the jump
+  laptop.check.take(laptop.broker, {laptop.truth(), 0});  // a sample that was requested before the jump
   laptop.pass(29);
   CHECK(laptop.verdict() == ClockVerdict::checking);
   CHECK(laptop.error_s() == 0);
-  SECTION("confirmed") { laptop.hear(laptop.broker, jump); }
-  SECTION("nobody to ask") { laptop.check.remove_reference(laptop.broker); }
+  SECTION("confirmed") { laptop.receive_time(laptop.broker, jump); }
+  SECTION("no time reference") { laptop.check.remove_reference(laptop.broker); }
   SECTION("no response") {
     laptop.pass(1);
     CHECK(laptop.check.status().accepted_jump_ms == jump * 1'000);
   }
   CHECK(laptop.error_s() == jump);
   laptop.check.remove_reference(laptop.broker);
-  laptop.hear(laptop.check.add_reference(ClockSource::broker));
+  laptop.receive_time(laptop.check.add_reference(ClockSource::broker));
   CHECK(laptop.error_s() == 0);
 }
 
-TEST_CASE("A sleep counts at once and is checked, and an earlier correction outlasts it") {
+TEST_CASE("Time spent in suspend counts at once and is then checked, and an earlier correction still applies") {
   Laptop laptop(7'200);
-  laptop.hear(laptop.broker);
+  laptop.receive_time(laptop.broker);
   laptop.pass(86'400, true);
   CHECK(laptop.verdict() == ClockVerdict::checking);
   CHECK(laptop.error_s() == 0);
@@ -150,14 +150,14 @@ TEST_CASE("A sleep counts at once and is checked, and an earlier correction outl
 TEST_CASE("The peers decide only while the broker does not respond") {
   Laptop laptop;
   const int peers = laptop.check.add_reference(ClockSource::peers);
-  laptop.hear(peers, 60, ClockSource::peers);
+  laptop.receive_time(peers, 60, ClockSource::peers);
   CHECK(laptop.verdict() == ClockVerdict::checking);
   laptop.pass(10);
-  laptop.hear(peers, 60, ClockSource::peers);
+  laptop.receive_time(peers, 60, ClockSource::peers);
   CHECK(laptop.error_s() == 60);
-  laptop.hear(laptop.broker);
-  laptop.hear(peers, 60, ClockSource::peers);
-  laptop.hear(laptop.check.add_reference(ClockSource::broker), 90);
+  laptop.receive_time(laptop.broker);
+  laptop.receive_time(peers, 60, ClockSource::peers);
+  laptop.receive_time(laptop.check.add_reference(ClockSource::broker), 90);
   CHECK(laptop.error_s() == 0);
 }
 

@@ -1,4 +1,4 @@
-// When a live shard takes snapshots.
+// Tests of the timing of a live shard's snapshots.
 #include <set>
 #include <thread>
 
@@ -21,7 +21,7 @@ SendSignal signal_for_product(int number) {
   return signal;
 }
 
-// Reports commits only when the test says so, like a leader whose followers are slow.
+// Reports commits only when the test calls `report`, like a leader whose followers are slow.
 struct LateCommits : CountedReads {
   using CountedReads::CountedReads;
   void on_commit(Symbol /*shard*/, std::function<void(Offset)> call) override {
@@ -62,7 +62,7 @@ TEST_CASE("Inputs are answered while a snapshot is being stored, and the next sn
     CHECK(journal->writes == 1);
     journal->release.set_value();
   }
-  // The stop has saved all that came since.
+  // The shutdown has stored a snapshot that includes all later entries.
   CHECK(journal->snapshot(account, core_row(account)).value().offset == journal->end(account));
 }
 

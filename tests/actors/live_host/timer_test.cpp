@@ -1,4 +1,4 @@
-// Deadlines of a live shard while the machine's clock is set.
+// Tests of a live shard's deadlines when the system clock is changed.
 #include <atomic>
 
 #include "actors/host/live/node.hpp"
@@ -11,7 +11,7 @@ using namespace tally;
 
 namespace {
 
-std::atomic<std::int64_t> ahead_ns = 0;  // the machine's clock of what is right
+std::atomic<std::int64_t> ahead_ns = 0;  // how far the system clock is ahead of the true time
 
 ClockReadings readings() {
   ClockReadings read = read_clocks();
@@ -21,7 +21,7 @@ ClockReadings readings() {
 
 }  // namespace
 
-TEST_CASE("Deadlines come though the clock was a day ahead for a moment") {
+TEST_CASE("Deadlines still fire after the clock was briefly a day ahead") {
   const Symbol shard("demo");
   const auto journal = std::make_shared<MemoryJournal>();
   Node node("one", journal, std::make_shared<TimeAuthority>(TimeAuthority::Mode::live, readings));
@@ -32,14 +32,14 @@ TEST_CASE("Deadlines come though the clock was a day ahead for a moment") {
   AccountConfigured account;
   account.account = AccountId(shard);
   account.currency = "USD";
-  const auto say = [&] { node.submit_for(shard, account, "test").get(); };
+  const auto submit_account = [&] { node.submit_for(shard, account, "test").get(); };
 
   ahead_ns = ns_per_day;
-  say();
+  submit_account();
   ahead_ns = 0;
-  say();
-  account.reconcile_every_ms = 100;  // a deadline, and another one after it
-  say();
+  submit_account();
+  account.reconcile_every_ms = 100;  // causes a recurring deadline
+  submit_account();
   CHECK(eventually([&] {
     int reached = 0;
     for_each_entry(*journal, shard, 1, journal->end(shard),

@@ -1,4 +1,4 @@
-// The step of a wide entry runs on another thread while the entry is appended.
+// Tests of wide journal entries (entries with many events), which another thread processes while they are appended.
 #include <boost/json.hpp>
 #include <thread>
 

@@ -1,4 +1,4 @@
-// How an order enters the market, what a venue takes, and what it keeps.
+// Tests of entry order types, the venue's order size limits, and fees in kind in the netting book.
 #include "tests/support/catch.hpp"
 #include "tests/actors/netting_book/book.hpp"
 
@@ -22,58 +22,61 @@ struct Market : Book {
     give({mid("100"), MarkCaptured{product(), price("100.004"), "sim", now, {}}});
   }
 
-  IntentCreated patient(const char* subscription, const char* open, const EntryTerms& entry, std::uint64_t number = 1) const {
+  IntentCreated intent_with_terms(const char* subscription, const char* open, const EntryTerms& entry,
+                                  std::uint64_t number = 1) const {
     IntentCreated created = wish(subscription, "0", open, number);
     created.entry = entry;
     return created;
   }
-  // The first order of the batches that are approved now.
+  // Approves the batch and returns the first order that results.
   NetOrderRequested ordered(std::uint64_t batch = 1) {
     for (const Event& event : step({approved(batch)}))
       if (const auto* order = std::get_if<NetOrderRequested>(&event.body)) return *order;
     FAIL("nothing was ordered");
     return {};
   }
-  void bounded(const char* least_worth, const char* most, bool trades = true) {
+  void bounded(const char* min_notional, const char* most, bool trades = true) {
     give({InstrumentReported{
-        product(), {}, qty("1"), price("0.01"), qty("2"), qty(most), money(least_worth), trades, "BREAK", now}});
+        product(), {}, qty("1"), price("0.01"), qty("2"), qty(most), money(min_notional), trades, "BREAK", now}});
   }
 };
 
 }  // namespace
 
-TEST_CASE("An order waits at its limit, to whole ticks in the order's favour, where all who trade by it wish so") {
+TEST_CASE("If all intents have the same limit terms, the order is a limit order, rounded to ticks in its favour") {
   Market book;
-  book.give({book.patient("a", "6", limit(2)), book.patient("b", "4", limit(2))});
+  book.give({book.intent_with_terms("a", "6", limit(2)), book.intent_with_terms("b", "4", limit(2))});
   const NetOrderRequested order = book.ordered();
   CHECK(order.type == OrderType::limit);
   CHECK(order.limit == price("100.02"));
   CHECK(order.quantity == qty("10"));
 }
 
-TEST_CASE("Whoever sells waits on the other side of the mark; a stop lies beyond it, its limit farther") {
+TEST_CASE("A sell order's offsets are mirrored, and a stop-limit's limit is further from the mark than its stop") {
   Market book;
   EntryTerms entry = limit(2);
   entry.type = OrderType::stop_limit;
   entry.limit_ticks = 3;
-  book.give({book.patient("a", "-6", entry)});
+  book.give({book.intent_with_terms("a", "-6", entry)});
   const NetOrderRequested order = book.ordered();
   CHECK(order.stop == price("99.98"));
   CHECK(order.limit == price("99.95"));
 }
 
-TEST_CASE("An order goes to the market at once for whoever closes, wishes so, or wishes otherwise than the others") {
+TEST_CASE("A batch uses a market order if it has an exit, a market entry or differing entry terms") {
   Market book;
-  SECTION("closes") { book.give({book.patient("a", "6", limit(2)), book.wish("b", "4", "0")}); }
-  SECTION("at the market") { book.give({book.patient("a", "6", limit(2)), book.wish("b", "0", "4")}); }
-  SECTION("otherwise") { book.give({book.patient("a", "6", limit(2)), book.patient("b", "4", limit(3))}); }
+  SECTION("an exit") { book.give({book.intent_with_terms("a", "6", limit(2)), book.wish("b", "4", "0")}); }
+  SECTION("a market entry") { book.give({book.intent_with_terms("a", "6", limit(2)), book.wish("b", "0", "4")}); }
+  SECTION("differing terms") {
+    book.give({book.intent_with_terms("a", "6", limit(2)), book.intent_with_terms("b", "4", limit(3))});
+  }
   CHECK(book.ordered().type == OrderType::market);
 }
 
-TEST_CASE("When its patience is over an order goes to the market, or is given up") {
+TEST_CASE("After its timeout, a limit order becomes a market order or is cancelled") {
   Market book;
   const bool gives_up = GENERATE(false, true);
-  book.give({book.patient("a", "6", limit(2, 5'000, gives_up))});
+  book.give({book.intent_with_terms("a", "6", limit(2, 5'000, gives_up))});
   CHECK(book.give({book.approved(1)}) == Lines{"ordered BTC-USD#1 buy 6", "deadline patience:BTC-USD#1 in 5000"});
   book.give({book.fill(1, Side::buy, "1")});
   const std::vector<Event> ended = book.step({book.reached("patience:BTC-USD#1")});
@@ -87,33 +90,33 @@ TEST_CASE("When its patience is over an order goes to the market, or is given up
   CHECK(book.give({book.order_canceled(1, "5")}) == Lines{"returned BTC-USD#1 ENTRY_GIVEN_UP a#1=5"});
 }
 
-TEST_CASE("An order that the venue would not change is given up") {
+TEST_CASE("An order is cancelled if the venue rejects its amendment") {
   Market book;
-  book.give({book.patient("a", "6", limit(2))});
+  book.give({book.intent_with_terms("a", "6", limit(2))});
   book.give({book.approved(1)});
   book.give({book.reached("patience:BTC-USD#1")});
   CHECK(book.give({OrderChanged{ClientOrderId("order"), book.batch(1), 1, false, "no"}}) == Lines{"cancel BTC-USD#1"});
 }
 
-TEST_CASE("Nobody waits for the patience of others") {
+TEST_CASE("A new intent does not wait for the timeout of another subscription's limit order") {
   Market book;
   const bool gives_up = GENERATE(false, true);
-  book.give({book.patient("a", "6", limit(2, 60'000, gives_up))});
+  book.give({book.intent_with_terms("a", "6", limit(2, 60'000, gives_up))});
   book.give({book.approved(1)});
-  const std::vector<Event> said = book.step({book.wish("b", "-3", "0")});
-  REQUIRE(said.size() == 1);
+  const std::vector<Event> emitted = book.step({book.wish("b", "-3", "0")});
+  REQUIRE(emitted.size() == 1);
   if (!gives_up) {
-    CHECK(std::holds_alternative<OrderChangeRequested>(said[0].body));
+    CHECK(std::holds_alternative<OrderChangeRequested>(emitted[0].body));
     return;
   }
   CHECK(book.give({book.order_canceled(1, "6")}) == Lines{"returned BTC-USD#1 ASK_AGAIN a#1=6", "formed BTC-USD#2 b#1:-3/0"});
 }
 
-TEST_CASE("What the venue would refuse is given back under the rule that it breaks") {
+TEST_CASE("An intent that the venue would reject is returned with the rule that it violates") {
   Market book;
-  SECTION("too few") { book.bounded("0", "0"); }
-  SECTION("worth too little") { book.bounded("1000", "0"); }
-  SECTION("closed") { book.bounded("0", "0", false); }
+  SECTION("below the minimum quantity") { book.bounded("0", "0"); }
+  SECTION("below the minimum notional") { book.bounded("1000", "0"); }
+  SECTION("market closed") { book.bounded("0", "0", false); }
   book.give({book.wish("a", "0", "1")});
   const Lines lines = book.give({book.approved(1)});
   REQUIRE(lines.size() == 1);
@@ -122,7 +125,7 @@ TEST_CASE("What the venue would refuse is given back under the rule that it brea
   CHECK(book.state().open.empty());
 }
 
-TEST_CASE("What is more than one order may be is asked for again") {
+TEST_CASE("The quantity above the maximum order size is returned for a retry") {
   Market book;
   book.bounded("0", "4");
   book.give({book.wish("a", "-10", "0")});
@@ -130,7 +133,7 @@ TEST_CASE("What is more than one order may be is asked for again") {
   CHECK(book.give({book.fill(1, Side::sell, "4")}) == Lines{"split BTC-USD#1 -4 a=-4", "returned BTC-USD#1 ASK_AGAIN a#1=-6"});
 }
 
-TEST_CASE("What the venue keeps of a fill is shared as the fill is, to the last unit") {
+TEST_CASE("A fee in kind is allocated exactly, in proportion to the fill") {
   Market book;
   book.give({book.wish("a", "0", "6"), book.wish("b", "0", "3")});
   book.give({book.approved(1)});

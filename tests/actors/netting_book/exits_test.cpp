@@ -40,7 +40,7 @@ struct TwoHolders : Book {
 
 }  // namespace
 
-TEST_CASE("An unassigned trade is held back once, from the oldest exit first") {
+TEST_CASE("An unassigned trade reduces the exits by its quantity only once, oldest exit first") {
   TwoHolders book;
   book.exit("b");
   book.approve(2);
@@ -59,7 +59,7 @@ TEST_CASE("An unassigned trade is held back once, from the oldest exit first") {
     CHECK(book.trade_by_hand("-40").empty());
     CHECK(book.exit("a") == Lines{"alert EXIT_HELD P", "returned P#0 DRIFT_OPEN a#2=-40", lapse});
   }
-  SECTION("nor does a held one") {
+  SECTION("a held exit that is no longer retried does not count") {
     book.trade_by_hand("-40");
     book.exit("b", 3);
     book.wait_ms(600'000);
@@ -82,7 +82,7 @@ TEST_CASE("An unassigned trade is held back once, from the oldest exit first") {
   }
 }
 
-TEST_CASE("A purchase, less than a lot, and earlier rules hold back no sale") {
+TEST_CASE("No sale is held back for a purchase, for less than a lot, or under older rules") {
   for (const auto& [quantity, rules] : {std::pair{"40", 8}, {"-0.5", 8}, {"-40", 7}}) {
     TwoHolders book;
     book.rules = static_cast<std::uint16_t>(rules);
@@ -113,7 +113,7 @@ TEST_CASE("A held quantity is neither crossed nor left in an open order") {
     book.approve(2);
     CHECK(book.trade_by_hand("-40") == Lines{"alert EXIT_HELD P", "cancel P#2"});
   }
-  SECTION("with a rest below the minimum, which is no dust") {
+  SECTION("with a remainder below the minimum, which does not count as dust") {
     book.limit_value("150", "0");
     book.trade_by_hand("-39");
     book.exit("a");
@@ -348,7 +348,7 @@ TEST_CASE("An exit of many parts is not rejected again once it has found the bro
       ++rejections;
     }
   }
-  CHECK(rejections == 6);  // of 40, 20, 10, 5, 3 and 2
+  CHECK(rejections == 6);  // the orders for 40, 20, 10, 5, 3 and 2
 }
 
 TEST_CASE("A withdrawal's sale in a closed market is returned with that cause") {

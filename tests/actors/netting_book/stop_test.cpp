@@ -1,4 +1,5 @@
-// Stop means stop: what a scope opens is taken back at once, whoever shares its order keeps what they want.
+// Tests of trading halts in the netting book. Entries in the halted scope are cancelled at once. Other subscriptions that share
+// an order with them keep their intents.
 #include "tests/support/catch.hpp"
 #include "tests/actors/netting_book/book.hpp"
 
@@ -13,18 +14,18 @@ OpeningsCancelRequested stop(const Book& book, ScopeKind kind = ScopeKind::accou
 
 }  // namespace
 
-TEST_CASE("An order that opens for somebody who is stopped is cancelled at once, and what is left is given back") {
+TEST_CASE("An order with a halted entry is cancelled at once, and its unfilled quantity is returned") {
   Book book = Book::ready();
   book.give({book.wish("a", "0", "4"), book.wish("b", "0", "2")});
   book.give({book.approved(1)});
   book.give({book.fill(1, Side::buy, "3")});
   CHECK(book.give({stop(book)}) == Lines{"cancel BTC-USD#1"});
-  CHECK(book.give({stop(book)}) == Lines{});  // the session goes on with it
+  CHECK(book.give({stop(book)}) == Lines{});  // the broker session retries the cancel itself
   CHECK(book.give({book.order_canceled(1, "3")}) == Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=2 b#1=1"});
   CHECK(book.state().open.empty());
 }
 
-TEST_CASE("Of an order that others share, they are asked to say again what they want") {
+TEST_CASE("When a shared order is cancelled for a halt, the other intents are returned for a retry") {
   Book book = Book::ready();
   book.give({book.wish("a", "0", "4"), book.wish("b", "0", "2"), book.wish("c", "2", "0")});
   book.give({book.approved(1)});
@@ -35,7 +36,7 @@ TEST_CASE("Of an order that others share, they are asked to say again what they 
         (Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "returned BTC-USD#1 ASK_AGAIN b#1=2 c#1=2"}));
 }
 
-TEST_CASE("What only closes is not stopped") {
+TEST_CASE("A halt does not cancel an order that has only exits") {
   Book book = Book::ready();
   book.give({book.wish("a", "-4", "0"), book.wish("b", "-2", "0")});
   book.give({book.approved(1)});
@@ -43,23 +44,23 @@ TEST_CASE("What only closes is not stopped") {
   CHECK(book.give({book.fill(1, Side::sell, "6")}) == Lines{"split BTC-USD#1 -6 a=-4 b=-2"});
 }
 
-TEST_CASE("A stop of somebody who has nothing in the order leaves it alone") {
+TEST_CASE("A halt does not cancel an order that has no intent in its scope") {
   Book book = Book::ready();
   book.give({book.wish("a", "0", "4")});
   book.give({book.approved(1)});
   CHECK(book.give({stop(book, ScopeKind::investor, "inv-b")}) == Lines{});
 }
 
-TEST_CASE("A reversal whose closing is filled has only openings left, and is cancelled; the closing alone is not") {
+TEST_CASE("A halt cancels the order of a reversal") {
   Book book = Book::ready();
   book.give({book.wish("a", "-3", "-3")});
   book.give({book.approved(1)});
-  CHECK(book.give({stop(book)}) == Lines{"cancel BTC-USD#1"});  // any fill may go beyond what closes
+  CHECK(book.give({stop(book)}) == Lines{"cancel BTC-USD#1"});  // any fill could exceed the exit quantity
   book.give({book.fill(1, Side::sell, "1")});
   CHECK(book.give({book.order_canceled(1, "5")}) == Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=-5"});
 }
 
-TEST_CASE("What waits for its batch is given back as far as it opens") {
+TEST_CASE("A halt returns the entry part of intents that wait for a batch") {
   Book book = Book::ready();
   book.give({book.wish("a", "0", "4")});
   book.give({book.approved(1)});
@@ -69,7 +70,7 @@ TEST_CASE("What waits for its batch is given back as far as it opens") {
         (Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "formed BTC-USD#2 c#1:-1/0"}));
 }
 
-TEST_CASE("Whose intents work or wait hears of a stop at once, and works on") {
+TEST_CASE("Subscriptions with open or waiting exits are notified of a halt at once, and the exits continue") {
   Book book = Book::ready();
   book.rules = newest_rules;
   book.give({book.wish("a", "-4", "0"), book.wish("b", "-1", "0")});
@@ -82,7 +83,7 @@ TEST_CASE("Whose intents work or wait hears of a stop at once, and works on") {
   CHECK(book.give({book.fill(1, Side::sell, "5")}) == Lines{"split BTC-USD#1 -5 a=-4 b=-1"});
 }
 
-TEST_CASE("Whose closing waits for its window hears of a stop, too, where no batch is at work; by rules before 5 nobody did") {
+TEST_CASE("From rules version 5, an exit in the netting window is notified of a halt even without an open batch") {
   Book book;
   book.rules = GENERATE(std::uint16_t{4}, newest_rules);
   Book::Settings gathers;
@@ -92,7 +93,7 @@ TEST_CASE("Whose closing waits for its window hears of a stop, too, where no bat
   CHECK(book.give({stop(book)}) == (book.rules == 4 ? Lines{} : Lines{"returned BTC-USD#0 SIGNALS_STOPPED a#1=0"}));
 }
 
-TEST_CASE("A batch that waits for a mid is given back whole: without some of it the rest is another order than was judged") {
+TEST_CASE("A halt returns the whole batch that waits for a mid price, because the risk check did not approve a part of it") {
   Book book = Book::ready();
   book.wait_ms(60'000);
   book.give({book.wish("a", "0", "4"), book.wish("b", "0", "-2"), book.wish("c", "-1", "0")});
@@ -102,7 +103,7 @@ TEST_CASE("A batch that waits for a mid is given back whole: without some of it 
   CHECK(book.state().open.empty());
 }
 
-TEST_CASE("A batch that is stopped while risk still judges it is never ordered") {
+TEST_CASE("A batch that is halted during its risk check is never ordered") {
   Book book = Book::ready();
   book.give({book.wish("a", "0", "4"), book.wish("c", "1", "0")});
   CHECK(book.give({stop(book, ScopeKind::subscription, "a")}) == Lines{});
@@ -110,20 +111,20 @@ TEST_CASE("A batch that is stopped while risk still judges it is never ordered")
         (Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "returned BTC-USD#1 ASK_AGAIN c#1=1"}));
 }
 
-TEST_CASE("What waited for a stopped book opens nothing any more, and closes") {
+TEST_CASE("A resumed netting book drops its queued entries, but not its exits") {
   Book book = Book::ready();
   SECTION("before it formed a batch") {
     CHECK(book.give_late({book.wish("a", "-1", "-2"), book.wish("b", "0", "2")}, 60'000) ==
           (Lines{"returned BTC-USD#0 STALE a#1=-2 b#1=2", "formed BTC-USD#1 a#1:-1/0"}));
   }
-  SECTION("after risk had judged it") {
+  SECTION("after the risk approval") {
     book.give({book.wish("a", "0", "4"), book.wish("c", "1", "0")});
     CHECK(book.give_late({book.approved(1)}, 60'000) ==
           (Lines{"returned BTC-USD#1 STALE a#1=4", "returned BTC-USD#1 ASK_AGAIN c#1=1"}));
   }
 }
 
-TEST_CASE("What risk judged when it was resumed opens nothing, however soon that was") {
+TEST_CASE("An approval from a resumed risk authority opens no position, however short the delay") {
   Book book = Book::ready();
   book.rules = newest_rules;
   book.give({book.wish("a", "0", "4"), book.wish("c", "1", "0")});
@@ -132,7 +133,7 @@ TEST_CASE("What risk judged when it was resumed opens nothing, however soon that
   CHECK(book.give({book.approved(1)}) == (Lines{"returned BTC-USD#1 STALE a#1=4", "returned BTC-USD#1 ASK_AGAIN c#1=1"}));
 }
 
-TEST_CASE("What would open behind a batch that risk never judged is given back with it; what closes goes on") {
+TEST_CASE("Entries queued behind a batch whose risk check timed out are returned with it, and exits continue") {
   Book book = Book::ready();
   book.give({book.wish("a", "0", "4")});
   CHECK(book.give({book.wish("b", "0", "2"), book.wish("c", "-3", "0")}) == Lines{});

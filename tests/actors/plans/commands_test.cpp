@@ -1,4 +1,4 @@
-// The validation and the approval of the commands of plans.
+// Tests of the validation and approval of commands for investment plans (model portfolios).
 #include "tests/actors/plans/plan_account.hpp"
 
 using namespace tally;

@@ -1,4 +1,4 @@
-// The investment of deposits.
+// Tests of how an investment plan (model portfolio) invests deposits.
 #include "tests/actors/plans/plan_account.hpp"
 
 using namespace tally;

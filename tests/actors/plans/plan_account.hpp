@@ -32,7 +32,7 @@ struct PlanAccount : MultiProductAccount {
   }
   std::string run(Message command) {
     std::string denial = submit(std::move(command));
-    wait_seconds(2);  // for a group's window
+    wait_seconds(2);  // lets a rotation group finish collecting its signals
     return denial;
   }
   std::string add(const char* name, std::int64_t amount) {
@@ -43,7 +43,7 @@ struct PlanAccount : MultiProductAccount {
   std::string undo_deposit(std::uint64_t number) { return run(ReverseBooking{key(), ada, BookingKind::deposit, number, "typo"}); }
   void move(const char* product, const std::string& to) {
     price(product, to);
-    submit(ChargeFees{key(), ada});  // it captures the marks
+    submit(ChargeFees{key(), ada});  // records the current marks as a side effect
     submit(ConfirmPrice{key(), ada, ProductId(product)});
   }
   void set_market(const char* product, bool open, std::int64_t notional_min = 0) {
@@ -78,7 +78,7 @@ struct PlanAccount : MultiProductAccount {
 
   const Investor::State& books(const char* name = "bob") { return rig.state<Investor>(name); }
   const TreasuryState& treasury() { return rig.state<Treasury>(rig.shard().text()); }
-  // For example "60 A, 40 B, 0 free".
+  // Describes the investor's positions and free cash, for example "60 A, 40 B, 0 free".
   std::string holds(const char* name = "bob") {
     std::string text;
     for (const auto& [subscription, holding] : books(name).holdings)

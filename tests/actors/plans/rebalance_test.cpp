@@ -1,4 +1,4 @@
-// Rebalances.
+// Tests of rebalancing investors to the weights of their investment plan (model portfolio).
 #include "tests/actors/plans/plan_account.hpp"
 
 using namespace tally;

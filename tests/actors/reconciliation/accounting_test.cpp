@@ -1,4 +1,4 @@
-// Margined products, foreign currencies and booked facts in the comparison with the broker.
+// Tests of reconciliation with margined products, foreign currencies and booked corporate actions.
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
@@ -79,7 +79,7 @@ TEST_CASE("Each currency is compared by itself, and a foreign drift is assigned 
   CHECK_FALSE(has<DriftDetected>(compare_euros(-1'507)));
 }
 
-TEST_CASE("A booked split and a paid dividend are no drift, and the request tells a venue of sums about the split") {
+TEST_CASE("A booked split and a paid dividend cause no drift, and the state request passes the split to the venue") {
   MarginAccount account;
   account.trade("ACME", 10, 100);
   PositionsConverted split;

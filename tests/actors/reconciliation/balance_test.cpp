@@ -1,4 +1,5 @@
-// A venue that tells the account's balance: what no ledger here has of it is nobody's, with its size.
+// Tests of cash reconciliation. Any part of the venue's balance that the ledgers do not explain becomes a drift (reconciliation
+// break) of that amount.
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
@@ -31,7 +32,7 @@ struct Spot : Comparison {
 
 }  // namespace
 
-TEST_CASE("Money at the venue that nobody here paid in waits for its owner, and ends when it has one") {
+TEST_CASE("Unexplained cash at the venue is a drift until it has an owner") {
   Spot ours;
   CHECK_FALSE(has<DriftDetected>(ours.balance("1000")));
   const DriftDetected found = only<DriftDetected>(ours.balance("1500"));
@@ -49,30 +50,30 @@ TEST_CASE("Trades and their fees move the balance that is expected") {
   ours.command("o1", "BTC", 3);
   OrderFilled fill = ours.filled("o1", "BTC", 3);
   fill.kept = Quantity::parse("0.003");
-  fill.fee = Money::parse("0.3");  // what is kept, at its price
+  fill.fee = Money::parse("0.3");  // the fee in kind, valued at the fill price
   ours.give(fill);
   CHECK(ours.state().cash == Money::whole(700));
   CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity::parse("2.997"));
 }
 
-TEST_CASE("What a trade of nobody's fetched is no drift of its own: its owner gets both") {
+TEST_CASE("The proceeds of an external trade are not a separate drift, and are assigned with its position") {
   Spot ours;
   ours.subscribe("sub-1", "BTC");
   ours.fill("o1", "BTC", 5);
   CHECK(only<ReconciliationCompleted>(ours.balance("500", {{"BTC", 5}})).clean);
   const DriftDetected sold = only<DriftDetected>(ours.balance("680", {{"BTC", 3}}));  // 2 at 90
   CHECK(sold.kind == DriftKind::position);
-  SECTION("at the price it was done at nothing is left") {
+  SECTION("an assignment at the trade's price leaves no cash drift") {
     ours.assign(sold.drift, "sub-1", 90);
     CHECK_FALSE(has<DriftDetected>(ours.balance("680", {{"BTC", 3}})));
   }
-  SECTION("at another one the rest is found") {
+  SECTION("an assignment at another price leaves the difference as a cash drift") {
     ours.assign(sold.drift, "sub-1", 80);
     CHECK(only<DriftDetected>(ours.balance("680", {{"BTC", 3}})).amount == Money::whole(20));
   }
 }
 
-TEST_CASE("What was found in the balance before is nobody's to give while a position drift is open, and is found again") {
+TEST_CASE("A cash drift is withdrawn while a position drift is open, and is detected again afterwards") {
   Spot ours;
   ours.subscribe("sub-1", "BTC");
   const std::uint64_t found = only<DriftDetected>(ours.balance("1500")).drift;
@@ -84,14 +85,15 @@ TEST_CASE("What was found in the balance before is nobody's to give while a posi
   CHECK(only<DriftDetected>(ours.balance("1410", {{"BTC", 1}})).amount == Money::whole(500));
 }
 
-TEST_CASE("A venue that tells no balance is not asked for one") {
+TEST_CASE("Cash is not reconciled if the venue reports no balance") {
   Spot ours;
   CHECK_FALSE(has<DriftDetected>(ours.compare({})));
 }
 
 TEST_CASE("The balance is compared as soon as the last position drift ends, however it does") {
   Spot ours;
-  CHECK(only<DriftDetected>(ours.balance("1400", {{"BTC", 1}})).kind == DriftKind::position);  // 1 at 100; 500 came in
+  // Bought 1 at 100, and received 500.
+  CHECK(only<DriftDetected>(ours.balance("1400", {{"BTC", 1}})).kind == DriftKind::position);
   SECTION("by a report") {
     ours.fill("o1", "BTC", 1);
     ReportMismatched booked{ClientOrderId("o1"), ExecutionId("e1"), RuleId("NOT_WHOLE_LOTS"), "whole now"};
@@ -99,7 +101,7 @@ TEST_CASE("The balance is compared as soon as the last position drift ends, howe
     booked.quantity = Quantity::whole(-1);
     CHECK(has<VenueStateRequested>(ours.give(booked)));
   }
-  SECTION("by a comparison during which something else was traded") {
+  SECTION("by a reconciliation during which another product traded") {
     ours.ask();
     ours.fill("o1", "ETH", 1);
     const auto decided = ours.balance("1400", {{"ETH", 1}});

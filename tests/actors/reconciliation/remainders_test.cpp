@@ -1,4 +1,4 @@
-// The line between a broker's ordinary noise and a break.
+// Tests that distinguish harmless differences at the broker, such as rounding and rewards, from reconciliation breaks.
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
@@ -8,7 +8,7 @@ using namespace tally::test;
 
 namespace {
 
-// It has 10,000 in cash and 100 coins at 100.
+// An account with 10,000 in cash and 100 coins at 100.
 struct CoinAccount : Comparison {
   BalanceNotes notes;
   std::vector<Remainder> booked;
@@ -26,7 +26,7 @@ struct CoinAccount : Comparison {
     const LedgerReason reason = Money::parse(amount) > Money{} ? LedgerReason::deposit : LedgerReason::withdrawal;
     give(InvestorLedgerUpdated{IdempotencyKey(amount), InvestorId("ann"), {}, reason, Money::parse(amount), now});
   }
-  // The open drifts after a comparison.
+  // Reconciles against the given balances and returns the open breaks as text.
   std::string breaks(const char* cash, const char* coins = "100") {
     if (!state().request) ask();
     VenueStateFolded folded{state().request->number, true, {{ProductId("COIN"), Quantity::parse(coins)}}, Money::parse(cash)};
@@ -112,9 +112,9 @@ TEST_CASE("Rewards without holders do not add up beyond the bound") {
 
 TEST_CASE("A small reward that the broker reports opens no break either") {
   CoinAccount ours;
-  const auto said = ours.give(
+  const auto emitted = ours.give(
       VenueFactReported{ExecutionId("r"), {}, ProductId("COIN"), Quantity::parse("0.01"), {}, {}, "", "transfer", ours.now});
-  CHECK(only<AlertTriggered>(said).severity == Severity::info);
+  CHECK(only<AlertTriggered>(emitted).severity == Severity::info);
   ours.breaks("10000", "100.01");
   CHECK(ours.state().drift_count == 0);
   CHECK(ours.booked.size() == 1);
@@ -151,7 +151,7 @@ TEST_CASE("A drift gets the price of a trade that the broker lists after its pos
   CHECK(ours.state().drifts.begin()->second.origin->cash == Money::whole(3'880));
 }
 
-TEST_CASE("Only the reconciliation for a price jump does not join an open one") {
+TEST_CASE("A reconciliation request is merged with one in progress, unless it is for a price jump") {
   CoinAccount ours;
   ours.ask();
   CHECK(ours.give(RequestReconciliation{IdempotencyKey("a"), "operator"}).empty());

@@ -1,4 +1,5 @@
-// What the provider did and nobody here owns: a drift at once, with its size and what brought it.
+// Tests of broker activity that belongs to no investor. It becomes a drift (reconciliation break) at once, with its size and
+// cause.
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
@@ -8,8 +9,8 @@ using namespace tally::test;
 
 namespace {
 
-struct Today : Comparison {
-  explicit Today(std::uint16_t rules = newest_rules) {
+struct DriftAccount : Comparison {
+  explicit DriftAccount(std::uint16_t rules = newest_rules) {
     AccountConfigured account;
     account.account = AccountId("acct");
     account.currency = "USD";
@@ -30,8 +31,8 @@ struct Today : Comparison {
     report.fee = Money::parse(fee);
     return give(report);
   }
-  // The report says neither how much nor of what, or one of the two.
-  std::vector<Message> in_part(const char* rule, const char* product = "", std::int64_t quantity = 0) {
+  // Submits an incomplete mismatch report, which lacks the product, the quantity or both.
+  std::vector<Message> incomplete_report(const char* rule, const char* product = "", std::int64_t quantity = 0) {
     ReportMismatched report{ClientOrderId("o"), {}, RuleId(rule), "why"};
     report.product = ProductId(product);
     report.quantity = Quantity::whole(quantity);
@@ -55,8 +56,8 @@ std::string refused(const std::vector<Message>& decided) { return only<CommandDe
 
 }  // namespace
 
-TEST_CASE("A trade that no book has is a drift at once, and grows and ends with what comes after") {
-  Today ours;
+TEST_CASE("An unbooked trade becomes a drift at once, and later trades increase or end that drift") {
+  DriftAccount ours;
   const DriftDetected drift = only<DriftDetected>(ours.mismatch("e1", 3));
   CHECK(drift.difference == Quantity::whole(3));
   CHECK(drift.reported == Quantity::whole(3));
@@ -71,78 +72,80 @@ TEST_CASE("A trade that no book has is a drift at once, and grows and ends with 
   CHECK(ours.state().drifts.empty());
 }
 
-TEST_CASE("A comparison confirms such a drift, and one that was under way when it came is made again") {
-  Today ours;
+TEST_CASE("A reconciliation confirms a reported drift, and is repeated if a trade was reported while it ran") {
+  DriftAccount ours;
   ours.mismatch("e1", 3);
   const auto confirmed = ours.compare({{"BTC", 3}});
   CHECK(confirmed.size() == 1);
   CHECK_FALSE(only<ReconciliationCompleted>(confirmed).clean);
   ours.ask();
-  ours.mismatch("e2", 1);  // before or after the venue took its picture: nobody knows
+  ours.mismatch("e2", 1);  // the venue's snapshot may or may not include this trade
   const auto unsettled = ours.answer({{"BTC", 3}});
   CHECK_FALSE(has<ReconciliationCompleted>(unsettled));
   ours.reach(only<DeadlineSet>(unsettled));
   CHECK(ours.answer({{"BTC", 4}}).size() == 1);
 }
 
-TEST_CASE("The venue is asked at once about the trade of an order that nobody knows, for it may have been ours") {
-  Today ours;
+TEST_CASE("A trade of an unknown order triggers a venue query at once, because the order may have been ours") {
+  DriftAccount ours;
   CHECK(has<VenueStateRequested>(ours.mismatch("e1", -3, "0", "UNKNOWN_ORDER")));
-  CHECK_FALSE(has<VenueStateRequested>(ours.mismatch("e2", -3, "0", "UNKNOWN_ORDER")));  // it is asked already
+  CHECK_FALSE(has<VenueStateRequested>(ours.mismatch("e2", -3, "0", "UNKNOWN_ORDER")));  // a query is already pending
   const auto decided = ours.answer({});
   CHECK_FALSE(has<ReconciliationCompleted>(decided));  // e2 came meanwhile
   ours.reach(only<DeadlineSet>(decided));
   CHECK(only<DriftResolved>(ours.answer({})).resolution == DriftResolution::explained_by_fills);
 }
 
-TEST_CASE("What is reported in part cannot be a drift at once: the venue is asked at once what it holds") {
-  Today ours;
+TEST_CASE("An incomplete trade report triggers a position query instead of an immediate drift") {
+  DriftAccount ours;
   ours.fill("o1", "BTC", 20);
-  SECTION("a trade of nobody's order that is old, or has no id or product") {
-    CHECK(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+  SECTION("a trade of an unknown order that is old, or has no id or product") {
+    CHECK(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
   }
-  SECTION("one whose quantity alone is known") { CHECK(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER", "", -20))); }
-  SECTION("a trade of an order of ours that cannot be told from its repetition") {
-    CHECK(has<VenueStateRequested>(ours.in_part("CONTRADICTS_ORDER")));
+  SECTION("a trade of which only the quantity is known") {
+    CHECK(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER", "", -20)));
+  }
+  SECTION("a trade of our own order that may be a duplicate") {
+    CHECK(has<VenueStateRequested>(ours.incomplete_report("CONTRADICTS_ORDER")));
   }
   SECTION("a trade of an order that was refused, in a product that is not named") {
-    CHECK(has<VenueStateRequested>(ours.in_part("ILLEGAL_TRANSITION", "", -20)));
+    CHECK(has<VenueStateRequested>(ours.incomplete_report("ILLEGAL_TRANSITION", "", -20)));
   }
   const auto decided = ours.answer({});
   CHECK(only<DriftDetected>(decided).difference == Quantity::whole(-20));
   CHECK_FALSE(has<VenueStateRequested>(decided));
 }
 
-TEST_CASE("What moved no position, or is a drift already, asks nobody") {
-  Today ours;
-  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("QUANTITY_MISMATCH")));
-  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("FEE_IN_OTHER_ASSET")));
-  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("CONTRADICTS_ORDER", "BTC", 3)));
+TEST_CASE("A mismatch that changes no position, or is already a drift, triggers no venue query") {
+  DriftAccount ours;
+  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("QUANTITY_MISMATCH")));
+  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("FEE_IN_OTHER_ASSET")));
+  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("CONTRADICTS_ORDER", "BTC", 3)));
 }
 
-TEST_CASE("A venue that was asked before something was told in part is asked once more, for it may not have counted it") {
-  Today ours;
+TEST_CASE("A venue query that began before an incomplete report is repeated once, because it may miss that trade") {
+  DriftAccount ours;
   ours.fill("o1", "BTC", 20);
   ours.ask();
-  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
   const auto before = ours.answer({{"BTC", 20}});
   CHECK(has<ReconciliationCompleted>(before));
   CHECK(has<VenueStateRequested>(before));
-  ours.in_part("UNKNOWN_ORDER");  // it is told again before each answer
+  ours.incomplete_report("UNKNOWN_ORDER");  // the venue repeats the report before each response
   const auto after = ours.answer({});
   CHECK(only<DriftDetected>(after).difference == Quantity::whole(-20));
   CHECK_FALSE(has<VenueStateRequested>(after));
 }
 
-TEST_CASE("Who waits for the next attempt asks at once where something is told in part") {
-  Today ours;
+TEST_CASE("An incomplete report triggers a query at once, even during the retry backoff") {
+  DriftAccount ours;
   ours.ask();
   ours.answer({}, false);
-  CHECK(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+  CHECK(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
 }
 
-TEST_CASE("A fact that is told again before each answer does not keep its product from being compared") {
-  Today ours;
+TEST_CASE("A broker event that is repeated before each response does not block the reconciliation of its product") {
+  DriftAccount ours;
   ours.fact("t1", "0", "", 1);
   ours.answer({{"BTC", 1}});
   ours.ask();
@@ -150,8 +153,8 @@ TEST_CASE("A fact that is told again before each answer does not keep its produc
   CHECK(only<DriftDetected>(ours.answer({{"BTC", 6}})).difference == Quantity::whole(6));
 }
 
-TEST_CASE("A fee of nobody's trade is a cash drift, which a subscription or an investor takes") {
-  Today ours;
+TEST_CASE("The fee of an external trade is a cash drift, which can be assigned to a subscription or an investor") {
+  DriftAccount ours;
   const auto decided = ours.mismatch("e1", 0, "5");
   const DriftDetected drift = only<DriftDetected>(decided);
   CHECK(drift.kind == DriftKind::cash);
@@ -172,12 +175,12 @@ TEST_CASE("A fee of nobody's trade is a cash drift, which a subscription or an i
   CHECK(ours.state().drifts.empty());
 }
 
-TEST_CASE("Facts of the provider count once; those in one currency are one drift, taken at its price") {
-  Today ours;
+TEST_CASE("Broker cash events are deduplicated and form one drift per currency, which is assigned at a given rate") {
+  DriftAccount ours;
   CHECK(only<DriftDetected>(ours.fact("f1", "-0.25", "BNB")).amount == Money::parse("-0.25"));
   CHECK(ours.fact("f1", "-0.25", "BNB").empty());
   CHECK(only<DriftDetected>(ours.fact("f2", "-0.5", "BNB")).amount == Money::parse("-0.75"));
-  CHECK(only<DriftDetected>(ours.fact("f3", "2", "USD")).currency.empty());  // the account's own
+  CHECK(only<DriftDetected>(ours.fact("f3", "2", "USD")).currency.empty());  // the account's currency
   REQUIRE(ours.state().drifts.size() == 2);
   const std::uint64_t bnb = ours.state().drifts.begin()->first;
   CHECK(refused(ours.resolve(bnb, SubscriptionId("sub-1"), {})).find("price of one BNB") != std::string::npos);
@@ -186,8 +189,8 @@ TEST_CASE("Facts of the provider count once; those in one currency are one drift
         Money::parse("-450.0075"));
 }
 
-TEST_CASE("A liquidation that the provider tells as a fact moves the drift, and is compared at once") {
-  Today ours;
+TEST_CASE("A liquidation that the broker reports changes the drift and triggers a reconciliation") {
+  DriftAccount ours;
   ours.fill("o1", "BTC", 5);
   const auto decided = ours.fact("liq-1", "0", "", -5);
   CHECK(only<DriftDetected>(decided).difference == Quantity::whole(-5));
@@ -197,14 +200,14 @@ TEST_CASE("A liquidation that the provider tells as a fact moves the drift, and 
   CHECK_FALSE(only<ReconciliationCompleted>(ours.answer({})).clean);
 }
 
-TEST_CASE("A fill that nobody could be given a part of becomes drift, fee included") {
-  Today ours;
+TEST_CASE("A fill that cannot be allocated becomes a drift, including its fee") {
+  DriftAccount ours;
   ours.fill("o1", "BTC", 2);
-  FillCorrected nobodys;
-  nobodys.product = ProductId("BTC");
-  nobodys.quantity = Quantity::whole(2);
-  nobodys.fee = Money::whole(-3);
-  const auto decided = ours.give(nobodys);
+  FillCorrected unallocated_fill;
+  unallocated_fill.product = ProductId("BTC");
+  unallocated_fill.quantity = Quantity::whole(2);
+  unallocated_fill.fee = Money::whole(-3);
+  const auto decided = ours.give(unallocated_fill);
   const auto drifts = all_of<DriftDetected>(decided);
   REQUIRE(drifts.size() == 2);
   CHECK(drifts[0].difference == Quantity::whole(2));
@@ -213,13 +216,13 @@ TEST_CASE("A fill that nobody could be given a part of becomes drift, fee includ
   CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity{});
 }
 
-TEST_CASE("By the rules before these nobody is asked about what is told in part") {
-  Today ours(4);
-  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+TEST_CASE("Under older rules, an incomplete report triggers no venue query") {
+  DriftAccount ours(4);
+  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
 }
 
-TEST_CASE("No drift is given at a price at which it, or what is held, would be worth more than all money") {
-  Today ours;
+TEST_CASE("A drift cannot be assigned at a price that would overflow its value or that of the position") {
+  DriftAccount ours;
   ours.fill("o1", "BTC", 900'000'000'000'000);
   const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
   const Price wrong = Price::whole(1'704'067'200);
@@ -228,9 +231,9 @@ TEST_CASE("No drift is given at a price at which it, or what is held, would be w
   CHECK(refused(ours.resolve(coins, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
 }
 
-TEST_CASE("A position drift may have been done at exactly zero") {
+TEST_CASE("A position drift can be assigned at a price of zero") {
   for (const std::uint16_t rules : {std::uint16_t{4}, newest_rules}) {
-    Today ours(rules);
+    DriftAccount ours(rules);
     const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
     CHECK_THAT(refused(ours.resolve(drift, SubscriptionId("sub-1"), {})),
                ContainsSubstring(rules == 4 ? "name both" : "Specify both a subscription and a price"));
@@ -239,19 +242,19 @@ TEST_CASE("A position drift may have been done at exactly zero") {
   }
 }
 
-TEST_CASE("By older rules there is no cash drift, and a position drift names no cause") {
+TEST_CASE("Under older rules, there is no cash drift, and a position drift has no cause") {
   Comparison ours;
-  FillCorrected nobodys;
-  nobodys.product = ProductId("BTC");
-  nobodys.quantity = Quantity::whole(2);
-  nobodys.fee = Money::whole(-3);
-  nobodys.reason = "why";
-  CHECK(only<DriftDetected>(ours.give(nobodys)).cause.empty());
+  FillCorrected unallocated_fill;
+  unallocated_fill.product = ProductId("BTC");
+  unallocated_fill.quantity = Quantity::whole(2);
+  unallocated_fill.fee = Money::whole(-3);
+  unallocated_fill.reason = "why";
+  CHECK(only<DriftDetected>(ours.give(unallocated_fill)).cause.empty());
 }
 
-TEST_CASE("After a correction the venue is asked: what of the trade was no whole lot is no fill") {
+TEST_CASE("A fill correction triggers a venue query, because the trade may have had an unbooked fractional lot") {
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
-  Today ours(rules);
+  DriftAccount ours(rules);
   ours.fill("o1", "BTC", 10);
   ours.mismatch("e1", 1, "0", "NOT_WHOLE_LOTS");
   FillCorrected busted;
@@ -263,8 +266,8 @@ TEST_CASE("After a correction the venue is asked: what of the trade was no whole
   CHECK(ours.state().drifts.empty());
 }
 
-TEST_CASE("Shares are the whole drift, each of somebody who trades the product, or nothing is given") {
-  Today ours;
+TEST_CASE("A drift is divided only if the shares add up to it and all their subscriptions trade the product") {
+  DriftAccount ours;
   ours.subscribe("sub-2", "BTC");
   ours.subscribe("other", "SPY");
   const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
@@ -290,13 +293,13 @@ TEST_CASE("Shares are the whole drift, each of somebody who trades the product, 
 
   const Money before = ours.state().cash;
   std::vector<std::string> steps;  // each share begins where the one before it ended
-  for (const Message& said : give({share("sub-1", -3), share("sub-2", -2)}))
-    if (const auto* part = std::get_if<DriftDetected>(&said))
+  for (const Message& emitted : give({share("sub-1", -3), share("sub-2", -2)}))
+    if (const auto* part = std::get_if<DriftDetected>(&emitted))
       steps.push_back(part->expected.text() + " to " + part->reported.text());
   CHECK(steps == std::vector<std::string>{"0 to -3", "-3 to -5"});
   CHECK(ours.state().drifts.empty());
   CHECK(ours.state().drift_count == drift + 2);
   CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity::whole(-5));
   CHECK(ours.state().cash - before == Money::whole(400));
-  CHECK(give({}).empty());  // a retry, for which no shares are found any more
+  CHECK(give({}).empty());  // a retry, which no longer has any shares
 }

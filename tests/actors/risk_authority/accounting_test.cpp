@@ -115,7 +115,7 @@ TEST_CASE("A missing or stale exchange rate denies entries, and no exit") {
   CHECK(denied_by(account.judge("ACME", {{-1, 0}})) == "");
 }
 
-TEST_CASE("A written option counts by what it can cost, and a bought one by its premium") {
+TEST_CASE("A written option counts at its potential cost, and a bought option at its premium") {
   const auto [kind, contracts, denial] = GENERATE(table<ContractKind, std::int64_t, std::string>({
       {ContractKind::put, -11, ""},  // 11 x 100 x 90
       {ContractKind::put, -12, "LEVERAGE_EXCEEDED"},

@@ -1,4 +1,4 @@
-// Which reconciliation allows entries after a start.
+// Tests of the reconciliation results that allow entries again after a node starts.
 #include "messages/formats.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 #include "tests/support/catch.hpp"
@@ -8,7 +8,7 @@ using namespace tally::test;
 
 namespace {
 
-// Unless it is new, it has an equity of 1,000,000 and is trading.
+// Unless `is_new` is set, the account has an equity of 1,000,000 and is trading.
 struct RestartedAccount {
   explicit RestartedAccount(bool is_new = false) : account(is_new ? Account() : Account::ready()) {
     account.give(

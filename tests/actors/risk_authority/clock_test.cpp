@@ -1,4 +1,4 @@
-// How the risk authority follows a check and a correction of the clock.
+// Tests of the risk authority while the system clock is checked or corrected.
 #include "actors/host/shard/shard_core.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
@@ -11,7 +11,7 @@ using namespace tally::test;
 
 namespace {
 
-// It has lost 1,000 today.
+// An account that has lost 1,000 today.
 struct LosingAccount : Account {
   LosingAccount() : Account(Account::ready()) {
     now = Time{25'000 * ns_per_day + ns_per_day / 2};

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::int64_t hour_ms = 3'600'000;
 
-// It has 100,000 and the limits of `tally init`. BTC costs 100, and the time is noon.
+// An account with 100,000 and the default limits of `tally init`. BTC costs 100, and the time is noon.
 struct GrowingAccount : Account {
   const ProductId btc{"BTC"};
 
@@ -313,7 +313,7 @@ TEST_CASE("A jump is forgotten when its product is settled") {
   CHECK(account.state().jumps.empty());
 }
 
-TEST_CASE("A backtest believes every price, and a live crash halts at once if halts do not end by themselves") {
+TEST_CASE("A backtest accepts every price, and a live crash halts at once if halts do not end automatically") {
   GrowingAccount backtest(1'000, false), live(1'000);
   CHECK(backtest.price(200).empty());
   CHECK(backtest.state().peak == money("200000"));

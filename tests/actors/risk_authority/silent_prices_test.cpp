@@ -1,4 +1,5 @@
-// Prices that nobody records, and what the account does when they cross its limits.
+// Tests of risk limits that are breached by price moves alone. Most prices are never journaled. The risk authority sets a price
+// watch, and receives only the prices that cross its bounds.
 #include <map>
 #include <random>
 
@@ -17,7 +18,7 @@ const RuleId drawdown_rule("DRAWDOWN_EXCEEDED");
 const RuleId daily_loss_rule("DAILY_LOSS_EXCEEDED");
 const EntityRef risk{EntityKind::risk_authority, Symbol("acct")};
 
-// An account whose host shows it prices as both hosts do: only those that it waits for are recorded.
+// An account that receives prices as in the live and backtest hosts. Only a price that triggers a watch is recorded.
 class WatchedAccount : public Account {
  public:
   explicit WatchedAccount(RiskLimits limits, Money deposit = Money::whole(1'000'000), std::uint16_t rules = 2) {
@@ -28,18 +29,18 @@ class WatchedAccount : public Account {
     give(ReconciliationCompleted{1, true, 0});
   }
 
-  // One bar of each product, all of this moment.
+  // Feeds one bar for each product, all at the current time.
   std::vector<Message> see(const std::vector<std::pair<const char*, Price>>& prices) {
     std::vector<MarkCaptured> marks;
     for (const auto& [product, price] : prices) marks.push_back({ProductId(product), price, "bar", now, {}});
     watch();
     watches_.see(marks);
-    return tell();
+    return deliver_watches();
   }
   std::vector<Message> see(const char* product, std::int64_t price) { return see({{product, Price::whole(price)}}); }
 
-  // What was filled or paid may have brought a bound to the price.
-  std::vector<Message> tell() {
+  // Delivers the triggered watches. A fill or a payment may have moved a bound past the current price.
+  std::vector<Message> deliver_watches() {
     std::vector<Message> decided;
     for (watch();; watch()) {
       std::vector<Message> reached = watches_.reached([](const EntityRef&) { return false; });
@@ -49,16 +50,16 @@ class WatchedAccount : public Account {
     }
   }
 
-  // The deadline that it set for the next day, with the newest prices beside it.
+  // Delivers the start-of-day deadline together with the newest prices.
   void begin_day(const std::vector<std::pair<const char*, Price>>& prices) {
     std::vector<Message> input;
     for (const auto& [product, price] : prices) input.emplace_back(MarkCaptured{ProductId(product), price, "bar", now, {}});
     input.emplace_back(DeadlineReached{risk, "day", now});
     give(std::move(input));
-    tell();
+    deliver_watches();
   }
 
-  // A signal leads to a batch, which is judged and filled at the price. False where it may not open.
+  // Runs a signal through the risk check and fills it at `price`. Returns false if the entry is denied.
   bool trade(const char* product, Price price, Quantity quantity, Money fee) {
     std::vector<Message> signal{MarkCaptured{ProductId(product), price, "signal", now, {}}};
     watch();
@@ -69,7 +70,7 @@ class WatchedAccount : public Account {
     give(OrderFilled{order_of(last.batch), last.batch, {}, side, abs(quantity), price, fee, abs(quantity), {}, now});
     give(FillSplit{
         {last.batch, order_of(last.batch), {}, price, quantity, fee, 1, {{SignalSourceId("alpha"), quantity}}, {}, now}});
-    tell();
+    deliver_watches();
     return true;
   }
 
@@ -77,9 +78,9 @@ class WatchedAccount : public Account {
 
  private:
   void watch() {
-    PriceWatch said;
-    RiskAuthority::watches(state(), said);
-    watches_.set(risk, std::move(said));
+    PriceWatch current_watch;
+    RiskAuthority::watches(state(), current_watch);
+    watches_.set(risk, std::move(current_watch));
   }
   PriceWatches watches_;
 };
@@ -91,12 +92,12 @@ RiskLimits limits_of(const char* drawdown, std::int64_t daily_loss) {
   return limits;
 }
 
-// The same account, marked at every bar.
+// The reference model: the same account, marked to market at every bar.
 struct EveryBar {
   std::map<std::string, std::pair<Quantity, Price>> held;
   Money cash, peak, day_start;
-  bool fell = false, lost = false;                    // at some bar, beyond the drawdown, beyond the daily loss
-  bool surely_fell = false, may_have_fallen = false;  // the highest equity is known to a thousandth of itself
+  bool fell = false, lost = false;                    // whether any bar breached the drawdown limit, and the daily loss limit
+  bool surely_fell = false, may_have_fallen = false;  // the account tracks its peak equity only to within 0.1 %
 
   Money equity() const {
     Money sum = cash;
@@ -116,7 +117,7 @@ struct EveryBar {
 
 }  // namespace
 
-TEST_CASE("Over random prices and fills the account finds every breach that one marked at every bar finds, at the same bar") {
+TEST_CASE("With random prices and fills, price watches detect every breach at the same bar as marking at every bar does") {
   int bars = 0, recorded = 0, fell = 0, lost = 0, lost_at_midnight = 0;
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
@@ -141,7 +142,7 @@ TEST_CASE("Over random prices and fills the account finds every breach that one 
         price = Price::from_units(std::max<std::int64_t>(price.units() + price.units() / 10'000 * any(-30, 30), 1'000));
         naive.held[product].second = price;
       }
-      if (account.now.ns % ns_per_day == 0) {  // a bar closes as the day begins: it is yesterday's last price
+      if (account.now.ns % ns_per_day == 0) {  // a bar that closes at midnight is the previous day's last price
         const bool lost_before = naive.lost;
         naive.judge(limits);
         lost_at_midnight += naive.lost && !lost_before;
@@ -175,7 +176,7 @@ TEST_CASE("Over random prices and fills the account finds every breach that one 
   CHECK(recorded < bars / 8);
 }
 
-TEST_CASE("A loss that prices bring alone halts at the price that crosses the limit, and nothing is recorded before") {
+TEST_CASE("A loss from price moves alone halts at the price that crosses the limit, and no earlier price is recorded") {
   WatchedAccount account(limits_of("0.1", 1'000'000));
   account.see("BTC", 100);
   REQUIRE(account.trade("BTC", Price::whole(100), Quantity::whole(5'000), {}));
@@ -191,7 +192,7 @@ TEST_CASE("A loss that prices bring alone halts at the price that crosses the li
   for (int price = 78; price >= 60; --price) CHECK(account.see("BTC", price).empty());
 }
 
-TEST_CASE("Yesterday's loss is yesterday's: a day counts from the prices at its beginning") {
+TEST_CASE("The daily loss is measured from the prices at the start of the day") {
   WatchedAccount account(limits_of("0.9", 50'000));
   account.now = {20'000 * ns_per_day - 60 * ns_per_s};
   account.see("BTC", 100);
@@ -205,7 +206,7 @@ TEST_CASE("Yesterday's loss is yesterday's: a day counts from the prices at its 
   CHECK(only<TradingHalted>(account.see("BTC", 80)).rule == daily_loss_rule);
 }
 
-TEST_CASE("A size that prices carried beyond its limit is said once a day, and halts nothing") {
+TEST_CASE("An exposure limit that is breached by price moves is reported once a day, and causes no halt") {
   RiskLimits limits = limits_of("0.9", 1'000'000'000);
   limits.gross_notional_max = Money::whole(600'000);
   limits.leverage_max = Ratio::whole(1);
@@ -215,7 +216,7 @@ TEST_CASE("A size that prices carried beyond its limit is said once a day, and h
   CHECK(account.see("BTC", 120).empty());
   CHECK(only<LimitViolated>(account.see("BTC", 121)).rule == RuleId("GROSS_NOTIONAL_EXCEEDED"));
   CHECK(account.see("BTC", 130).empty());
-  // A short of 5,000 at 150 is 750,000; what carries it is 1,500,000 less that.
+  // A short of 5,000 at 150 has a notional of 750,000. The equity is 1,500,000 less that amount, so the leverage is 1.
   CHECK(account.see("BTC", 150).empty());
   const auto decided = account.see("BTC", 151);
   CHECK(only<LimitViolated>(decided).rule == RuleId("LEVERAGE_EXCEEDED"));
@@ -226,7 +227,7 @@ TEST_CASE("A size that prices carried beyond its limit is said once a day, and h
   CHECK(account.state().violated.at(RuleId("LEVERAGE_EXCEEDED")) == account.state().day);
 }
 
-TEST_CASE("Idle cash of an investor carries nobody's position, so that it may go") {
+TEST_CASE("Unallotted cash does not count toward the leverage limit, so it can be withdrawn") {
   RiskLimits limits = generous();
   limits.leverage_max = Ratio::whole(2);
   WatchedAccount account(limits, Money::whole(10'000));  // in a subscription
@@ -239,7 +240,7 @@ TEST_CASE("Idle cash of an investor carries nobody's position, so that it may go
   CHECK(denied_by(account.judge("BTC", {{0, 199}})).empty());
 }
 
-TEST_CASE("What a cash drift costs a subscription carries no position any more; what it costs an investor never did") {
+TEST_CASE("A cash drift reduces the equity for the leverage limit only if it is assigned to a subscription") {
   RiskLimits limits = generous();
   limits.leverage_max = Ratio::whole(2);
   WatchedAccount account(limits, Money::whole(10'000));

@@ -1,4 +1,4 @@
-// Halts of less than the account, and what a stop takes back.
+// Tests of scoped halts (of one source, investor or subscription), and of the entries that a halt cancels.
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -23,7 +23,7 @@ void subscribe(Account& account, const char* subscription, const char* investor,
   account.give(updated);
 }
 
-// sub-1 of ann on alpha, sub-2 of ann on beta; under the rules of `rules`.
+// An account under the given rules version. Ann's sub-1 follows the source alpha, and her sub-2 follows beta.
 Account started(std::uint16_t rules = 2) {
   Account account = Account::ready();
   account.give(ShardStarted{"node", "build", account.now, 0, rules});
@@ -47,7 +47,7 @@ std::vector<std::string> cancelled(const std::vector<Message>& decided) {
 
 }  // namespace
 
-TEST_CASE("A halt of less than the account denies its own openings, by name, and nobody else's; closings go on") {
+TEST_CASE("A scoped halt denies only the entries in its scope, with a specific rule code, and allows exits") {
   const auto [scope, rule, other] = GENERATE(table<TradingScope, std::string, Wish>({
       {of_alpha, "SOURCE_HALTED", Wish{0, 2, "sub-2", "beta"}},
       {of_sub_1, "SUBSCRIPTION_HALTED", Wish{0, 2, "sub-2", "beta"}},
@@ -61,7 +61,7 @@ TEST_CASE("A halt of less than the account denies its own openings, by name, and
   CHECK(denied_by(account.judge("BTC", {{-1, 0, "sub-1", "alpha"}})) == "");
 }
 
-TEST_CASE("An investor's halt stops all that is theirs") {
+TEST_CASE("A halt of an investor applies to all their subscriptions") {
   Account account = started();
   halt(account, of_ann);
   const auto decided = account.judge("BTC", {{0, 3, "sub-1", "alpha"}, {0, 1, "sub-2", "beta"}});
@@ -69,7 +69,7 @@ TEST_CASE("An investor's halt stops all that is theirs") {
   CHECK_FALSE(has<RiskApproved>(decided));
 }
 
-TEST_CASE("Of a batch whose openings were all stopped the closings are approved as such") {
+TEST_CASE("If all entries of a batch are halted, it is approved as an exit-only batch") {
   Account account = started();
   halt(account, of_sub_1);
   const RiskApproved approved = only<RiskApproved>(account.judge("BTC", {{-2, -3, "sub-1", "alpha"}}));
@@ -77,7 +77,7 @@ TEST_CASE("Of a batch whose openings were all stopped the closings are approved 
   CHECK(approved.sell == Quantity::whole(2));
 }
 
-TEST_CASE("A halt of less than the account survives a restart and ends by re-arming just that") {
+TEST_CASE("A scoped halt survives a restart, and ends when that scope is resumed") {
   Account account = started();
   halt(account, of_sub_1);
   halt(account, of_alpha);
@@ -91,13 +91,13 @@ TEST_CASE("A halt of less than the account survives a restart and ends by re-arm
   CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "SOURCE_HALTED");
 }
 
-TEST_CASE("A halt of a name that nobody has is refused: it would stop nothing") {
+TEST_CASE("A halt of an unknown name is denied") {
   Account account = started();
   CHECK(only<CommandDenied>(halt(account, {ScopeKind::investor, Symbol("anm")})).rule == RuleId("SCOPE_UNKNOWN"));
   CHECK(account.state().scoped_halts.empty());
 }
 
-TEST_CASE("Every halt takes back what may still open, where it trades, and once more when it is said again") {
+TEST_CASE("A halt cancels the pending entries in each affected product, and does so again if it is repeated") {
   Account account = started();
   subscribe(account, "sub-3", "bob", "beta", "ETH");
   account.mark("ETH", 100);
@@ -111,7 +111,7 @@ TEST_CASE("Every halt takes back what may still open, where it trades, and once 
   CHECK(cancelled(again) == std::vector<std::string>{"BTC", "ETH"});
 }
 
-TEST_CASE("Where older programs take part nothing new is said, and openings are halted all the same") {
+TEST_CASE("Under rules version 1, a halt blocks entries without emitting the newer event types") {
   Account account = started(1);
   account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
   const auto decided = halt(account, {});
@@ -119,7 +119,7 @@ TEST_CASE("Where older programs take part nothing new is said, and openings are 
   CHECK(cancelled(decided).empty());
 }
 
-TEST_CASE("A strategy that is switched off opens nothing more until it is on again") {
+TEST_CASE("A disabled strategy opens no positions until it is enabled again") {
   Account account = started();
   account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
   const auto turn = [&](bool on) {
@@ -131,7 +131,7 @@ TEST_CASE("A strategy that is switched off opens nothing more until it is on aga
   CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "");
 }
 
-TEST_CASE("A subscription that is made inactive takes back what it asked for") {
+TEST_CASE("Deactivating a subscription cancels its pending entries") {
   Account account = started();
   SubscriptionUpdated updated;
   updated.subscription = SubscriptionId("sub-1");
@@ -143,7 +143,7 @@ TEST_CASE("A subscription that is made inactive takes back what it asked for") {
   CHECK(only<OpeningsCancelRequested>(account.give(updated)).scope == of_sub_1);
 }
 
-TEST_CASE("A loss beyond its limit takes back what still opens, too") {
+TEST_CASE("A breach of the daily loss limit cancels pending entries") {
   Account account = started();
   RiskLimits limits = generous();
   limits.daily_loss_max = Money::whole(10);
@@ -153,7 +153,7 @@ TEST_CASE("A loss beyond its limit takes back what still opens, too") {
   CHECK(cancelled(account.mark("BTC", 50)) == std::vector<std::string>{"BTC"});
 }
 
-TEST_CASE("An approval says by which rules its batch is executed once the book asks for them") {
+TEST_CASE("From rules version 4, an approval specifies the rules version for its batch") {
   const auto rules = static_cast<std::uint16_t>(GENERATE(2, 3, 4));
   Account account = started(rules);
   CHECK(only<RiskApproved>(account.judge("BTC", {{0, 1}})).rules == (rules >= 4 ? rules : 1));

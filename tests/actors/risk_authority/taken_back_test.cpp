@@ -1,5 +1,5 @@
-// By the newest rules a stop asks every book, and so does its end: what waits for its batch shows in no reservation. Limits of
-// any length of time are taken as they are.
+// Tests that a halt and a resume both make every netting book cancel its waiting entries. All books are notified, because an
+// intent that waits for a batch has no risk reservation yet. Also tests limits with very long durations.
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
@@ -19,7 +19,7 @@ Account started(std::uint16_t rules, const RiskLimits& limits = generous()) {
   return account;
 }
 
-std::vector<std::string> asked(const std::vector<Message>& decided) {
+std::vector<std::string> notified_books(const std::vector<Message>& decided) {
   std::vector<std::string> products;
   for (const auto& cancel : all_of<OpeningsCancelRequested>(decided)) products.emplace_back(cancel.product.text());
   return products;
@@ -27,17 +27,17 @@ std::vector<std::string> asked(const std::vector<Message>& decided) {
 
 }  // namespace
 
-TEST_CASE("A halt and its end ask every book to take back what was wished; older rules asked where an approval was under way") {
+TEST_CASE("A halt and a resume cancel entries in every book, but under older rules only in books with an open approval") {
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
   const std::vector<std::string> every = rules == 4 ? std::vector<std::string>{} : std::vector<std::string>{"BTC", "ETH"};
   Account account = started(rules);
-  CHECK(asked(account.halt()) == every);
+  CHECK(notified_books(account.halt()) == every);
   const auto rearmed = account.confirm_rearm(only<RearmRequested>(account.request_rearm()).request);
   CHECK(has<TradingRearmed>(rearmed));
-  CHECK(asked(rearmed) == every);
+  CHECK(notified_books(rearmed) == every);
 }
 
-TEST_CASE("An approval that lives longer than time lasts never expires") {
+TEST_CASE("An approval whose lifetime exceeds the range of timestamps never expires") {
   RiskLimits limits = generous();
   limits.reservation_ttl_ms = 9'999'999'999'999;
   Account account = started(newest_rules, limits);
@@ -56,18 +56,19 @@ TEST_CASE("Rejections are counted in a window of any length") {
   }
 }
 
-TEST_CASE("When a strategy runs again, what was wished while it did not is taken back; nothing is where it ran all the time") {
+TEST_CASE("Enabling a strategy cancels the entries from while it was disabled, and cancels nothing if it was already enabled") {
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
   Account account = started(rules);
   const auto turn = [&](bool on) {
-    return asked(account.give(StrategySwitched{account.next_key(), OperatorId("ada"), SignalSourceId("alpha"), on, account.now}));
+    return notified_books(
+        account.give(StrategySwitched{account.next_key(), OperatorId("ada"), SignalSourceId("alpha"), on, account.now}));
   };
   turn(false);
   CHECK(turn(true).empty() == (rules == 4));
   CHECK(turn(true).empty());
 }
 
-TEST_CASE("A key that changed the limits changes no budgets, and no other limits, and says so; by rules before 5 it was silent") {
+TEST_CASE("Reusing the key of a limit change for other limits or budgets is denied, and was ignored before rules version 5") {
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
   Account account = started(rules);
   const ChangeLimits change{IdempotencyKey("k"), OperatorId("ada"), generous(), {}};

@@ -10,7 +10,7 @@ using namespace tally;
 
 namespace {
 
-// It holds 10 shares that closed at 100 at the start of day 1, and may lose 100 a day.
+// An account with 10 shares, marked at 100 at the start of day 1, and a daily loss limit of 100.
 struct OvernightAccount {
   const ProductId product{"SPY"};
   RiskState state;

@@ -1,4 +1,4 @@
-// Who waits for which price, against asking everybody at every price.
+// Tests of PriceWatches, which notifies an entity when prices leave its bounds. The reference checks every entity at every price.
 #include "actors/host/shard/price_watches.hpp"
 
 #include <map>
@@ -16,18 +16,18 @@ ProductId product_of(std::size_t i) { return ProductId("p" + std::to_string(i));
 struct World {
   std::mt19937_64 random;
   std::map<ProductId, Price> prices;
-  std::map<EntityRef, PriceWatch> said;
+  std::map<EntityRef, PriceWatch> registered;
 
   explicit World(std::uint64_t seed) : random(seed) {}
   std::int64_t any(std::int64_t from, std::int64_t to) {
     return from + static_cast<std::int64_t>(random() % static_cast<std::uint64_t>(to - from + 1));
   }
 
-  struct Worth {
+  struct WatchedValue {
     Money net, gross;
   };
-  Worth worth(const PriceWatch& watch) const {
-    Worth sum;
+  WatchedValue watched_value(const PriceWatch& watch) const {
+    WatchedValue sum;
     for (const Watched& held : watch.held) {
       const Money one = notional(prices.at(held.product), held.quantity, held.multiplier);
       sum.net += one;
@@ -36,27 +36,27 @@ struct World {
     return sum;
   }
   bool beyond(const PriceWatch& watch) const {
-    const Worth now = worth(watch);
+    const WatchedValue now = watched_value(watch);
     const Money equity = watch.cash + now.net;
     return (watch.worth_least && now.net < *watch.worth_least) || (watch.worth_most && now.net > *watch.worth_most) ||
            (watch.gross_most && now.gross > *watch.gross_most) || (watch.leverage_most && now.gross > equity + equity);
   }
-  // Something that waits for other prices than these.
-  PriceWatch wish() {
+  // Returns a random watch that the current prices do not trigger.
+  PriceWatch random_watch() {
     PriceWatch watch;
     const auto products = static_cast<std::size_t>(any(1, 4));
     for (std::size_t i = 0; i < products; ++i)
       if (const std::int64_t quantity = any(-20, 20))
         watch.held.push_back({product_of(i * 2), Quantity::whole(quantity), any(1, 3), prices.at(product_of(i * 2))});
     if (watch.held.empty()) return watch;
-    const Worth now = worth(watch);
+    const WatchedValue now = watched_value(watch);
     const auto room = [&] { return Money::from_units(now.gross.units() / 1'000 * any(0, 60)); };
     if (any(0, 1)) watch.worth_least = now.net - room();
     if (any(0, 1)) watch.worth_most = now.net + room();
     if (any(0, 3) == 0) watch.gross_most = now.gross + room();
     if (any(0, 3) == 0) {
       watch.leverage_most = Ratio::whole(2);
-      watch.cash = now.gross - now.net + room();  // equity is the gross worth and something: half of what it may carry
+      watch.cash = now.gross - now.net + room();  // equity is just above gross exposure, so the leverage is about half its limit
     }
     return watch;
   }
@@ -64,8 +64,8 @@ struct World {
 
 }  // namespace
 
-TEST_CASE("Whoever's worth leaves its bounds is told at that price, and nobody else") {
-  std::size_t told_in_all = 0, asked_in_all = 0;
+TEST_CASE("Exactly the entities whose market value leaves its bounds are notified, at the price that causes it") {
+  std::size_t notifications = 0, full_checks = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
     World world(seed);
@@ -78,38 +78,38 @@ TEST_CASE("Whoever's worth leaves its bounds is told at that price, and nobody e
           price = Price::from_units(price.units() + price.units() / 1'000 * world.any(-5, 5));
           marks.push_back({product, price, "bar", {moment}, {}});
         }
-      for (const MarkCaptured& mark : marks) asked_in_all += !watches.quiet(mark.product).holds(mark.price);
+      for (const MarkCaptured& mark : marks) full_checks += !watches.quiet(mark.product).holds(mark.price);
       watches.see(marks);
-      std::set<EntityRef> expected, told;
-      for (const auto& [entity, watch] : world.said)
+      std::set<EntityRef> expected, notified;
+      for (const auto& [entity, watch] : world.registered)
         if (world.beyond(watch)) expected.insert(entity);
       const std::vector<Message> input = watches.reached([](const EntityRef&) { return false; });
       for (const Message& message : input)
         if (const auto* reached = std::get_if<PriceReached>(&message)) {
-          told.insert(reached->target);
+          notified.insert(reached->target);
           CHECK(reached->price == world.prices.at(reached->product));
         }
-      REQUIRE(told == expected);
-      told_in_all += told.size();
-      for (const EntityRef& entity : told) watches.set(entity, world.said[entity] = world.wish());
+      REQUIRE(notified == expected);
+      notifications += notified.size();
+      for (const EntityRef& entity : notified) watches.set(entity, world.registered[entity] = world.random_watch());
       if (world.any(0, 4)) continue;
       const EntityRef entity{EntityKind::subscription, Symbol("s" + std::to_string(world.any(1, 30)))};
-      watches.set(entity, world.said[entity] = world.wish(), world.any(0, 1) == 1);
+      watches.set(entity, world.registered[entity] = world.random_watch(), world.any(0, 1) == 1);
       REQUIRE(watches.reached([](const EntityRef&) { return false; }).empty());
     }
   }
-  CHECK(told_in_all > 1'000);
-  CHECK(asked_in_all < 60 * 400 * 8 / 2);  // most prices cost two comparisons
+  CHECK(notifications > 1'000);
+  CHECK(full_checks < 60 * 400 * 8 / 2);  // most prices cost two comparisons
 }
 
-TEST_CASE("An entity that does nothing about a price is told again with the next one, not for ever of the same") {
+TEST_CASE("An entity that ignores a notification is notified again at the next price, but not twice for one price") {
   PriceWatches watches;
   const EntityRef entity{EntityKind::subscription, Symbol("stubborn")};
   PriceWatch watch;
   watch.held.push_back({ProductId("SPY"), Quantity::whole(1), 1, Price::whole(100)});
   watch.worth_least = Money::whole(90);
   watches.set(entity, watch);
-  const auto told = [&] {
+  const auto notified = [&] {
     const std::size_t messages = watches.reached([](const EntityRef&) { return false; }).size();
     watches.set(entity, watch);
     return messages > 0;
@@ -119,15 +119,15 @@ TEST_CASE("An entity that does nothing about a price is told again with the next
     watches.see({&mark, 1});
   };
   see(89, 1);
-  CHECK(told());
-  CHECK_FALSE(told());
+  CHECK(notified());
+  CHECK_FALSE(notified());
   see(88, 2);
-  CHECK(told());
-  CHECK_FALSE(told());
+  CHECK(notified());
+  CHECK_FALSE(notified());
   see(95, 3);
-  CHECK_FALSE(told());
+  CHECK_FALSE(notified());
   see(88, 4);
-  CHECK(told());
+  CHECK(notified());
 }
 
 TEST_CASE("A stopped entity receives a price beyond its bounds when it resumes") {
@@ -145,12 +145,12 @@ TEST_CASE("A stopped entity receives a price beyond its bounds when it resumes")
   CHECK(watches.reached([](const EntityRef&) { return false; }).size() == 2);
 }
 
-TEST_CASE("A price beside an input that is newer than any that was looked at stands") {
+TEST_CASE("A price attached to an input is kept if it is newer than every observed price") {
   PriceWatches watches;
-  PriceWatch judge;
-  judge.held.push_back({ProductId("SPY"), Quantity::whole(1), 1, Price::whole(70)});
-  judge.stale_most = Money{};
-  watches.set({EntityKind::risk_authority, Symbol("acme")}, judge);
+  PriceWatch holder_watch;
+  holder_watch.held.push_back({ProductId("SPY"), Quantity::whole(1), 1, Price::whole(70)});
+  holder_watch.stale_most = Money{};
+  watches.set({EntityKind::risk_authority, Symbol("acme")}, holder_watch);
   const MarkCaptured seen{ProductId("SPY"), Price::whole(80), "bar", {1}, {}};
   watches.see({&seen, 1});
   std::vector<Message> beside{MarkCaptured{ProductId("SPY"), Price::whole(90), "bar", {2}, {}}};

@@ -1,4 +1,4 @@
-// Orders that wait for a price, do not wait at all, or change while they wait, in a market of bars.
+// Tests of stop, limit, IOC, FOK and day orders and of amendments, at a simulated exchange that is driven by bars.
 #include "tests/support/catch.hpp"
 #include "tests/actors/simulated_exchange/exchange.hpp"
 
@@ -21,9 +21,9 @@ VenueConfigured plain() {
   return settings;
 }
 
-std::vector<ExecutionReported> trades(const std::vector<Message>& said) {
+std::vector<ExecutionReported> trades(const std::vector<Message>& emitted) {
   std::vector<ExecutionReported> found;
-  for (const Message& message : said)
+  for (const Message& message : emitted)
     if (const auto* report = std::get_if<ExecutionReported>(&message); report && report->type == ExecutionType::trade)
       found.push_back(*report);
   return found;
@@ -31,7 +31,7 @@ std::vector<ExecutionReported> trades(const std::vector<Message>& said) {
 
 }  // namespace
 
-TEST_CASE("A stop order trades where the market comes to its price, or beyond it where it opens there") {
+TEST_CASE("A stop order fills at its stop price, or at the open after a gap") {
   Exchange exchange(plain());
   exchange.take(stop("buys", Side::buy, "105"));
   exchange.take(stop("sells", Side::sell, "95"));
@@ -44,16 +44,16 @@ TEST_CASE("A stop order trades where the market comes to its price, or beyond it
   CHECK(second[0].last_price == price("90"));
 }
 
-TEST_CASE("A stop with a limit is a limit order from then on") {
+TEST_CASE("A triggered stop-limit order becomes a limit order") {
   Exchange exchange(plain());
   exchange.take(stop("a", Side::buy, "105", "106"));
-  CHECK(trades(exchange.take_all(bar(0, "110", "112", "109", "110", "9"))).empty());  // reached, and too dear
+  CHECK(trades(exchange.take_all(bar(0, "110", "112", "109", "110", "9"))).empty());  // triggered, but above the limit
   const auto later = trades(exchange.take_all(bar(1, "108", "109", "105", "107", "9")));
   REQUIRE(later.size() == 1);
   CHECK(later[0].last_price == price("106"));
 }
 
-TEST_CASE("An order that does not wait ends with what it got at once; whole or none takes no part") {
+TEST_CASE("An IOC order ends after its immediate fill, and an FOK order never fills in part") {
   VenueConfigured settings = plain();
   settings.participation = ratio("0.5");
   Exchange exchange(settings);
@@ -63,15 +63,15 @@ TEST_CASE("An order that does not wait ends with what it got at once; whole or n
   all.time_in_force = TimeInForce::whole_or_none;
   exchange.take(all);
   exchange.take(some);
-  const auto said = exchange.take_all(bar(0, "100", "101", "99", "100", "4"));
-  REQUIRE(trades(said).size() == 1);
-  CHECK(trades(said)[0].order == ClientOrderId("some"));
-  CHECK(trades(said)[0].last_quantity == qty("2"));
-  CHECK(said.size() == 3);  // and two ends
+  const auto emitted = exchange.take_all(bar(0, "100", "101", "99", "100", "4"));
+  REQUIRE(trades(emitted).size() == 1);
+  CHECK(trades(emitted)[0].order == ClientOrderId("some"));
+  CHECK(trades(emitted)[0].last_quantity == qty("2"));
+  CHECK(emitted.size() == 3);  // the fill, and the final status of both orders
   CHECK(trades(exchange.take_all(bar(1, "100", "101", "99", "100", "40"))).empty());
 }
 
-TEST_CASE("An order of the day expires with it") {
+TEST_CASE("A day order expires at the end of the day") {
   Exchange exchange(plain());
   OrderCommanded order = limit("a", Side::buy, qty("1"), price("50"));
   order.time_in_force = TimeInForce::day;
@@ -82,7 +82,7 @@ TEST_CASE("An order of the day expires with it") {
   CHECK(std::get<ExecutionReported>(next_day[0]).type == ExecutionType::expired);
 }
 
-TEST_CASE("An order that is let go trades from then on at the market; one that is closed is not changed") {
+TEST_CASE("An open limit order can be amended to a market order, but a closed order cannot be amended") {
   Exchange exchange(plain());
   exchange.take(limit("a", Side::buy, qty("1"), price("50")));
   exchange.take_all(bar(0, "100", "101", "99", "100", "4"));

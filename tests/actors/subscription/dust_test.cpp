@@ -1,4 +1,4 @@
-// What a venue keeps of a purchase leaves parts of lots: they have an owner, and are no position.
+// Tests of dust: the fraction of a lot that remains after a fee in kind. Dust has an owner, but does not count as a position.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -11,7 +11,7 @@ const Price hundred = Price::whole(100);
 
 }  // namespace
 
-TEST_CASE("Dust stays its subscription's, and the next signal opens as from flat") {
+TEST_CASE("Dust stays with its subscription, and the next signal enters as if flat") {
   World world;
   world.deposit("ada", Money::whole(1'000), "d1");
   world.add("ada-1", "ada", Money::whole(1'000));
@@ -41,7 +41,7 @@ TEST_CASE("Dust stays its subscription's, and the next signal opens as from flat
   const Quantity lot = Quantity::parse("0.1");
   const Quantity lots = Quantity::from_units(closing.close.units() / lot.units() * lot.units());
   fill(closing, lots, "x2");
-  CHECK(give_back(closing, closing.close - lots, "FILLED").size() == 1);  // nothing is tried again
+  CHECK(give_back(closing, closing.close - lots, "FILLED").size() == 1);  // the remainder is not retried
   const Quantity dust = world.subscription("ada-1").position;
   CHECK(dust > Quantity{});
   CHECK(dust < lot);
@@ -52,7 +52,7 @@ TEST_CASE("Dust stays its subscription's, and the next signal opens as from flat
   CHECK(again.open > Quantity{});
 }
 
-TEST_CASE("What the venue would not take back for being worth too little is dust, too") {
+TEST_CASE("A remainder below the venue's minimum notional is dust too") {
   World world;
   world.deposit("ada", Money::whole(1'000), "d1");
   world.add("ada-1", "ada", Money::whole(1'000));
@@ -68,6 +68,6 @@ TEST_CASE("What the venue would not take back for being worth too little is dust
   const auto after = world.submit({IntentsReturned{
       {product, BatchKind::shared, 2}, RuleId("NOTIONAL_BELOW_MINIMUM"), "", {{closing.intent, closing.close}}, 2}});
   CHECK(held(world.subscription("ada-1")) == Quantity{});
-  CHECK(std::ranges::none_of(after, [](const Message& said) { return std::holds_alternative<DeadlineSet>(said); }));
+  CHECK(std::ranges::none_of(after, [](const Message& emitted) { return std::holds_alternative<DeadlineSet>(emitted); }));
   CHECK(one<IntentCreated>(world.signal(1, "k3", hundred, Ratio::parse("0.5"))).close == Quantity{});
 }

@@ -1,4 +1,4 @@
-// What a subscription does about fills that come after their order had ended.
+// Tests of a subscription's handling of fills that arrive after their order has ended.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -24,14 +24,14 @@ struct Late : World {
 
 }  // namespace
 
-TEST_CASE("A fill that crossed with the cancel of its order may come in one entry with what is given back") {
+TEST_CASE("A fill that raced with a cancel may arrive in the same journal entry as the returned quantity") {
   Late world;
   world.signal(1, "s1", hundred);
   const world::Order order = world.work();
   world.orders.clear();
   const bool flat = GENERATE(false, true);
   if (flat) {
-    world.orders[order.intent.intent] = order;  // for the wish to cancel
+    world.orders[order.intent.intent] = order;  // the cancel request needs an open order
     world.signal(0, "s2", hundred);
     world.orders.clear();
   }

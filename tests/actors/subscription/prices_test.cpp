@@ -1,4 +1,4 @@
-// What a subscription remembers of prices, stops and tries: each rule here once broke without a test that noticed.
+// Regression tests of the prices, stop ratios and retry counts that a subscription keeps.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -19,17 +19,17 @@ struct Alone : World {
 
 }  // namespace
 
-TEST_CASE("While an opening works its margin cannot leave") {
+TEST_CASE("The margin of an open entry order cannot be released") {
   Alone world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
-  const auto said = world.release("ada-1", "ada", Money::whole(1'000), "r1");
-  CHECK(all<CapitalReleased>(said).empty());
-  CHECK(all<CommandDenied>(said).size() == 1);
+  const auto emitted = world.release("ada-1", "ada", Money::whole(1'000), "r1");
+  CHECK(all<CapitalReleased>(emitted).empty());
+  CHECK(all<CommandDenied>(emitted).size() == 1);
   world.fill_all(hundred);
   CHECK(virtual_capital(world.state(), hundred) > Money{});
 }
 
-TEST_CASE("What is free is measured at the price of the last fill") {
+TEST_CASE("Free cash is calculated at the price of the last fill") {
   Alone world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(Price::whole(50));
@@ -37,7 +37,7 @@ TEST_CASE("What is free is measured at the price of the last fill") {
   CHECK(free_cash(world.state()) < Money::whole(980));
 }
 
-TEST_CASE("A position that turns in one fill has the stop ratio of what turned it") {
+TEST_CASE("A position that reverses in one fill takes the stop ratio of the reversing signal") {
   Alone world;
   world.signal(1, "s1", hundred);
   world.fill_all(hundred);
@@ -47,7 +47,7 @@ TEST_CASE("A position that turns in one fill has the stop ratio of what turned i
   CHECK(world.state().stop_loss_ratio == Ratio::parse("0.25"));
 }
 
-TEST_CASE("A short position warns where its price rose beyond the stop distance, not where it fell") {
+TEST_CASE("A short position warns if the price rises beyond the stop distance, but not if it falls") {
   Alone world;
   world.signal(-1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
@@ -55,7 +55,7 @@ TEST_CASE("A short position warns where its price rose beyond the stop distance,
   CHECK(all<AlertTriggered>(world.signal(-1, "s3", Price::whole(110))).size() == 1);
 }
 
-TEST_CASE("After a fill the tries of a refused flat are counted anew") {
+TEST_CASE("A fill resets the retry count of a rejected exit") {
   Alone world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
@@ -70,7 +70,7 @@ TEST_CASE("After a fill the tries of a refused flat are counted anew") {
   };
   CHECK(again(refuse()) == 1);
   CHECK(again(refuse()) == 2);
-  // A part is filled, the rest comes back and is closed at once; refused whole, it begins anew, with an alert of its own.
+  // After a partial fill, the returned remainder is resent at once. If that is rejected, the retries restart with a new alert.
   world.fill(world.orders.begin()->first, Quantity::parse("-0.1"), hundred);
   refuse();
   REQUIRE(world.orders.size() == 1);
@@ -79,7 +79,7 @@ TEST_CASE("After a fill the tries of a refused flat are counted anew") {
   CHECK(again(refused) == 1);
 }
 
-TEST_CASE("A cash drift that an operator gives to a subscription is a cost of its trading") {
+TEST_CASE("A cash drift that is assigned to a subscription counts as a trading cost") {
   Alone world;
   const Money before = world.state().cash;
   DriftResolved drift;

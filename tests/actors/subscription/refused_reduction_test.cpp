@@ -1,4 +1,4 @@
-// A withdrawal needs a part of the position sold, and the market refuses or takes less: no more is sold for it.
+// Tests of a withdrawal's sale that the broker rejects or fills in part. The retries never sell more than the withdrawal needs.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -10,7 +10,7 @@ namespace {
 const Price hundred = Price::whole(100);
 const Quantity half = Quantity::parse("-0.5");
 
-// Holds 1.0 at 100 for all that it has, and 50 of it are withdrawn: 0.5 must be sold.
+// The subscription is fully invested in 1.0 at 100. A withdrawal of 50 requires a sale of 0.5.
 struct Withdrawing : World {
   Withdrawing() {
     SubscriptionTerms terms = usual_terms();
@@ -36,7 +36,7 @@ struct Withdrawing : World {
 
 }  // namespace
 
-TEST_CASE("A refused reduction is tried again as it was, ever more slowly, until the market takes it") {
+TEST_CASE("A rejected reduction is retried unchanged, with exponential backoff, until it fills") {
   Withdrawing world;
   std::size_t alerts = 0;
   for (std::int64_t wait = 1; wait <= 16; wait *= 2) {
@@ -54,7 +54,7 @@ TEST_CASE("A refused reduction is tried again as it was, ever more slowly, until
   CHECK(world.paid() == Money::whole(50));
 }
 
-TEST_CASE("Where the market takes a reduction in parts, the rest is sold, however many they are") {
+TEST_CASE("The remainder of a reduction is sold after any number of partial fills") {
   Withdrawing world;
   for (int i = 0; i < 4; ++i) {
     world.fill(world.reduction().intent, Quantity::parse("-0.1"), hundred);
@@ -66,7 +66,7 @@ TEST_CASE("Where the market takes a reduction in parts, the rest is sold, howeve
   CHECK(world.paid() == Money::whole(50));
 }
 
-TEST_CASE("A withdrawal that the market refuses for two minutes ends, and nothing was sold") {
+TEST_CASE("A withdrawal ends without a sale after two minutes of rejections") {
   Withdrawing world;
   for (std::uint32_t i = 0; i < Subscription::reduction_retries_max; ++i) world.reach(one<DeadlineSet>(world.refuse()));
   CHECK(one<WithdrawalSettled>(world.refuse()).paid == Money{});

@@ -1,4 +1,4 @@
-// The message routes of these tests. Their treasury follows no books, so it clears every payout.
+// The message routes of the subscription tests. The treasury receives no ledger events here, so it approves every payout.
 #include "actors/host/shard/router.hpp"
 #include "actors/programs.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -78,7 +78,7 @@ using Routes = route_list<
     decides<PayoutHeld, Investor, of_investor>, folds<WithdrawalSettled, Treasury, of_account>>;
 struct WorldTopology : Topology<entity_list<Signal, Investor, Subscription, Treasury>, Routes> {};
 
-// Uses the account's cells, which ProgramOf would compile again.
+// Reuses the account program's cells (type-erased entity wrappers). ProgramOf would instantiate them again.
 class WorldProgram final : public Program {
  public:
   std::unique_ptr<AnyCell> make_cell(const EntityRef& entity) const override {

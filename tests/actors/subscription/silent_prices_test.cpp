@@ -1,4 +1,4 @@
-// What prices do to a subscription while nobody sends a signal.
+// Tests of a subscription's reaction to price moves between signals.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -17,21 +17,21 @@ struct Alone : World {
   }
   const Subscription::State& state() { return subscription("ada-1"); }
 
-  // A bar that closed at that price; what it led to.
+  // Feeds a bar that closed at `price`, and returns the resulting messages.
   std::vector<Message> see(Price price) {
     const MarkCaptured mark{product, price, "bar", now, {}};
     host.watches().see({&mark, 1});
     std::vector<Message> decided;
-    for (std::vector<Message> told; !(told = host.reached()).empty();)
-      for (Message& message : submit(std::move(told))) decided.push_back(std::move(message));
+    for (std::vector<Message> triggered; !(triggered = host.reached()).empty();)
+      for (Message& message : submit(std::move(triggered))) decided.push_back(std::move(message));
     return decided;
   }
-  // As a host hands it in: with the present price beside it.
+  // Submits a capital release together with the current price, as a host does.
   std::vector<Message> release_now(Money amount, const std::string& key) {
-    const ReleaseCapital ask{IdempotencyKey(key), InvestorId("ada"), SubscriptionId("ada-1"), amount, cent};
+    const ReleaseCapital release_command{IdempotencyKey(key), InvestorId("ada"), SubscriptionId("ada-1"), amount, cent};
     std::vector<Message> input;
-    host.watches().complete(ask, input);
-    input.emplace_back(ask);
+    host.watches().complete(release_command, input);
+    input.emplace_back(release_command);
     return submit(std::move(input));
   }
 };
@@ -58,7 +58,7 @@ TEST_CASE("A short that loses warns as well as a long, and one that gains does n
   CHECK(world.see(Price::whole(130)).empty());
 }
 
-TEST_CASE("A position that turns in one fill warns by its own stop") {
+TEST_CASE("A position that reverses in one fill warns at its new stop distance") {
   Alone world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
@@ -69,16 +69,16 @@ TEST_CASE("A position that turns in one fill warns by its own stop") {
   CHECK(all<AlertTriggered>(world.see(Price::whole(125))).size() == 1);
 }
 
-TEST_CASE("What a silent price took from a position cannot be released") {
+TEST_CASE("An unrealized loss reduces the capital that can be released, even if its price was not recorded") {
   Alone world;
   world.signal(-1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
   REQUIRE(world.state().position == Quantity::whole(-10));
-  // Equity 1,000 and half a notional of 1,000 as margin: 500 were free at 100, at 140 it is 600 less 700.
+  // The margin is half the notional. At 100, equity is 1,000 and 500 is free. At 140, equity is 600 and the margin is 700.
   world.see(Price::whole(140));
-  const auto said = world.release_now(Money::whole(400), "r1");
-  CHECK(all<CapitalReleased>(said).empty());
-  CHECK(one<CommandDenied>(said).rule == RuleId("INSUFFICIENT_FREE_CASH"));
+  const auto emitted = world.release_now(Money::whole(400), "r1");
+  CHECK(all<CapitalReleased>(emitted).empty());
+  CHECK(one<CommandDenied>(emitted).rule == RuleId("INSUFFICIENT_FREE_CASH"));
   world.see(hundred);
   CHECK(one<CapitalReleased>(world.release_now(Money::whole(400), "r2")).amount == Money::whole(400));
 }

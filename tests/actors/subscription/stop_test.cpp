@@ -1,4 +1,4 @@
-// What a subscription does when others stop, when it is stopped, and when the market refuses half of its wish.
+// Tests of a subscription during halts (its own and those of others), after a rejected reversal, and when it is flattened.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -30,7 +30,7 @@ struct Alone : World {
 
 }  // namespace
 
-TEST_CASE("Whose order was cancelled for others asks for the rest again: no more, no less, with its own stop") {
+TEST_CASE("An entry that was cancelled for another subscription is resubmitted with its exact remainder and stop ratio") {
   Alone world;
   world.signal(1, "s1", hundred, Ratio::parse("0.5"));
   const Quantity whole = world.order().left;
@@ -45,7 +45,7 @@ TEST_CASE("Whose order was cancelled for others asks for the rest again: no more
   CHECK(outstanding(world.state()) == Quantity{});
 }
 
-TEST_CASE("A reversal that is given back to be asked for again still closes before it opens") {
+TEST_CASE("A reversal that is returned for a retry still exits before it enters") {
   Alone world;
   world.signal(1, "s1", hundred);
   world.fill_all(hundred);
@@ -58,10 +58,10 @@ TEST_CASE("A reversal that is given back to be asked for again still closes befo
   CHECK(again.close + again.open == wanted + Quantity::parse("0.2"));
 }
 
-TEST_CASE("What was stopped is not asked for again, but what it closes is") {
+TEST_CASE("After a halt, the exit part of a returned intent is resubmitted, but the entry part is not") {
   Alone world;
   world.signal(1, "s1", hundred);
-  SECTION("an opening") { CHECK(all<IntentCreated>(world.give_back(world.working(), "OPENINGS_STOPPED")).empty()); }
+  SECTION("an entry") { CHECK(all<IntentCreated>(world.give_back(world.working(), "OPENINGS_STOPPED")).empty()); }
   SECTION("a reversal, a part of which was filled") {
     world.fill_all(hundred);
     world.signal(-1, "s2", hundred);
@@ -72,7 +72,7 @@ TEST_CASE("What was stopped is not asked for again, but what it closes is") {
   }
 }
 
-TEST_CASE("A signal that waits for a closing is void when openings are stopped; the next one opens") {
+TEST_CASE("A halt discards a signal that waits for an exit, but the next signal enters") {
   Alone world;
   world.signal(1, "s1", hundred);
   world.fill_all(hundred);
@@ -80,18 +80,18 @@ TEST_CASE("A signal that waits for a closing is void when openings are stopped; 
   world.signal(-1, "s3", hundred);
   const bool stopped = GENERATE(true, false);
   if (stopped) CHECK(world.submit({world.return_of(world.working(), {}, "SIGNALS_STOPPED")}).empty());
-  SECTION("and no other comes") {
+  SECTION("without another signal") {
     world.fill_all(hundred);
     CHECK(world.state().position == (stopped ? Quantity{} : Quantity::whole(-1)));
   }
-  SECTION("and another comes while it still closes") {
+  SECTION("with another signal while the exit is open") {
     world.signal(-1, "s4", hundred);
     world.fill_all(hundred);
     CHECK(world.state().position == Quantity::whole(-1));
   }
 }
 
-TEST_CASE("A flat that waits for an opening is not void when openings are stopped: what fills all the same is closed for it") {
+TEST_CASE("A halt keeps a flat signal that waits for an entry order, so a late fill is still closed") {
   Alone world;
   world.signal(1, "s1", hundred);
   const IntentId opening = world.working();
@@ -102,7 +102,7 @@ TEST_CASE("A flat that waits for an opening is not void when openings are stoppe
   CHECK(closing.close == Quantity::whole(-1));
 }
 
-TEST_CASE("A signal that came while the subscription was inactive opens nothing when it is active again; the next one does") {
+TEST_CASE("A signal received while inactive does not enter after reactivation, but the next signal does") {
   Alone world;
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
   world.start(rules);
@@ -123,7 +123,7 @@ TEST_CASE("A signal that came while the subscription was inactive opens nothing 
   CHECK(world.state().position == (next || rules == 4 ? Quantity::whole(-1) : Quantity{}));
 }
 
-TEST_CASE("A refused reversal still closes, at once and then ever more slowly") {
+TEST_CASE("The exit of a rejected reversal is retried, at once and then with backoff") {
   Alone world;
   world.signal(1, "s1", hundred);
   world.fill_all(hundred);
@@ -138,20 +138,20 @@ TEST_CASE("A refused reversal still closes, at once and then ever more slowly") 
   CHECK(one<IntentCreated>(world.submit({DeadlineReached{later.target, later.name, later.at}})).close == closing.close);
   world.fill_all(hundred);
   CHECK(world.state().position == Quantity{});
-  CHECK(world.orders.empty());  // and opens nothing by itself
+  CHECK(world.orders.empty());  // the entry is not retried
 }
 
-TEST_CASE("An operator's word closes what is held, like direction 0 of every source, until the next opening signal") {
+TEST_CASE("An operator's flatten acts like a flat signal, until the next entry signal") {
   Alone world;
   world.signal(1, "s1", hundred);
-  SECTION("held") {
+  SECTION("with a position") {
     world.fill_all(hundred);
-    const auto said = world.flatten();
-    CHECK(one<IntentCreated>(said).reason == IntentReason::operator_command);
-    CHECK(one<SignalForcedFlatHandled>(said).position == world.state().position);
+    const auto emitted = world.flatten();
+    CHECK(one<IntentCreated>(emitted).reason == IntentReason::operator_command);
+    CHECK(one<SignalForcedFlatHandled>(emitted).position == world.state().position);
     world.fill_all(hundred);
   }
-  SECTION("while it opens") {
+  SECTION("with an open entry order") {
     world.fill(world.working(), Quantity::parse("0.3"), hundred);
     CHECK(one<IntentCancelRequested>(world.flatten()).intent == world.working());
     const IntentCreated closing = one<IntentCreated>(world.give_back(world.working(), "CANCELLED"));
@@ -165,7 +165,7 @@ TEST_CASE("An operator's word closes what is held, like direction 0 of every sou
   CHECK(world.orders.size() == 1);
 }
 
-TEST_CASE("Flattening what holds nothing, or is nobody's, trades nothing") {
+TEST_CASE("Flattening a flat or unknown subscription trades nothing") {
   Alone world;
   CHECK(one<SignalForcedFlatHandled>(world.flatten()).position == Quantity{});
   CHECK(world.submit({FlattenPositions{IdempotencyKey("g"), OperatorId("eve"), "why", {}, {SubscriptionId("bob-1")}}}).empty());

@@ -1,3 +1,4 @@
+// Tests of the deposit and withdrawal workflows, including approval by a second operator.
 #include "actors/transfers/transfers.hpp"
 
 #include <functional>
@@ -30,7 +31,7 @@ struct GuardedAccount : account::PooledAccount {
     REQUIRE(submit(withdrawal("ann", amount, payee)).empty());
     return newest().status;
   }
-  // Concerns the newest transfer.
+  // Builds a command that applies `action` to the newest transfer.
   AdvanceTransfer step(Action action, const char* by = "olga") {
     const Transfer& transfer = newest();
     return {key(), OperatorId(by), transfer.number, action, transfer.amount, transfer.payee, "note"};
@@ -109,7 +110,7 @@ TEST_CASE("Without a policy, the announcement of a recorded deposit cannot be co
   account.check_replay();
 }
 
-TEST_CASE("Under rules 8, a second equal payment is credited with a warning") {
+TEST_CASE("Under rules version 8, a second equal payment is credited with a warning") {
   const std::string recorded = GENERATE("before the confirmation", "after it", "a week later");
   CAPTURE(recorded);
   GuardedAccount account;
@@ -124,7 +125,7 @@ TEST_CASE("Under rules 8, a second equal payment is credited with a warning") {
   account.check_replay();
 }
 
-TEST_CASE("A recorded deposit stands for one announcement, and only the newest are kept") {
+TEST_CASE("A recorded deposit matches one announcement, and only the newest deposits are kept") {
   GuardedAccount account;
   for (std::size_t i = 0; i < recent_deposits_max; ++i) account.deposit("ann", 500);
   CHECK(account.transfers().recorded.at(InvestorId("ann")).size() == recent_deposits_max);
