@@ -1,4 +1,4 @@
-// tallyd as what starts with a machine: its disk may be missing, its log's reader may end, and commands come all the time.
+// Tests of tallyd as a system service: a missing data disk, a closed log pipe, and commands that arrive during startup.
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -26,7 +26,7 @@ const std::string profile = " --profile " TALLY_SOURCE_DIR "/cfg/default.yaml";
 
 class Daemon {
  public:
-  // `log`: where its standard error goes.
+  // `log` is the file descriptor for the daemon's standard error.
   Daemon(std::filesystem::path data, int log) : data_(std::move(data)) {
     pid_ = ::fork();
     if (pid_ == 0) {
@@ -38,8 +38,8 @@ class Daemon {
   }
   ~Daemon() { end(SIGKILL); }
 
-  // Waits for it; false where it ended, or does not come.
-  bool answers() const {
+  // Waits for the control socket. Returns false if the daemon has exited, or after 30 seconds.
+  bool wait_until_ready() const {
     for (const auto until = std::chrono::steady_clock::now() + 30s; std::chrono::steady_clock::now() < until;) {
       if (ControlClient::connect(data_ / "node.sock")) return true;
       if (::waitpid(pid_, nullptr, WNOHANG) != 0) return false;
@@ -68,7 +68,7 @@ struct Null {
 
 }  // namespace
 
-TEST_CASE("A node that should find its journal does not begin a new one") {
+TEST_CASE("With --existing, a node does not create a new journal") {
   TemporaryDirectory directory;
   std::filesystem::create_directory(directory.path() / "data");  // where the disk would be mounted
   const Ended refused = run_command(
@@ -78,18 +78,18 @@ TEST_CASE("A node that should find its journal does not begin a new one") {
   CHECK(std::filesystem::is_empty(directory.path() / "data"));
 }
 
-TEST_CASE("A node outlives whoever reads its log") {
+TEST_CASE("A node survives when the reader of its log closes the pipe") {
   TemporaryDirectory directory;
   int ends[2];
   REQUIRE(::pipe(ends) == 0);
   Daemon node(directory.path() / "data", ends[1]);
   ::close(ends[1]);
-  ::close(ends[0]);  // from here on each line that it writes there would be its last
-  REQUIRE(node.answers());
+  ::close(ends[0]);  // from now on, each log line raises SIGPIPE
+  REQUIRE(node.wait_until_ready());
   CHECK(node.end(SIGTERM) == 0);
 }
 
-TEST_CASE("A node that was killed starts again while commands come without end") {
+TEST_CASE("A killed node restarts under a continuous stream of commands") {
   TemporaryDirectory directory;
   const std::filesystem::path data = directory.path() / "data";
   const Null null;
@@ -106,18 +106,18 @@ TEST_CASE("A node that was killed starts again while commands come without end")
     std::this_thread::sleep_for(500ms);
     Daemon node(data, null.fd);
     std::this_thread::sleep_for(100ms);
-    CHECK(node.answers());
+    CHECK(node.wait_until_ready());
   }
   over = true;
   for (std::thread& person : people) person.join();
 }
 
-TEST_CASE("A command with a long answer is told all of it") {
+TEST_CASE("A long response reaches the client in full") {
   TemporaryDirectory directory;
   const std::filesystem::path data = directory.path() / "data";
   const Null null;
   Daemon node(data, null.fd);
-  REQUIRE(node.answers());
+  REQUIRE(node.wait_until_ready());
   auto client = ControlClient::connect(data / "node.sock");
   const auto submit = [&](const Message& message) {
     return client->ask({{"op", "submit"}, {"producer", "test"}, {"message", to_json(message)}});
@@ -146,8 +146,8 @@ TEST_CASE("A command with a long answer is told all of it") {
                                      data.string(),
                                  directory.path());
   REQUIRE(sent.code == 0);
-  std::size_t told = 0;
+  std::size_t received_count = 0;
   const json::value answer = sent.parsed();
-  for (const json::value& entry : answer.at("entries").as_array()) told += entry.at("events").as_array().size();
-  CHECK(told > subscriptions);
+  for (const json::value& entry : answer.at("entries").as_array()) received_count += entry.at("events").as_array().size();
+  CHECK(received_count > subscriptions);
 }

@@ -1,5 +1,5 @@
-// What was written is what is read, and what could not be written is said: the programs on damaged caches, damaged profiles and
-// full disks.
+// Tests of the programs with damaged caches, damaged profiles and full disks. Corruption must never change a result, and a failed
+// write must be reported.
 #include <fstream>
 
 #include "app/exit_code.hpp"
@@ -25,7 +25,7 @@ class Account {
   Ended tally(const std::string& arguments) const {
     return shell(TALLY_BINARY_DIR "/tally " + arguments + " --data " + data().string());
   }
-  // Its standard output goes to `where`.
+  // Runs tally with its standard output redirected to `where`.
   Ended tally_to(const std::string& where, const std::string& arguments) const {
     return shell("sh -c '" TALLY_BINARY_DIR "/tally " + arguments + " --data " + data().string() + " > " + where + "'");
   }
@@ -44,7 +44,7 @@ void flip(const fs::path& file, std::size_t at) {
 
 }  // namespace
 
-TEST_CASE("An answer that cannot be written ends no command well") {
+TEST_CASE("A command fails if its output cannot be written") {
   const Account account;
   for (const char* command : {"statement", "statement --ledger", "statement --json", "journal stat", "journal tail",
                               "journal verify", "risk show", "order list", "investor deposit ada 1"}) {
@@ -57,7 +57,7 @@ TEST_CASE("An answer that cannot be written ends no command well") {
   }
 }
 
-TEST_CASE("One flipped byte anywhere in the cache changes no answer") {
+TEST_CASE("One flipped byte anywhere in the cache does not change a command's output") {
   const Account account;
   for (int i = 0; i < 3; ++i) REQUIRE(account.tally("investor deposit ada 10").code == 0);
   const std::string good = account.tally("statement --json").out;
@@ -71,16 +71,16 @@ TEST_CASE("One flipped byte anywhere in the cache changes no answer") {
       fs::remove_all(cache);
       fs::copy(kept, cache, fs::copy_options::recursive);
       flip(cache / file.path().filename(), file.file_size() * static_cast<std::size_t>(part) / 10);
-      const Ended said = account.tally("statement --json");
-      CHECK(said.code == 0);
-      CHECK(said.out == good);
+      const Ended finished = account.tally("statement --json");
+      CHECK(finished.code == 0);
+      CHECK(finished.out == good);
       ++tried;
     }
   }
   CHECK(tried >= 6);
 }
 
-TEST_CASE("A profile that the disk changed is refused; one that a person changed counts, and the start says so") {
+TEST_CASE("A corrupted profile is refused, but an edited profile is applied and reported at the start") {
   const Account account;
   const fs::path profile = account.data() / "profile.yaml";
   const std::string text = read_file(profile);

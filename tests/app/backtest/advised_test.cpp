@@ -1,4 +1,4 @@
-// `tally backtest --model`: a run beside the same without advice, on bars that the model has not seen.
+// Tests of `tally backtest --model`, which compares runs with and without an entry filter model, on out-of-sample bars.
 #include <boost/json.hpp>
 
 #include "tests/lib/advice/small_model.hpp"
@@ -12,7 +12,7 @@ namespace json = boost::json;
 
 namespace {
 
-// Long above the mean that SmallModel reads, short below.
+// A strategy that is long above the moving average that SmallModel uses as its input, and short below it.
 constexpr const char* rules = R"(strategy: side
 universe: [main]
 timeframes: {anchor: 1m}
@@ -45,17 +45,17 @@ double number(const json::value& text) { return std::stod(std::string(text.as_st
 
 }  // namespace
 
-TEST_CASE("A backtest tells what a strategy earned with and without its model, and what the withheld openings were worth") {
+TEST_CASE("A backtest reports a strategy's P&L with and without its model, and the P&L of the blocked entries") {
   const Desk desk;
   const Ended none = desk.run(SmallModel{.above = 10, .below = 90});
   CAPTURE(none.err);
   REQUIRE(none.code == 0);
   const json::value strict = desk.advice();
   const double alone = number(strict.at("without").at("earned"));
-  CHECK(alone < 0);  // its fees
+  CHECK(alone < 0);  // without the model, the strategy loses its fees
   CHECK(number(strict.at("with").at("earned")) == 0);
   CHECK(strict.at("withheld").at("openings").to_number<int>() > 100);
-  // All trades but the last, which is not over.
+  // The last trade is still open, so it is not counted.
   CHECK(strict.at("withheld").at("trades") == strict.at("without").at("trades").to_number<int>());
   CHECK(number(strict.at("withheld").at("would_have_earned")) == Approx(alone).epsilon(0.02));
   CHECK(none.out.find("Blocking saved that amount.") != std::string::npos);
@@ -67,7 +67,7 @@ TEST_CASE("A backtest tells what a strategy earned with and without its model, a
   CHECK(all.out.find("The model blocked no entry signals.") != std::string::npos);
 }
 
-TEST_CASE("A backtest refuses bars that the model has seen, and names the moment from which on it may judge") {
+TEST_CASE("A backtest refuses bars from the model's training period, and prints the first allowed time") {
   const Desk desk;
   const SmallModel model{.seen_until = Time{1'704'240'000 * ns_per_s}};  // 2024-01-03
   const Ended seen = desk.run(model);
@@ -78,10 +78,10 @@ TEST_CASE("A backtest refuses bars that the model has seen, and names the moment
   CHECK(desk.run(model, seen.err.substr(from, seen.err.find('\n', from) - from)).code == 0);
 }
 
-TEST_CASE("A backtest says when a model would have stepped back by itself") {
+TEST_CASE("A backtest reports when a model would have been disabled automatically") {
   Desk desk;
   desk.bars = "20000";
-  const Ended sure = desk.run(SmallModel{.above = 90, .below = 10});  // of what nobody can know
+  const Ended sure = desk.run(SmallModel{.above = 90, .below = 10});  // overconfident, because the prices are random
   REQUIRE(sure.code == 0);
   const json::array steps = desk.advice().at("steps_back").as_array();
   REQUIRE(steps.size() == 1);
@@ -91,7 +91,7 @@ TEST_CASE("A backtest says when a model would have stepped back by itself") {
                       std::string(steps[0].at("at").as_string())) != std::string::npos);
 }
 
-TEST_CASE("A model that is not there, or that damps nothing, is refused") {
+TEST_CASE("A model that does not exist, or that applies to no strategy, is refused") {
   const Desk desk;
   CHECK(desk.run_named("calm").code == 2);
   CHECK(desk.run_named("calm=0123").code == 5);

@@ -1,4 +1,4 @@
-// Roles that are bound to an underlying: what they trade, how they roll, and what that costs.
+// Tests of strategies that trade futures or options on an underlying: contract selection, rolls, and roll costs.
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
 #include "files/chains/option_chain_files.hpp"
@@ -15,8 +15,8 @@ namespace {
 const Symbol account("demo"), venue("venue/paper");
 const char* const file = "cfg/backtests/es.yaml";
 
-// An hour of two futures around the midnight at which the next one is meant. Both rise by a tick a minute; the next one is 60
-// dearer.
+// One hour of bars of two futures, around the midnight of the roll. Both rise by one tick a minute, and the later contract trades
+// 60 higher.
 std::string two_futures() {
   std::string rows = "ts_utc,expiry_code,open,high,low,close,volume\n";
   for (const auto& [expiry, first] : {std::pair{"202403", 5'000'00}, {"202406", 5'060'00}})
@@ -66,8 +66,7 @@ std::vector<std::string> fills_of(const Kept& kept) {
 
 }  // namespace
 
-TEST_CASE(
-    "A future that is held is sold when the next one is meant, and that one is bought: two trades, their cost, and no jump") {
+TEST_CASE("A roll sells the held future and buys the next, with the costs of two trades and no jump in equity") {
   const Futures place;
   const Config config = place.config(file);
   Kept kept(config);
@@ -83,12 +82,12 @@ TEST_CASE(
   CHECK(roll.spread_and_slippage == Money::parse("100"));  // a tick of 0.25 for 4 x 50, twice
 
   REQUIRE(kept.samples.size() == 60);
-  for (std::size_t i = 1; i < kept.samples.size(); ++i)  // a minute is worth 50; between the futures lie 12,000
+  for (std::size_t i = 1; i < kept.samples.size(); ++i)  // a minute adds 50, but the gap between the contracts would add 12,000
     CHECK(abs(kept.samples[i].second - kept.samples[i - 1].second) < Money::whole(500));
   CHECK(kept.samples.back().second == Money::parse("10001543.94"));  // (6.75 + 7) x 200, less all fees
 }
 
-TEST_CASE("What a role that trades contracts does can be decided again, loses nothing, and does not depend on chunks") {
+TEST_CASE("A run that trades contracts replays, conserves money, and does not depend on the chunk size") {
   const Futures place;
   const Config config = place.config(file);
   Kept kept(config), cut(config);
@@ -100,7 +99,7 @@ TEST_CASE("What a role that trades contracts does can be decided again, loses no
   CHECK(account_statement(kept.journal, account, venue).conservation.holds);
 }
 
-TEST_CASE("Rules read the future that is meant, each choice is recorded, and only what is chosen becomes a product") {
+TEST_CASE("Rules read the selected future, each selection is recorded, and only selected contracts become products") {
   const Futures place;
   const Config config = place.config(file);
   Kept kept(config);
@@ -119,13 +118,13 @@ TEST_CASE("Rules read the future that is meant, each choice is recorded, and onl
   CHECK(intents[3].evidence.back().value == "ES-2024-06-21");
 }
 
-TEST_CASE("Without a chain nothing is opened, and the rule that was broken is recorded") {
+TEST_CASE("Without a contract chain, no position is opened and the reason is recorded") {
   const Futures place;
   place.write("cfg/backtests/universe.csv",
               "file_date,expiry,open,high,low,close,volume,open_interest\n"
               "2024-03-01,202403,5000,5000,5000,5000,900,9\n");
   const Config config = place.config(file);
-  CHECK(config.bars.front().made->empty());  // no future was meant in any minute
+  CHECK(config.bars.front().made->empty());  // no future was selected in any minute
   place.change(file, "timeframe: 1m\n",
                "timeframe: 1m\nproducts: [{product: ES, lot: 1, tick: 0.25, multiplier: 50}]\n"
                "bars: [{product: ES, file: index.csv}]\n");
@@ -145,9 +144,9 @@ TEST_CASE("Without a chain nothing is opened, and the rule that was broken is re
             .starts_with("no contract found for ES, once (CHAIN_INCOMPLETE): 2024-03-14T03:31"));
 }
 
-TEST_CASE("A role's mistakes are told with their place") {
+TEST_CASE("Errors in a role's configuration are reported with their location") {
   const struct {
-    const char *what, *by, *told;
+    const char *what, *by, *expected_error;
   } rows[] = {
       {"roll: volume", "roll: never", "strategies[0].bind.main.roll: 'never' is not a valid roll rule"},
       {"roll: volume, ", "", "strategies[0].bind.main.underlying: needs exactly one of roll"},
@@ -162,7 +161,7 @@ TEST_CASE("A role's mistakes are told with their place") {
     CAPTURE(row.by);
     const Futures place;
     place.change(file, row.what, row.by);
-    CHECK(refusal(place, file).find(row.told) != std::string::npos);
+    CHECK(refusal(place, file).find(row.expected_error) != std::string::npos);
   }
 }
 
@@ -184,15 +183,16 @@ TEST_CASE("Over recorded quotes an option is bought out of the money, and rolled
   Kept kept(config);
   kept.over(config);
 
-  // The same question, asked of the files.
-  const auto meant = [&](const char* at, const char* expiry) {
+  // Selects the expected contract directly from the data files.
+  const auto expected_contract = [&](const char* at, const char* expiry) {
     instruments::OptionRule rule;
     rule.choice = instruments::rank_of("otm:1");
     rule.expiry = instruments::expiry_rule_of(expiry);
     const auto chain = read_minute_chain({quotes, stock, {}, {}, {}}, "TWX", time_of_iso(at), Zone("America/New_York"));
     return instruments::name_of(chain, resolve(chain, rule).chosen.value().row);
   };
-  const std::string june = meant("2014-06-05T14:01:00Z", "on:2014-06-21"), july = meant("2014-06-06T14:00:00Z", "on:2014-07-19");
+  const std::string june = expected_contract("2014-06-05T14:01:00Z", "on:2014-06-21"),
+                    july = expected_contract("2014-06-06T14:00:00Z", "on:2014-07-19");
   const std::vector<std::string> fills = fills_of(kept);
   REQUIRE(fills.size() == 3);
   CHECK(fills[0].starts_with(june + ' '));

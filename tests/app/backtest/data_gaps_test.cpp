@@ -1,4 +1,4 @@
-// A backtest says which bars its data lacks, in words, JSON and the page, and only where the product would have traded.
+// Tests that a backtest reports missing bars in its text, JSON and HTML output, but only within trading hours.
 #include <boost/json.hpp>
 
 #include "files/time_text.hpp"
@@ -10,7 +10,7 @@ using namespace tally::backtest;
 
 namespace {
 
-// SPY in its own sessions, as a file whose rows [from, until) are missing.
+// Returns a CSV file of SPY bars in its trading sessions, without the rows [from, until).
 std::string spy_without(const Config& config, std::size_t from, std::size_t until) {
   std::string text = "ts_utc,open,high,low,close,volume\n";
   const auto next = generated_stream(config, config.bars[1]);
@@ -25,7 +25,7 @@ std::string spy_without(const Config& config, std::size_t from, std::size_t unti
 
 }  // namespace
 
-TEST_CASE("Missing bars are in the text, the JSON and the report; nights and weekends are not") {
+TEST_CASE("Missing bars are reported in the text, the JSON and the report, but nights and weekends are not") {
   const Place place;
   place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}      # thirty days", "generate: {count: 20000}");
   place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}", "generate: {count: 4000, sessions: true}");

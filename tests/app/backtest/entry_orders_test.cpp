@@ -17,7 +17,7 @@ Texts trades_with(const std::string& entry, const Texts& rows, const std::string
 
 }  // namespace
 
-TEST_CASE("An entry order works through the bar in which its timeout falls") {
+TEST_CASE("An entry order stays open for the whole bar in which its timeout ends") {
   struct Row {
     const char* entry;
     Texts trades;

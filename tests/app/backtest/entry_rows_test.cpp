@@ -1,3 +1,4 @@
+// Tests of the compact row encoding of a backtest's journal entries.
 #include "app/backtest/entry_rows.hpp"
 
 #include <random>
@@ -21,7 +22,7 @@ Bytes written(EntryRows& rows, const Row& row) {
 
 }  // namespace
 
-TEST_CASE("A row says by how much each number's distance to the one before it of its kind has grown") {
+TEST_CASE("A row stores its numbers with delta-of-delta encoding") {
   const auto row_of = [](int offset, int price, int sequence, int bid) {
     Row row;
     row.add(As::count, offset);

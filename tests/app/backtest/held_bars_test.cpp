@@ -31,7 +31,8 @@ Config config_for(const std::filesystem::path& file, std::int64_t bar_ns) {
   return config;
 }
 
-// Trades, quotes or trades with actions. About one row in `rarity` is odd, repeated or out of order.
+// Returns CSV bars of trades, quotes, or trades with corporate actions. About one row in `rarity` is malformed, repeated or out
+// of order.
 std::string random_prices(std::mt19937_64& random, std::int64_t bar_ns, int kind, std::uint64_t rarity) {
   const std::vector<std::string> odd{"", "0", "null", "1e2", "2", "300", "100.0299987792969", "x", "123456789012345"};
   std::vector<std::string> cells{"100", "103", "98", "101", "100", "103", "98", "101"};
@@ -260,7 +261,7 @@ TEST_CASE("A large file has no hash after a failed read, however often the calle
   const TemporaryDirectory directory;
   const std::filesystem::path file = directory.path() / "bytes";
   std::ofstream(file) << std::string(2 * HashedBytes::whole_bytes_max, 'x');
-  CHECK(HashedBytes(file).whole().empty());        // its thread ends although nobody reads on
+  CHECK(HashedBytes(file).whole().empty());        // the hashing thread ends although the file is not read to its end
   std::vector<std::unique_ptr<FileBytes>> others;  // so that each read opens the file again
   for (int i = 0; i < FileBytes::descriptors_max; ++i) others.push_back(std::make_unique<FileBytes>(file));
   HashedBytes bytes(file);

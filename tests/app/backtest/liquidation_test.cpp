@@ -1,5 +1,5 @@
-// What can no longer be paid for is closed by the venue: no run ends far below what was paid in, and the report says when and
-// why.
+// Tests of forced liquidation in backtests. The venue closes positions that the equity no longer covers, so no run loses much
+// more than its deposits. The report shows when and why.
 #include <boost/json.hpp>
 
 #include "actors/host/deterministic/verify.hpp"
@@ -38,7 +38,7 @@ subscriptions:
 equityEvery: 1m
 )";
 
-// Minutes that begin at 100 and fall by 1 % each from the tenth on, to `least`.
+// One-minute bars that start at 100 and, from the tenth bar on, fall by 1 % each until they reach `least`.
 std::string falling(double least) {
   std::string text = "ts_utc,open,high,low,close,volume\n";
   double price = 100;
@@ -69,36 +69,37 @@ Money final_equity(const Run& run) {
 
 }  // namespace
 
-TEST_CASE("An account whose positions eat it up is liquidated at the first close that it cannot pay for, and loses little more") {
+TEST_CASE("An account is liquidated at the first close that exhausts its equity, and loses little more") {
   const Crash place;
   const Config config = place.read();
   Kept kept(config);
   kept.over(config);
   const Money left = final_equity(kept.run);
-  CHECK(left <= Money::whole(600));  // 1 % of what three times 15,000 can hold, and what closing costs
+  CHECK(left <= Money::whole(600));  // a 1 % move on 15,000 at a leverage of 3, plus the exit costs
   CHECK(left >= -Money::whole(600));
   for (const auto& [at, equity] : kept.samples) CHECK(equity >= -Money::whole(600));
 
   const std::vector<TradingStop> stops = kept.run.record().stops();
-  const auto said = std::ranges::find(stops, RuleId("LIQUIDATED"), &TradingStop::rule);
-  REQUIRE(said != stops.end());
-  CHECK(said->reason.find("BTC-USD at ") != std::string::npos);
-  CHECK(said->reason.find("SPY at ") != std::string::npos);
+  const auto liquidation_stop = std::ranges::find(stops, RuleId("LIQUIDATED"), &TradingStop::rule);
+  REQUIRE(liquidation_stop != stops.end());
+  CHECK(liquidation_stop->reason.find("BTC-USD at ") != std::string::npos);
+  CHECK(liquidation_stop->reason.find("SPY at ") != std::string::npos);
   CHECK(kept.run.record().happened().liquidations == 2);
 
-  // It is a provider's fact: known to the account as nobody's, and to the venue as done.
+  // The account sees the liquidation as a broker event that belongs to none of its orders.
   const auto facts = kept.all<VenueFactReported>(Symbol("demo"));
   REQUIRE(facts.size() == 2);
-  CHECK(facts[0].at == said->at);
+  CHECK(facts[0].at == liquidation_stop->at);
   CHECK(kept.all<DriftDetected>(Symbol("demo")).size() >= 2);
-  const auto asked = kept.all<VenueStateReported>(Symbol("venue/paper"));
-  CHECK(asked.back().positions.empty());
-  for (const OrderCommanded& order : kept.all<OrderCommanded>(Symbol("demo"))) CHECK(order.commanded_at <= said->at);
+  const auto venue_states = kept.all<VenueStateReported>(Symbol("venue/paper"));
+  CHECK(venue_states.back().positions.empty());
+  for (const OrderCommanded& order : kept.all<OrderCommanded>(Symbol("demo"))) CHECK(order.commanded_at <= liquidation_stop->at);
 
-  // Each investor lost what was theirs, and together they lost it all.
+  // Each investor bears their own loss, and their equities add up to the account's.
   Money together;
   for (const auto& [name, investor] : kept.run.record().investors()) {
-    together += kept.run.record().worth(investor, [](ProductId) { return Price::whole(1'000'000); });  // they hold nothing
+    // All are flat, so the price is irrelevant.
+    together += kept.run.record().worth(investor, [](ProductId) { return Price::whole(1'000'000); });
     CHECK(investor.cash < investor.deposit);
   }
   CHECK(together == left);
@@ -112,7 +113,7 @@ TEST_CASE("An account whose positions eat it up is liquidated at the first close
   }
 }
 
-TEST_CASE("It may keep a share of what it holds, or be left to its fate") {
+TEST_CASE("Liquidation can use a maintenance margin, or be turned off") {
   const Crash early("liquidation: 0.2\n"), never("liquidation: none\n");
   const Config careful = early.read(), careless = never.read();
   Kept kept(careful), lost(careless);
@@ -126,7 +127,7 @@ TEST_CASE("It may keep a share of what it holds, or be left to its fate") {
         std::string::npos);
 }
 
-TEST_CASE("A run that can always pay has the same entries whether it would be liquidated or not") {
+TEST_CASE("A solvent run has the same journal with and without liquidation enabled") {
   const Place place;
   place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}      # thirty days", "generate: {count: 8000}");
   place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}", "generate: {count: 8000}");

@@ -1,4 +1,4 @@
-// Round trips, and what they cost, by hand.
+// Tests of round trips and trading costs against worked examples.
 #include "app/backtest/price_costs.hpp"
 #include "app/backtest/round_trips.hpp"
 #include "app/backtest/run_files.hpp"
@@ -22,13 +22,13 @@ Trade trade(std::int64_t at, std::int64_t quantity, std::int64_t price, const ch
   return one;
 }
 
-// Of the minute that begins then.
+// The one-minute bar that opens at minute `at`.
 BarObserved bar(std::int64_t at, std::int64_t open, std::int64_t high, std::int64_t low, std::int64_t close) {
   return {ProductId("SPY"),    Price::whole(open),   Price::whole(high), Price::whole(low),
           Price::whole(close), Quantity::whole(100), Time{at * minute},  Time{(at + 1) * minute}};
 }
 
-struct Told {
+struct TripRecorder {
   RoundTrips trips{1};
   std::vector<RoundTrip> closed;
 
@@ -43,56 +43,56 @@ struct Told {
 }  // namespace
 
 TEST_CASE("A trip goes from flat to flat over all its fills, and a trade through zero ends one and begins the next") {
-  Told told;
-  told.pass({trade(0, 2, 100, "0.2"), trade(1, 1, 103, "0.1"), trade(2, -1, 110, "0.1"), trade(3, -6, 105, "0.9")},
-            {bar(0, 100, 120, 99, 101), bar(1, 103, 104, 90, 103), bar(2, 110, 111, 109, 110), bar(3, 105, 106, 104, 105)});
-  REQUIRE(told.closed.size() == 1);
-  const RoundTrip& trip = told.closed[0];
+  TripRecorder recorder;
+  recorder.pass({trade(0, 2, 100, "0.2"), trade(1, 1, 103, "0.1"), trade(2, -1, 110, "0.1"), trade(3, -6, 105, "0.9")},
+                {bar(0, 100, 120, 99, 101), bar(1, 103, 104, 90, 103), bar(2, 110, 111, 109, 110), bar(3, 105, 106, 104, 105)});
+  REQUIRE(recorder.closed.size() == 1);
+  const RoundTrip& trip = recorder.closed[0];
   CHECK(trip.bought);
   CHECK(trip.quantity == Quantity::whole(3));
   CHECK(trip.fills == 4);
   CHECK(trip.opened_at == Time{});
   CHECK(trip.closed_at == Time{3 * minute});
   CHECK(trip.gross == Money::whole(110 + 2 * 105 - 2 * 100 - 103));
-  CHECK(trip.fees == Money::parse("0.7"));  // and a third of the last fee
+  CHECK(trip.fees == Money::parse("0.7"));  // includes a third of the last fee
   CHECK(trip.net() == Money::parse("16.3"));
   CHECK(trip.best.result == Money::whole(40));  // two at 120
   CHECK(trip.best.at == Time{minute});
   CHECK(trip.worst.result == Money::whole(3 * 90 - 303));
   CHECK(trip.worst.at == Time{2 * minute});
 
-  told.pass({trade(4, 4, 100, "0")}, {bar(4, 100, 101, 99, 100)});
-  REQUIRE(told.closed.size() == 2);
-  CHECK_FALSE(told.closed[1].bought);
-  CHECK(told.closed[1].gross == Money::whole(20));
-  CHECK(told.closed[1].fees == Money::parse("0.6"));
-  CHECK(told.trips.held_ns(Time{9 * minute}) == 4 * minute);
+  recorder.pass({trade(4, 4, 100, "0")}, {bar(4, 100, 101, 99, 100)});
+  REQUIRE(recorder.closed.size() == 2);
+  CHECK_FALSE(recorder.closed[1].bought);
+  CHECK(recorder.closed[1].gross == Money::whole(20));
+  CHECK(recorder.closed[1].fees == Money::parse("0.6"));
+  CHECK(recorder.trips.held_ns(Time{9 * minute}) == 4 * minute);
 }
 
-TEST_CASE("A trip is the same in one piece and in many, and however its bars are cut") {
+TEST_CASE("A round trip does not depend on how its fills are divided or its bars are chunked") {
   const std::vector<BarObserved> bars{bar(0, 100, 105, 95, 101), bar(1, 101, 102, 80, 101), bar(2, 101, 130, 100, 102)};
-  Told whole, pieces, cut;
+  TripRecorder whole, pieces, cut;
   whole.pass({trade(0, 3, 100, "0.3"), trade(2, -3, 101, "0.3")}, bars);
   pieces.pass({trade(0, 1, 100, "0.1"), trade(0, 2, 100, "0.2"), trade(2, -2, 101, "0.2"), trade(2, -1, 101, "0.1")}, bars);
   cut.pass({trade(0, 3, 100, "0.3")}, {bars[0]});
   cut.pass({}, {bars[1]});
   cut.pass({trade(2, -3, 101, "0.3")}, {bars[2]});
-  for (const Told* told : {&whole, &pieces, &cut}) {
-    REQUIRE(told->closed.size() == 1);
-    CHECK(told->closed[0].net() == Money::parse("2.4"));
-    CHECK(told->closed[0].best.result == Money::whole(15));
-    CHECK(told->closed[0].worst.result == Money::whole(-60));  // the high of the last bar came after it
+  for (const TripRecorder* recorder : {&whole, &pieces, &cut}) {
+    REQUIRE(recorder->closed.size() == 1);
+    CHECK(recorder->closed[0].net() == Money::parse("2.4"));
+    CHECK(recorder->closed[0].best.result == Money::whole(15));
+    CHECK(recorder->closed[0].worst.result == Money::whole(-60));  // the last bar's high came after the exit
   }
 }
 
-TEST_CASE("What a bar ranged over before a trade within it does not count") {
-  Told told;
+TEST_CASE("The high and low of a bar do not count for a position that was opened within it") {
+  TripRecorder recorder;
   Trade late = trade(0, 1, 100);
   late.at = Time{minute / 2};
-  told.pass({late, trade(1, -1, 101)}, {bar(0, 90, 150, 50, 102), bar(1, 101, 101, 101, 101)});
-  REQUIRE(told.closed.size() == 1);
-  CHECK(told.closed[0].best.result == Money::whole(2));  // the close
-  CHECK(told.closed[0].worst.result == Money{});
+  recorder.pass({late, trade(1, -1, 101)}, {bar(0, 90, 150, 50, 102), bar(1, 101, 101, 101, 101)});
+  REQUIRE(recorder.closed.size() == 1);
+  CHECK(recorder.closed[0].best.result == Money::whole(2));  // the close
+  CHECK(recorder.closed[0].worst.result == Money{});
 }
 
 TEST_CASE("A fill's price is split into half the spread and the slippage under each model of fills") {
@@ -122,7 +122,7 @@ TEST_CASE("A fill's price is split into half the spread and the slippage under e
   CHECK_FALSE(price_costs_of(venue, product, seen, Price::whole(100), Quantity::whole(1), Time{}));
 }
 
-TEST_CASE("A run's costs are those of its fills under every model, and its figures do not depend on how bars are cut") {
+TEST_CASE("A run's costs match its fills under every fill model, and its statistics do not depend on the chunk size") {
   for (const std::string fills : {"next_open", "same_close", "next_close", "high_low_path"}) {
     CAPTURE(fills);
     const Place place;

@@ -1,4 +1,4 @@
-// A run looks at its bars series by series and many at a time. Here that is held against looking at one bar after another.
+// A backtest processes bars in batches, one series at a time. These tests compare that with processing one bar at a time.
 #include <random>
 
 #include "app/backtest/record.hpp"
@@ -12,7 +12,7 @@ namespace {
 constexpr std::int64_t minute = 60 * ns_per_s;
 constexpr std::uint32_t all_series = 3;
 
-// Chunks of any length. Minutes are missing of all series, or of single ones, or of none; prices repeat often.
+// Returns chunks of random length. Bars are missing in all series, in single series, or in none. Prices repeat often.
 std::vector<MarketChunk> market_of(std::mt19937_64& random) {
   const std::uint64_t holes = random() % 3;
   std::vector<MarketChunk> chunks(1);
@@ -40,7 +40,7 @@ void for_each_bar(const std::vector<MarketChunk>& chunks, std::uint32_t series, 
 
 }  // namespace
 
-TEST_CASE("Gaps are those that one finds bar by bar, up to where a run was stopped") {
+TEST_CASE("The detected gaps match a bar-by-bar search, up to the time at which the run stopped") {
   Config config;
   config.timeframe_ns = minute;
   config.bars.resize(all_series);
@@ -65,7 +65,7 @@ TEST_CASE("Gaps are those that one finds bar by bar, up to where a run was stopp
   CHECK(missing > 100);
 }
 
-TEST_CASE("A trip is best at the first of its highest bars, and worst at the first of its lowest") {
+TEST_CASE("A round trip's MFE is at the first of its highest bars, and its MAE at the first of its lowest") {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);

@@ -51,7 +51,7 @@ struct SixRuns {
   std::vector<SweepAxis> axes{axis_of("a=2:4:2"), axis_of("b=4:8:2")};
 };
 
-// The output of a run that has done one more of 100 steps every `step_ms`, and how often its total was counted.
+// Simulates a run of 100 steps that take `step_ms` each. Returns the progress output, and how often the total was computed.
 std::pair<std::string, int> progress_output(RunProgress::Options options, std::size_t steps, int step_ms) {
   const TemporaryDirectory directory;
   const std::filesystem::path file = directory.path() / "progress";

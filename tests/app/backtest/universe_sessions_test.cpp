@@ -1,4 +1,4 @@
-// The rows of a universe file belong to the session before their date.
+// Tests of universe files (daily contract chains). Each row describes the trading session before the file's date.
 #include "app/backtest/universe_sessions.hpp"
 
 #include "tests/app/backtest/daily_run.hpp"

@@ -6,7 +6,7 @@ using namespace tally::backtest;
 
 namespace {
 
-// Runs a rule over closes that rise by 1 a day, from the weekday with that number on.
+// Backtests `rules` on closes that rise by 1 a day. The range starts at weekday number `day`.
 DailyResult rising_from(std::optional<std::size_t> day, const std::string& rules = "long: close > sma(30)") {
   Texts rows;
   for (int price = 100; price < 160; ++price) {

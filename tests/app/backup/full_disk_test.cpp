@@ -1,4 +1,4 @@
-// The programs on a disk that another program has filled.
+// Tests of tally and tallyd on a disk that another program has filled.
 #include <sys/mount.h>
 
 #include <fstream>

@@ -1,4 +1,4 @@
-// Who may see and do what, over every route that there is.
+// Tests of role-based authorization on every API route.
 #include "app/gateway/api/action.hpp"
 #include "tests/app/gateway/running_console.hpp"
 
@@ -13,7 +13,7 @@ std::string with(std::string path, const std::vector<std::pair<std::string, std:
   return path;
 }
 
-// Every read, with the names of what is somebody's in its place.
+// Returns the path of every read endpoint, with the given names as its parameters.
 std::vector<std::string> paths_of(const std::string& investor, const std::string& subscription, const std::string& source) {
   std::vector<std::string> paths;
   for (const Read& read : reads()) {
@@ -35,31 +35,32 @@ std::vector<std::string> paths_of(const std::string& investor, const std::string
   return paths;
 }
 
-// Places in the journal tell that there are others, not who: everything else must be as if there were none.
-json::value without_places(const json::value& value) {
+// Removes journal offsets. They reveal that other investors exist, but not who they are. No other field may depend on them.
+json::value without_journal_offsets(const json::value& value) {
   if (value.is_array()) {
     json::array out;
-    for (const json::value& one : value.get_array()) out.push_back(without_places(one));
+    for (const json::value& one : value.get_array()) out.push_back(without_journal_offsets(one));
     return out;
   }
   if (!value.is_object()) return value;
   const json::object& object = value.get_object();
-  if (object.size() <= 3 && object.contains("offset") && object.contains("at")) {  // an answer's envelope, or a place alone
-    for (const char* told : {"rows", "row"})
-      if (const json::value* rows = object.if_contains(told)) return without_places(*rows);
+  // A response envelope, or a bare journal position.
+  if (object.size() <= 3 && object.contains("offset") && object.contains("at")) {
+    for (const char* payload_key : {"rows", "row"})
+      if (const json::value* rows = object.if_contains(payload_key)) return without_journal_offsets(*rows);
     return nullptr;
   }
   json::object out;
   for (const auto& [name, one] : value.get_object())
     if (name != "offset" && name != "number" && name != "last_input" && name != "batch" && name != "execution" &&
         name != "cursor")
-      out.emplace(name, without_places(one));
+      out.emplace(name, without_journal_offsets(one));
   if (const json::value* level = object.if_contains("level"); level && *level == "account") out.erase("version");  // an offset
   return out;
 }
 
-// What happens to ann alone, and in the other world to bob as well, on another product.
-void live(AccountStory& story, bool others) {
+// Plays Ann's trading history. With `others`, Bob also trades, in another product.
+void play_investor_history(AccountStory& story, bool others) {
   story.minute("42000.01", "475.31");
   story.deposit("ann", "10000");
   story.subscribe("ann-btc", "ann", "trend", "BTC-USD", "8000");
@@ -74,10 +75,10 @@ void live(AccountStory& story, bool others) {
 
 }  // namespace
 
-TEST_CASE("An investor's answers are those of a world without the others") {
+TEST_CASE("An investor gets the same responses whether or not other investors exist") {
   RunningConsole with_others, alone;
-  live(with_others.story, true);
-  live(alone.story, false);
+  play_investor_history(with_others.story, true);
+  play_investor_history(alone.story, false);
   const std::string here = with_others.token("ann", Role::investor, "ann"), there = alone.token("ann", Role::investor, "ann");
   with_others.catch_up(here);
   alone.catch_up(there);
@@ -86,39 +87,39 @@ TEST_CASE("An investor's answers are those of a world without the others") {
     CAPTURE(path);
     const HttpReply one = with_others.get(path, here), other = alone.get(path, there);
     CHECK(one.status == other.status);
-    CHECK(json::serialize(without_places(one.json())) == json::serialize(without_places(other.json())));
+    CHECK(json::serialize(without_journal_offsets(one.json())) == json::serialize(without_journal_offsets(other.json())));
     for (const char* trace : {"bob", "77713", "70013", "turn", "SPY"}) CHECK(one.body.find(trace) == std::string::npos);
     seen += one.status == 200 ? 1 : 0;
   }
   CHECK(seen >= 8);
-  // What belongs to another is not forbidden: there is no such thing.
+  // Another investor's resources must appear not to exist, instead of being forbidden.
   for (const std::string& path : paths_of("bob", "bob-spy", "turn")) {
     CAPTURE(path);
     const HttpReply one = with_others.get(path, here), other = alone.get(path, there);
     CHECK(one.status == other.status);
-    CHECK(json::serialize(without_places(one.json())) == json::serialize(without_places(other.json())));
+    CHECK(json::serialize(without_journal_offsets(one.json())) == json::serialize(without_journal_offsets(other.json())));
   }
 }
 
-TEST_CASE("A provider sees what follows its own source, and nobody's money") {
+TEST_CASE("A signal provider sees the subscriptions to its own source, but no balances") {
   RunningConsole console;
-  live(console.story, true);
+  play_investor_history(console.story, true);
   const std::string turn = console.token("charts", Role::provider, "turn");
   console.catch_up(turn);
   std::size_t seen = 0;
   for (const std::string& path : paths_of("ann", "ann-btc", "trend")) {
     CAPTURE(path);
-    const HttpReply said = console.get(path, turn);
-    if (said.status != 200) continue;
+    const HttpReply response = console.get(path, turn);
+    if (response.status != 200) continue;
     ++seen;
-    for (const char* trace : {"ann", "trend", "BTC-USD", "77713", "70013"}) CHECK(said.body.find(trace) == std::string::npos);
+    for (const char* trace : {"ann", "trend", "BTC-USD", "77713", "70013"}) CHECK(response.body.find(trace) == std::string::npos);
   }
   CHECK(seen >= 2);
 }
 
-TEST_CASE("Every action is refused to those whom the table does not name, and nobody gets anything without being let in") {
+TEST_CASE("Each action is refused to roles without the permission, and every route needs authentication") {
   RunningConsole console;
-  live(console.story, true);
+  play_investor_history(console.story, true);
   const std::string operator_token = console.token("ada", Role::operator_), auditor = console.token("aud", Role::auditor),
                     investor = console.token("ann", Role::investor, "ann"),
                     provider = console.token("charts", Role::provider, "turn");
@@ -155,9 +156,9 @@ TEST_CASE("Every action is refused to those whom the table does not name, and no
   CHECK(command(provider, R"({"message":"SendSignal","source":"turn","product":"SPY","direction":0})") == 200);
 }
 
-TEST_CASE("A command has the keys, answers and refusals of the command line, and says who asked") {
+TEST_CASE("An API command has the same keys, responses and refusals as on the command line, and records its sender") {
   RunningConsole console;
-  live(console.story, false);
+  play_investor_history(console.story, false);
   const std::string ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
   const std::string path = "/v1/accounts/demo/commands",
@@ -180,14 +181,14 @@ TEST_CASE("A command has the keys, answers and refusals of the command line, and
   CHECK(console.ask("POST", path, ada, R"({"message":"BarObserved"})").status >= 400);
 }
 
-TEST_CASE("Stop and flatten name who has stopped, as the commands do, and close what can be closed") {
+TEST_CASE("Stop and flatten report stopped entities as the command line does, and close the other positions") {
   RunningConsole console;
-  live(console.story, false);
+  play_investor_history(console.story, false);
   console.story.subscribe("ann-spy", "ann", "trend", "SPY", "1000");  // holds nothing
   const std::string ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
-  const auto remark = [](const HttpReply& said) {
-    const json::array remarks = said.json().at("remarks").as_array();
+  const auto remark = [](const HttpReply& response) {
+    const json::array remarks = response.json().at("remarks").as_array();
     return remarks.size() == 1 ? std::string(remarks[0].as_string()) : "";
   };
   console.story.node().node().inject_fault(Symbol("demo"), {EntityKind::subscription, Symbol("ann-spy")}, 3, "drill");
@@ -208,9 +209,9 @@ TEST_CASE("Stop and flatten name who has stopped, as the commands do, and close 
   }
 }
 
-TEST_CASE("What cannot be understood is refused quickly, with its cause") {
+TEST_CASE("A malformed request is refused quickly, with its cause") {
   RunningConsole console;
-  live(console.story, false);
+  play_investor_history(console.story, false);
   const std::string ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
   const std::string path = "/v1/accounts/demo/commands";
@@ -233,7 +234,7 @@ TEST_CASE("What cannot be understood is refused quickly, with its cause") {
             .status == 400);
 }
 
-TEST_CASE("A browser's change needs the page's own Origin") {
+TEST_CASE("A state-changing request from a browser needs the console's own Origin") {
   RunningConsole console;
   console.people.add("ada", Role::operator_, "", "correct horse", "test");
   const std::string login = R"({"name":"ada","password":"correct horse"})", own = "Origin: http://" + console.address() + "\r\n";
@@ -253,9 +254,9 @@ TEST_CASE("A browser's change needs the page's own Origin") {
   CHECK(console.ask("GET", "/v1/me", "", "", cookie).status == 401);
 }
 
-TEST_CASE("A charting site's alert is a signal of its provider, once") {
+TEST_CASE("A charting site's webhook alert becomes exactly one signal of its provider") {
   RunningConsole console;
-  live(console.story, false);
+  play_investor_history(console.story, false);
   const std::string token = console.token("charts", Role::provider, "trend"), ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
   const std::string alert =

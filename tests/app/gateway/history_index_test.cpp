@@ -75,7 +75,7 @@ std::vector<std::string> paged_fills(HistoryIndex& index, HistoryQuery query) {
 
 }  // namespace
 
-TEST_CASE("An index that is ahead shows each past moment as an index that grew up to that moment showed it") {
+TEST_CASE("A complete index shows each past offset exactly like an index that was built only up to that offset") {
   IndexedAccount account(1, 1'500);
   HistoryIndex complete = account.stored(), growing = account.temporary();
   contents(complete, account.end());

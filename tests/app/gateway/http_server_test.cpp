@@ -1,4 +1,4 @@
-// A WebSocket that takes nothing is ended, and nobody waits for it meanwhile.
+// Tests that the server disconnects a WebSocket client that stops reading, and serves other clients meanwhile.
 #include "app/gateway/http/http_server.hpp"
 
 #include <sys/socket.h>
@@ -29,7 +29,7 @@ class Endless final : public WebSocketHandler {
   std::atomic<int>& open_;
 };
 
-std::string said_to(const LineSocket& socket, const std::string& text) {
+std::string raw_response_to(const LineSocket& socket, const std::string& text) {
   REQUIRE(::send(socket.fd(), text.data(), text.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(text.size()));
   std::array<char, 256> piece{};
   const ssize_t size = ::read(socket.fd(), piece.data(), piece.size());
@@ -38,7 +38,7 @@ std::string said_to(const LineSocket& socket, const std::string& text) {
 
 }  // namespace
 
-TEST_CASE("A WebSocket that takes nothing is cut off, and nobody waits for it") {
+TEST_CASE("A WebSocket client that stops reading is disconnected, and blocks no other client") {
   std::atomic<int> open = 0;
   HttpServer::Bounds bounds;
   bounds.deaf_seconds = 3;
@@ -50,15 +50,15 @@ TEST_CASE("A WebSocket that takes nothing is cut off, and nobody waits for it") 
       [&open](const HttpRequest&, const HttpServer::Wake&) { return std::make_shared<Endless>(open); });
   const auto deaf = LineSocket::connect_tcp(server.address(), 20);
   REQUIRE(deaf);
-  CHECK(said_to(*deaf,
-                "GET / HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                "Sec-WebSocket-Key: dGFsbHlzdGlja3Rlc3QxMjM0\r\nSec-WebSocket-Version: 13\r\n\r\n")
+  CHECK(raw_response_to(*deaf,
+                        "GET / HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                        "Sec-WebSocket-Key: dGFsbHlzdGlja3Rlc3QxMjM0\r\nSec-WebSocket-Version: 13\r\n\r\n")
             .find("101") != std::string::npos);
   CHECK(open == 1);
   const auto other = LineSocket::connect_tcp(server.address(), 20);
   REQUIRE(other);
-  CHECK(said_to(*other, "GET / HTTP/1.1\r\nHost: x\r\n\r\n").find("200 OK") != std::string::npos);
-  CHECK(open == 1);  // answered before the other was cut off
+  CHECK(raw_response_to(*other, "GET / HTTP/1.1\r\nHost: x\r\n\r\n").find("200 OK") != std::string::npos);
+  CHECK(open == 1);  // the response came before the stalled client was disconnected
   const auto began = steady_clock::now();
   while (open > 0 && steady_clock::now() - began < std::chrono::seconds(30))
     std::this_thread::sleep_for(std::chrono::milliseconds(20));

@@ -1,4 +1,4 @@
-// From an entry of the journal to what caused it and what followed; and who sees whom among the people.
+// Tests of the API's causation links between journal entries, and of the visibility of the user list.
 #include "tests/app/gateway/running_console.hpp"
 
 using namespace tally;
@@ -7,15 +7,15 @@ namespace json = boost::json;
 namespace {
 
 json::object story_of(const RunningConsole& console, const std::string& token, const std::string& offset) {
-  const HttpReply said = console.get("/v1/accounts/demo/entries/" + offset, token);
-  INFO(offset << ": " << said.body);
-  REQUIRE(said.status == 200);
-  return said.json().at("row").as_object();
+  const HttpReply response = console.get("/v1/accounts/demo/entries/" + offset, token);
+  INFO(offset << ": " << response.body);
+  REQUIRE(response.status == 200);
+  return response.json().at("row").as_object();
 }
 
 }  // namespace
 
-TEST_CASE("Every entry that an actor decided leads to its cause, and the cause leads to it") {
+TEST_CASE("Every entry that an actor emitted links to its cause, and the cause links back to it") {
   RunningConsole console;
   console.story.minute("42000.01", "475.31");
   console.story.deposit("ann", "10000");
@@ -24,10 +24,10 @@ TEST_CASE("Every entry that an actor decided leads to its cause, and the cause l
   const std::string token = console.token("ada", Role::auditor);
   console.catch_up(token);
 
-  const json::value told = console.get("/v1/accounts/demo/entries?limit=1000", token).json();
-  const json::array& rows = told.at("rows").as_array();
+  const json::value listing = console.get("/v1/accounts/demo/entries?limit=1000", token).json();
+  const json::array& rows = listing.at("rows").as_array();
   REQUIRE(!rows.empty());
-  CHECK(rows.front().at("offset") == told.at("offset"));  // the newest first
+  CHECK(rows.front().at("offset") == listing.at("offset"));  // the newest first
   int decided = 0;
   for (const json::value& row : rows) {
     const std::string offset(row.at("offset").as_string()), cause(row.at("causation").as_string());
@@ -44,7 +44,7 @@ TEST_CASE("Every entry that an actor decided leads to its cause, and the cause l
   CHECK(console.get("/v1/accounts/demo/entries/999999", token).status == 404);
 }
 
-TEST_CASE("Whoever does not see everybody sees themselves among the people") {
+TEST_CASE("A user who may not list all users sees only themselves") {
   RunningConsole console;
   const std::string auditor = console.token("ada", Role::auditor);
   const std::string investor = console.token("ann", Role::investor, "ann");

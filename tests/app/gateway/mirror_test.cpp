@@ -1,5 +1,5 @@
-// The console's mirror of an account against the journal read anew: the same to the last unit, at whatever entry it stops,
-// whoever failed, stopped or was resumed meanwhile.
+// Tests of AccountMirror, the console's incremental copy of an account. At every offset it must exactly match a fresh replay of
+// the journal, even if entities failed, stopped or were resumed.
 #include <boost/json.hpp>
 
 #include "app/gateway/mirror/account_mirror.hpp"
@@ -13,21 +13,22 @@ using account::Random;
 
 namespace {
 
-// Everything that a console shows of money.
-std::string told(const AccountStatement& statement) { return boost::json::serialize(state_json(statement)); }
+// Serializes a statement, which has all the amounts that the console shows.
+std::string serialized_statement(const AccountStatement& statement) { return boost::json::serialize(state_json(statement)); }
 
 void require_same(History& history, AccountMirror& mirror) {
   const Journal& journal = history.rig.journal();
-  REQUIRE(told(mirror.statement()) == told(account_statement(journal, history.rig.shard(), {})));
-  ShardReading anew(journal, history.rig.shard());
+  REQUIRE(serialized_statement(mirror.statement()) == serialized_statement(account_statement(journal, history.rig.shard(), {})));
+  ShardReading fresh_reading(journal, history.rig.shard());
   for (const auto& [entity, life] : mirror.happenings().lives()) {
     CAPTURE(text_of(entity));
-    REQUIRE(boost::json::serialize(mirror.states().state_json_of(entity)) == boost::json::serialize(anew.state_json_of(entity)));
+    REQUIRE(boost::json::serialize(mirror.states().state_json_of(entity)) ==
+            boost::json::serialize(fresh_reading.state_json_of(entity)));
   }
 }
 
 std::string everything_in(AccountMirror& mirror) {
-  std::string text = told(mirror.statement()) + std::to_string(mirror.first_at().ns);
+  std::string text = serialized_statement(mirror.statement()) + std::to_string(mirror.first_at().ns);
   const auto add = [&](const boost::json::value& value) { text += boost::json::serialize(value); };
   for (const auto& [entity, life] : mirror.happenings().lives()) {
     add(mirror.states().state_json_of(entity));
@@ -41,7 +42,7 @@ std::string everything_in(AccountMirror& mirror) {
 
 }  // namespace
 
-TEST_CASE("A mirror that follows in pieces has what the journal says, through failures, stops and restarts") {
+TEST_CASE("An incrementally updated mirror matches the journal through failures, stops and restarts") {
   std::uint64_t stops = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     CAPTURE(seed);
@@ -59,7 +60,7 @@ TEST_CASE("A mirror that follows in pieces has what the journal says, through fa
     require_same(history, mirror);
     for (const auto& [entity, life] : mirror.happenings().lives()) stops += life.last.size();
   }
-  CHECK(stops > 20);  // else this says less than it promises
+  CHECK(stops > 20);  // makes sure that the histories really include stopped entities
 }
 
 TEST_CASE("Indexed fills add up to positions and intents, and payments to net deposits") {

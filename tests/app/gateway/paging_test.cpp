@@ -1,3 +1,4 @@
+// Tests of the API's cursor-based pagination.
 #include "app/gateway/reads/paging.hpp"
 
 #include "tests/support/catch.hpp"

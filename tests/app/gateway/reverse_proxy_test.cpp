@@ -58,7 +58,7 @@ TEST_CASE("Behind a proxy, one client's failed logins do not lock out the others
   CHECK(log_in(console, console.address(), public_origin).status == 200);
 }
 
-TEST_CASE("Only the recorded proxy may name the client, and its silence is reported") {
+TEST_CASE("Only the registered proxy may supply the client's address, and a silent proxy is reported") {
   const TemporaryDirectory folder;
   Users users(DataDirectory{folder.path()});
   ProxySettings settings{.origin = public_origin, .nodes = {{"", "127.0.0.1:0"}}};

@@ -1,15 +1,16 @@
-// A report is a page that others wrote: it must be able to do nothing to the console.
+// Tests of serving a run's output files. A report is untrusted HTML, so it must have no access to the console.
 #include "tests/app/gateway/running_console.hpp"
 
 using namespace tally;
 
-TEST_CASE("A run is asked for over HTTP, and what it wrote is handed out in a sandbox, by its name alone") {
+TEST_CASE("A run is started over HTTP, and its output files are served by name only, in a sandbox") {
   RunningConsole console;
   const std::string ada = console.token("ada", Role::operator_);
   const HttpReply choices = console.get("/v1/runs/choices", ada);
   REQUIRE(choices.status == 200);
-  const boost::json::object asked{{"kind", "backtest"}, {"config", choices.json().at("configs").at(0).at("text")}};
-  const HttpReply started = console.ask("POST", "/v1/runs", ada, boost::json::serialize(asked), "Idempotency-Key: once\r\n");
+  const boost::json::object run_request{{"kind", "backtest"}, {"config", choices.json().at("configs").at(0).at("text")}};
+  const HttpReply started =
+      console.ask("POST", "/v1/runs", ada, boost::json::serialize(run_request), "Idempotency-Key: once\r\n");
   REQUIRE(started.status == 201);
   const std::string run = "/v1/runs/" + std::string(started.json().at("id").as_string());
   const auto state = [&] { return console.get(run, ada).json().at("run").at("state").as_string(); };

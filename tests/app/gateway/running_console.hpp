@@ -1,4 +1,4 @@
-// A node of this process with the story's account, its console, and people of every role who ask it over HTTP.
+// Test fixture: an in-process node with a scripted account (AccountStory), its web console, and an HTTP client for any role.
 #pragma once
 
 #include <sys/socket.h>
@@ -38,33 +38,33 @@ class RunningConsole {
 
   AccountStory story;
 
-  // Of somebody who gets in from now on.
+  // Creates a user and returns an API token for it.
   std::string token(const std::string& name, Role role, const std::string& of = "") {
     people.add(name, role, of, "correct horse", "test");
     return people.make_token(name, {.what = "test"}, "test").secret;
   }
 
-  // As it is written: `head` are further lines, each with its end.
+  // Sends `text` unchanged as an HTTP request, and returns the response.
   HttpReply raw(const std::string& text) const {
     auto socket = LineSocket::connect_tcp(address_, 20);
     REQUIRE(socket);
     socket->give_up_after(20);
     for (std::size_t sent = 0; sent < text.size();) {
       const ssize_t size = ::send(socket->fd(), text.data() + sent, text.size() - sent, MSG_NOSIGNAL);
-      if (size <= 0) break;  // it has answered, and reads no further
+      if (size <= 0) break;  // the server has responded early and stopped reading
       sent += static_cast<std::size_t>(size);
     }
     std::string all;
     std::array<char, 65'536> piece{};
     for (ssize_t size = 0; (size = ::read(socket->fd(), piece.data(), piece.size())) > 0;)
       all.append(piece.data(), static_cast<std::size_t>(size));
-    HttpReply said;
-    if (all.size() > 12) said.status = std::stoi(all.substr(9, 3));
+    HttpReply response;
+    if (all.size() > 12) response.status = std::stoi(all.substr(9, 3));
     const std::size_t end = all.find("\r\n\r\n");
-    if (end == std::string::npos) return said;
-    said.head = all.substr(0, end);
-    said.body = all.substr(end + 4);
-    return said;
+    if (end == std::string::npos) return response;
+    response.head = all.substr(0, end);
+    response.body = all.substr(end + 4);
+    return response;
   }
 
   HttpReply ask(const std::string& verb, const std::string& path, const std::string& token, const std::string& body = "",
@@ -76,12 +76,12 @@ class RunningConsole {
   }
   HttpReply get(const std::string& path, const std::string& token) const { return ask("GET", path, token); }
 
-  // Until the console has all that the node has.
+  // Waits until the console has caught up with the node's journal.
   void catch_up(const std::string& token) const {
-    const Offset end = story_end();  // who comes and goes is put on record meanwhile
+    const Offset end = story_end();  // a fixed target, because user events may extend the journal meanwhile
     for (int tries = 0; tries < 6'000; ++tries) {
-      const HttpReply said = get("/v1/accounts/demo/span", token);
-      if (said.status == 200 && std::stoull(std::string(said.json().at("offset").as_string())) >= end) return;
+      const HttpReply response = get("/v1/accounts/demo/span", token);
+      if (response.status == 200 && std::stoull(std::string(response.json().at("offset").as_string())) >= end) return;
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }
     FAIL("the console did not catch up");

@@ -1,4 +1,4 @@
-// No signal with a known token is lost without an alert, and nobody else can cause one.
+// Tests of webhook delivery alerts. A lost signal with a known token always raises an alert, and an unknown token never does.
 #include "app/gateway/api/signal_deliveries.hpp"
 
 #include "files/wall_time.hpp"

@@ -1,4 +1,5 @@
-// Who follows the changes of a read has the same rows in the end, however seldom he looks and wherever he was cut off.
+// Tests of WatchedRows, the change feed of a query. Every client ends with the same rows, however rarely it polls and wherever it
+// was disconnected.
 #include <boost/json.hpp>
 
 #include "app/gateway/stream/watched_rows.hpp"
@@ -41,7 +42,7 @@ Plain plain(const Rows& rows) {
 
 }  // namespace
 
-TEST_CASE("Whoever takes the changes one by one ends with the rows as they are") {
+TEST_CASE("A client that applies all changes ends with the current rows") {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     CAPTURE(seed);
     Random random(seed);
@@ -68,7 +69,7 @@ TEST_CASE("Whoever takes the changes one by one ends with the rows as they are")
   }
 }
 
-TEST_CASE("Who was away for longer than rows that went are remembered begins anew") {
+TEST_CASE("A client that was away for longer than deletions are retained starts again from the beginning") {
   WatchedRows watched(7);
   watched.take({{"a", 1}});
   const WatchedRows::Place early = watched.place();

@@ -1,4 +1,4 @@
-// Followers end as the chart does, in whichever order the alerts of a bar arrive.
+// Tests that subscriptions end in the charting site's position, in whichever order the webhook alerts of one bar arrive.
 #include "app/gateway/api/webhook_transition.hpp"
 
 #include <algorithm>

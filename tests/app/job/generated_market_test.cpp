@@ -1,4 +1,5 @@
-// Generated prices are like real minutes where it matters: nothing to earn by direction, fat tails, bursts.
+// Tests that synthetic prices have the key properties of real minute bars: no predictable direction, fat tails, and volatility
+// clustering.
 #include <cmath>
 #include <iostream>
 #include <numeric>
@@ -34,7 +35,7 @@ Returns centred(Returns values) {
   return values;
 }
 
-// Of a and b that are centred, the latter so many minutes behind.
+// The correlation of two zero-mean series, with `b` lagged by `behind` minutes.
 double correlation(const Returns& a, const Returns& b, std::size_t behind = 0) {
   const double both = std::inner_product(a.begin() + static_cast<std::ptrdiff_t>(behind), a.end(), b.begin(), 0.0);
   return both / std::sqrt(std::inner_product(a.begin(), a.end(), a.begin(), 0.0) *
@@ -50,8 +51,8 @@ double excess_kurtosis(const Returns& returns) {
   return static_cast<double>(returns.size()) * fourth / (second * second) - 3;
 }
 
-// The variance of three hours by that of a minute: 1 where returns say nothing of later ones, more where they trend. `z` is its
-// distance from 1 in standard errors that hold for bursts, too (Lo and MacKinlay, 1988).
+// The variance ratio of three-hour to one-minute returns. It is 1 for uncorrelated returns, and higher if they trend. `z` is its
+// distance from 1 in heteroskedasticity-robust standard errors (Lo and MacKinlay, 1988).
 struct VarianceRatio {
   double ratio = 1;
   double z = 0;
@@ -80,7 +81,7 @@ Returns sizes_of(const Returns& returns) {
 
 }  // namespace
 
-TEST_CASE("Generated prices have no drift to earn on, fat tails and bursts, with every seed and product") {
+TEST_CASE("Synthetic prices have fat tails and volatility clustering but no trend, for every seed and product") {
   for (const ProductDefined& product : default_products()) {
     double ratios = 0, kurtosis_least = 1e9, memory_least = 1, memory_most = 0, later = 0;
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
@@ -99,14 +100,14 @@ TEST_CASE("Generated prices have no drift to earn on, fat tails and bursts, with
       memory_least = std::min(memory_least, memory);
       memory_most = std::max(memory_most, memory);
     }
-    CHECK(std::abs(ratios - 1) < 0.25);  // a single one has a standard error of 0.2 to 0.4
-    CHECK(later > 0.03);                 // an hour later the burst is not forgotten
+    CHECK(std::abs(ratios - 1) < 0.25);  // the ratio of a single seed has a standard error of 0.2 to 0.4
+    CHECK(later > 0.03);                 // volatility is still autocorrelated after an hour
     std::cout << product.product.text() << ": variance ratio " << ratios << ", excess kurtosis from " << kurtosis_least
               << ", autocorrelation of |r| " << memory_least << " to " << memory_most << ", an hour later " << later << '\n';
   }
 }
 
-TEST_CASE("A trend is there where it is asked for by name, and these figures show it") {
+TEST_CASE("The variance ratio detects the trend in prices that are generated with one") {
   for (const ProductDefined& product : default_products()) {
     int seen = 0;
     for (std::uint64_t seed = 1; seed <= 10; ++seed)
@@ -128,7 +129,7 @@ TEST_CASE("Products of one seed move together, those of different seeds do not")
   }
 }
 
-TEST_CASE("A generated day has its busy hours") {
+TEST_CASE("Synthetic prices are more volatile at the open than at night") {
   const Series series = generate_bars(product_of("SPY"), 3, 20 * 1'440);
   double night = 0, opening = 0;
   for (std::size_t i = 0; i < series.bars.size(); ++i) {

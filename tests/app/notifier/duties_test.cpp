@@ -1,3 +1,4 @@
+// Tests of the dead man's switch, the choice of the node that sends notifications, and the notifier's health checks.
 #include "app/notify/duties.hpp"
 
 #include <boost/json.hpp>
@@ -12,7 +13,7 @@ using namespace tally;
 
 namespace {
 
-// Node b leads.
+// The status as `node` reports it. Node b is the leader.
 NodeHealth status_at(const std::string& node) {
   AccountHealth account{"demo", "b"};
   account.age_ms = 0;
@@ -73,7 +74,7 @@ TEST_CASE("The dead man's switch falls silent for every problem of the account o
       NodeHealth of_task = status_at("b");
       HealthProblem& task = of_task.accounts[0].hosted.tasks.emplace_back(of_node.problems[0]);
       CHECK(exit_obstacle(of_task, "demo") == expected);
-      task.is_alert = true;  // which only waits for its acknowledgement
+      task.is_alert = true;  // a past alert that only awaits its acknowledgement is no obstacle
       CHECK(exit_obstacle(of_task, "demo").empty());
       of_node.problems[0].subject = "c";
       CHECK(exit_obstacle(of_node, "demo").empty());
@@ -83,7 +84,7 @@ TEST_CASE("The dead man's switch falls silent for every problem of the account o
   CHECK(exit_obstacle({}, "demo") == "NO_ACCOUNT");
 }
 
-TEST_CASE("A disconnected broker stops the switch unless every market is closed") {
+TEST_CASE("A disconnected broker stops the dead man's switch pings unless every market is closed") {
   NodeHealth health = status_at("b");
   HostedHealth& hosted = health.accounts[0].hosted;
   hosted.broker = "disconnected";
@@ -94,7 +95,7 @@ TEST_CASE("A disconnected broker stops the switch unless every market is closed"
   CHECK(exit_obstacle(health, "demo") == "BROKER_DISCONNECTED");
 }
 
-TEST_CASE("The first standby that can deliver stands in for a leader that cannot") {
+TEST_CASE("If the leader cannot deliver notifications, the first standby that can takes over") {
   const auto standing_in = [](const std::vector<DeliveryHealth>& rows) {
     std::string names;
     for (const char* node : {"a", "c"}) {
@@ -112,7 +113,7 @@ TEST_CASE("The first standby that can deliver stands in for a leader that cannot
   CHECK(standing_in({{"a", "demo", "phone", "down"}, b_fails}) == "ac");
 }
 
-TEST_CASE("A silent notifier and a failing switch are problems, and real money without a notifier is a task") {
+TEST_CASE("A silent notifier and a failing dead man's switch are problems, and live trading without a notifier is a task") {
   const Symbol account("demo");
   DeliveryWatch watch, impatient(std::chrono::milliseconds(0));
   const auto task = [&] {

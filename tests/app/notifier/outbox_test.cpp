@@ -1,3 +1,4 @@
+// Tests of the notifier's outbox, which groups alerts, retries failed deliveries and repeats critical alerts.
 #include "app/notify/outbox.hpp"
 
 #include "app/notify/notification_text.hpp"
@@ -19,7 +20,7 @@ struct Destination {
   AlertGroups open;
 
   std::optional<Notification> take(std::int64_t at) { return outbox.take(open, {second(at), true}, second(at)); }
-  // The count of each group in the notification that is due.
+  // Delivers the due notification, and returns the number of alerts in each of its groups.
   std::vector<std::uint64_t> deliver(std::int64_t at) {
     std::vector<std::uint64_t> counts;
     const auto due = take(at);
@@ -85,7 +86,7 @@ TEST_CASE("A failed notification is retried with back-off, and a repeat that arr
   to.outbox.add(alert_about("a"), 5);
   std::int64_t now = 0;
   for (const std::int64_t wait : {1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300}) {
-    CHECK(to.fail(now) == (wait == 1 ? 1 : 2));  // the second attempt only counts the alerts
+    CHECK(to.fail(now) == (wait == 1 ? 1 : 2));  // the second attempt is a fallback message with only the number of alerts
     now += wait;
     CHECK_FALSE(to.take(now - 1));
   }
@@ -220,14 +221,14 @@ TEST_CASE("An outage that begins after the alerts were counted loses neither the
   to.outbox.delivered(count, second(1));
   int attempts = 0;
   for (std::int64_t at = 1; at < 3'600; ++at) attempts += to.fail(at);
-  CHECK(attempts < 3 * (9 + 3'600 / 300));  // three forms, at doubling intervals up to 300 s
+  CHECK(attempts < 3 * (9 + 3'600 / 300));  // three message formats, at doubling intervals up to 300 s
   CHECK(to.outbox.delivered_through(3) == 0);
   to.outbox.add(alert_about("later"), 4);
   CHECK(occurrences(to.receive(3'600, 3'611, "nothing"), "\ntext\n") == 4);
   CHECK(to.outbox.delivered_through(4) == 4);
 }
 
-TEST_CASE("A destination that refuses a whole flood is owed a bounded number of follow-ups") {
+TEST_CASE("The follow-up messages for a destination that refuses a flood of alerts are bounded") {
   Destination to;
   const std::size_t flood = (Outbox::follow_ups_max + 3) * Outbox::alerts_per_notification;
   for (std::size_t at = 0; at < flood; ++at) to.outbox.add(alert_about(std::to_string(at)), at + 1);

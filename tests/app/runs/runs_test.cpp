@@ -40,7 +40,7 @@ RunAsked backtest(const std::string& bars = "generate: {count: 3000}") {
   config.replace(config.find("BARS"), 4, bars);
   return {"backtest", config, {}, {}, {}, {}};
 }
-// Longer than any test, and quick to stop: it writes trades alone.
+// A backtest that outlasts any test. It stops quickly, because it writes only trades.
 RunAsked endless() { return backtest("generate: {count: 5000000}\nmode: matches-only"); }
 
 class Console {
@@ -54,7 +54,7 @@ class Console {
   void ends() { runs_.reset(); }
   void begins() { runs_ = std::make_unique<Runs>(data(), settings()); }
 
-  Run start(const RunAsked& asked) { return runs_->start(asked, "ada", ""); }
+  Run start(const RunAsked& run_request) { return runs_->start(run_request, "ada", ""); }
   RunDetail until(const std::string& id, const std::function<bool(const Run&)>& there) {
     for (const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(90); std::chrono::steady_clock::now() < end;) {
       RunDetail detail = runs_->detail(id);
@@ -81,7 +81,7 @@ class Console {
   std::unique_ptr<Runs> runs_;
 };
 
-// Processes that were told of `folder`.
+// Counts the processes whose command line contains `folder`.
 std::size_t processes_of(const fs::path& folder) {
   std::size_t count = 0;
   for (const auto& entry : fs::directory_iterator("/proc")) {
@@ -95,7 +95,7 @@ std::size_t processes_of(const fs::path& folder) {
 
 }  // namespace
 
-TEST_CASE("A backtest is run aside and ends with its figures, its report and a folder that is nobody else's") {
+TEST_CASE("A backtest runs in the background and produces statistics and a report in a private folder") {
   Console console;
   const RunDetail ended = console.until_over(console.start(backtest()).id);
   CAPTURE(ended.run.outcome);
@@ -114,11 +114,11 @@ TEST_CASE("A backtest is run aside and ends with its figures, its report and a f
   CHECK_THROWS_AS(console->detail(ended.run.id), NotFound);
 }
 
-TEST_CASE("What cannot be run is refused before anything begins, and says what to say instead") {
+TEST_CASE("An invalid run request is refused before it starts, with a hint for correcting it") {
   Console console;
-  const auto refusal = [&](const RunAsked& asked) {
+  const auto refusal = [&](const RunAsked& run_request) {
     try {
-      console.start(asked);
+      console.start(run_request);
       return std::string("it was taken");
     } catch (const Failure& why) {
       return std::string(why.what());
@@ -136,7 +136,7 @@ TEST_CASE("What cannot be run is refused before anything begins, and says what t
   CHECK(console->all().empty());
 }
 
-TEST_CASE("A configuration reads the files that were allowed, and no others by any way") {
+TEST_CASE("A run's configuration can read only the allowed files") {
   Console console;
   const fs::path secret = console.data().path / "secret.csv";
   std::string prices = "time,open,high,low,close,volume\n";
@@ -166,7 +166,7 @@ TEST_CASE("A configuration reads the files that were allowed, and no others by a
   CHECK(choices.data_files.front().name == "btc.csv");
 }
 
-TEST_CASE("Every example that is offered runs as it is offered") {
+TEST_CASE("Every example that the console offers runs unchanged") {
   Console console;
   const RunChoices choices = console->choices();
   REQUIRE(choices.configs.size() >= 2);
@@ -179,7 +179,7 @@ TEST_CASE("Every example that is offered runs as it is offered") {
   }
 }
 
-TEST_CASE("One runs at a time, so many wait, and one more is told to come again") {
+TEST_CASE("Runs execute one at a time, and a request beyond the queue's limit gets a retry error") {
   Console console;
   const std::string first = console.start(endless()).id;
   console.until_runs(first);
@@ -208,20 +208,20 @@ TEST_CASE("A drill that is stopped leaves none of its processes") {
   CHECK(processes_of(folder) == 0);
 }
 
-TEST_CASE("What ran when the console ended has no result, what waited is run by the next, and nothing runs on meanwhile") {
+TEST_CASE("When the console ends, its active run is terminated and lost, and the next console starts the queued runs") {
   Console console;
   const std::string runs = console.start(endless()).id, waits = console.start(backtest()).id;
   console.until_runs(runs);
   const std::string as_it_ran = read_file(console.folder(runs) / "run.json");
   console.ends();
   CHECK(processes_of(console.folder(runs)) == 0);
-  std::ofstream(console.folder(runs) / "run.json") << as_it_ran;  // as a console leaves it that was killed
+  std::ofstream(console.folder(runs) / "run.json") << as_it_ran;  // the state that a killed console leaves behind
   console.begins();
   CHECK(console->detail(runs).run.state == RunState::lost);
   CHECK(console.until_over(waits).run.state == RunState::done);
 }
 
-TEST_CASE("A wish that is sent again under its key is the same run") {
+TEST_CASE("A request that is retried with the same idempotency key returns the same run") {
   Console console;
   const Run once = console->start(backtest(), "ada", "key-1");
   CHECK(console->start(backtest(), "ada", "key-1").id == once.id);
@@ -236,28 +236,30 @@ TEST_CASE("A second console of the same node leaves the runs to the first") {
   CHECK(console->all().empty());
 }
 
-TEST_CASE("How far a run is stands in its last line that tells it, and is none of what it says") {
-  const std::string said = "reading\n  3 %  30 of 1000 bars\n 41 %  410 of 1000 bars\n100 % sure of nothing\n";
-  CHECK(percent_in(said) == 41);
-  CHECK(lines_in(said, 9) == std::vector<std::string>{"reading", "100 % sure of nothing"});
-  CHECK(lines_in(said, 1) == std::vector<std::string>{"100 % sure of nothing"});
+TEST_CASE("A run's progress comes from its last progress line, and progress lines are omitted from its output") {
+  const std::string run_output = "reading\n  3 %  30 of 1000 bars\n 41 %  410 of 1000 bars\n100 % sure of nothing\n";
+  CHECK(percent_in(run_output) == 41);
+  CHECK(lines_in(run_output, 9) == std::vector<std::string>{"reading", "100 % sure of nothing"});
+  CHECK(lines_in(run_output, 1) == std::vector<std::string>{"100 % sure of nothing"});
   CHECK_FALSE(percent_in("no number"));
 }
 
-TEST_CASE("An exit code and a result are told in words") {
-  const auto told = [](RunKind kind, const RunEnd& end) { return outcome_of(kind, end); };
-  CHECK(told(RunKind::replay, {0, false, R"([{"decisions":5},{"decisions":7}])", ""}).sentence ==
+TEST_CASE("A run's exit code and result are summarized in a sentence") {
+  const auto summarize_end = [](RunKind kind, const RunEnd& end) { return outcome_of(kind, end); };
+  CHECK(summarize_end(RunKind::replay, {0, false, R"([{"decisions":5},{"decisions":7}])", ""}).sentence ==
         "12 replayed decisions match the journal");
-  const RunOutcome differs = told(RunKind::replay, {6, false, R"([{"decisions":5}])", "tally: demo differs at offset 3\n"});
+  const RunOutcome differs =
+      summarize_end(RunKind::replay, {6, false, R"([{"decisions":5}])", "tally: demo differs at offset 3\n"});
   CHECK(differs.state == RunState::found);
   CHECK(differs.sentence == "demo differs at offset 3");
-  const RunOutcome broke = told(
+  const RunOutcome broke = summarize_end(
       RunKind::drill, {6, false, R"({"verdicts":[{"finding":"broken","claim":"no command is lost"},{"finding":"held"}]})", ""});
   CHECK(broke.state == RunState::found);
   CHECK(broke.sentence == "Safety checks that failed: no command is lost");
-  CHECK(told(RunKind::drill, {0, false, R"({"skipped":"the fault did not strike","verdicts":[]})", ""}).state ==
+  CHECK(summarize_end(RunKind::drill, {0, false, R"({"skipped":"the fault did not strike","verdicts":[]})", ""}).state ==
         RunState::failed);
-  CHECK(told(RunKind::backtest, {-9, false, "", ""}).sentence.find("signal 9") != std::string::npos);
-  CHECK(told(RunKind::backtest, {-9, true, "", ""}).state == RunState::stopped);
-  CHECK(told(RunKind::backtest, {2, false, "", "tally: line 3: no such product\n"}).sentence == "line 3: no such product");
+  CHECK(summarize_end(RunKind::backtest, {-9, false, "", ""}).sentence.find("signal 9") != std::string::npos);
+  CHECK(summarize_end(RunKind::backtest, {-9, true, "", ""}).state == RunState::stopped);
+  CHECK(summarize_end(RunKind::backtest, {2, false, "", "tally: line 3: no such product\n"}).sentence ==
+        "line 3: no such product");
 }

@@ -1,4 +1,4 @@
-// tally features and tally model as people and scripts meet them.
+// Command-line tests of `tally features` and `tally model`.
 #include <boost/json.hpp>
 
 #include "tests/lib/recorded_bars/program.hpp"
@@ -26,7 +26,7 @@ bool xgboost_is_missing() {
 
 }  // namespace
 
-TEST_CASE("features check names a file's features, and every mistake with its place") {
+TEST_CASE("features check lists a file's features, and reports each error with its location") {
   Workplace here;
   const Ended right = here.tally("features check " + base + " --json");
   REQUIRE(right.code == 0);
@@ -41,10 +41,10 @@ TEST_CASE("features check names a file's features, and every mistake with its pl
   CHECK(here.tally("features check " + key).err.find(":7:1: ") != std::string::npos);
 }
 
-TEST_CASE("An imported column that sees ahead is refused with code 6, and one that does not is taken") {
+TEST_CASE("An imported column with look-ahead is refused with exit code 6, and one without is accepted") {
   Workplace here;
   const std::string file = here.file("f.yaml", std::string(small) + "columns: [mean]\n");
-  // The close of the bar before, or of the one after, told as known when a bar closed.
+  // Both scripts stamp a value as known at a bar's close. The first uses the previous close, and the second the next close.
   const std::string honest = "awk -F, 'BEGIN {print \"known_at,value\"} NR > 2 {print $1 \",\" last} {last = $5}'";
   const std::string ahead = "awk -F, 'BEGIN {print \"known_at,value\"} NR > 2 {print at \",\" $5} {at = $1}'";
   const std::string given = "features check " + file + " --bars main=generate:SPY:3000:1 ";
@@ -62,7 +62,7 @@ TEST_CASE("An imported column that sees ahead is refused with code 6, and one th
   CHECK(here.tally(given).err.find("--column mean=COMMAND is required") != std::string::npos);
 }
 
-TEST_CASE("train says that there is nothing with code 6, keeps the model, and counts each attempt once") {
+TEST_CASE("train exits with code 6 if it finds no edge, stores the model, and counts each attempt once") {
   if (xgboost_is_missing()) return;
   Workplace here;
   const std::string file = here.file("small.yaml", small);
@@ -90,7 +90,7 @@ TEST_CASE("A processor without FMA trains the same file") {
   };
   const Ended with = run_command(train("with"), here.path(""));
   REQUIRE(with.parsed().at("rows").to_number<int>() > 1'000);
-  // Only the C library asks what the processor has. Where it takes no such order this is the same training twice.
+  // Only the C library detects CPU features. If it ignores this setting, the test merely repeats the same training.
   const Ended without = run_command("GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-FMA4,-AVX2 " + train("without"), here.path(""));
   CHECK(without.out == with.out);
 }
@@ -108,7 +108,7 @@ TEST_CASE("Bars after --until are left for a backtest") {
   CHECK(here.tally(train + "soon").err.starts_with("tally: --until: "));
 }
 
-TEST_CASE("train refuses what it cannot ask") {
+TEST_CASE("train refuses invalid arguments") {
   if (xgboost_is_missing()) return;
   Workplace here;
   const std::string file = here.file("small.yaml", small);
@@ -122,7 +122,7 @@ TEST_CASE("train refuses what it cannot ask") {
   CHECK(here.tally(with + " --label trade --strategy " TALLY_SOURCE_DIR "/cfg/strategies/crossing.yaml").code == 6);
 }
 
-TEST_CASE("A model that was made elsewhere is judged on bars after its training, and not without them") {
+TEST_CASE("An imported model is evaluated on bars after its training period, and is refused without them") {
   if (xgboost_is_missing()) return;
   Workplace here;
   const std::string file = here.file("small.yaml", small);
@@ -141,9 +141,9 @@ TEST_CASE("A model that was made elsewhere is judged on bars after its training,
   const std::string hash(alone.parsed().at("model").as_string());
   CHECK(here.tally("model show " + hash + " --models " + here.path("models").string()).code == 0);
   CHECK(here.tally(import + " --bars main=generate:SPY:6000:1").err.find("--trained-until is required") != std::string::npos);
-  const Ended judged = here.tally(import + " --bars main=generate:SPY:6000:1 --trained-until 2024-01-03T00:00:00Z");
-  CHECK(judged.code == 6);
-  CHECK(judged.parsed().at("folds").as_array().size() == 5);
-  CHECK(judged.parsed().at("folds").at(0).at("from").as_int64() > 1'704'240'000'000'000'000);
+  const Ended evaluated = here.tally(import + " --bars main=generate:SPY:6000:1 --trained-until 2024-01-03T00:00:00Z");
+  CHECK(evaluated.code == 6);
+  CHECK(evaluated.parsed().at("folds").as_array().size() == 5);
+  CHECK(evaluated.parsed().at("folds").at(0).at("from").as_int64() > 1'704'240'000'000'000'000);
   CHECK(here.tally("model import --xgboost " + file + " --features " + file).code == 2);
 }

@@ -1,4 +1,5 @@
-// Columns that know what was not known yet are refused in every cut of the tape; honest ones in none.
+// Tests of look-ahead detection, which recomputes a column on truncated data. A column that uses future bars must fail at every
+// cutoff, and a causal column at none.
 #include <cmath>
 
 #include "tests/support/catch.hpp"
@@ -10,7 +11,8 @@ using training::Known;
 
 namespace {
 
-// The mean of the closes from `before` bars before to `after` bars after, said to be known when the bar closed.
+// The mean of the closes from `before` bars back to `after` bars ahead, stamped as known `known_later` bars after the bar's
+// close.
 training::ColumnMaker mean_of(std::size_t before, std::size_t after, std::size_t known_later = 0) {
   return [=](std::span<const AnchorBar> bars) {
     std::vector<Known> known;
@@ -23,7 +25,7 @@ training::ColumnMaker mean_of(std::size_t before, std::size_t after, std::size_t
   };
 }
 
-// As programs like to do: scaled by the deviation of all there is.
+// A common source of look-ahead: z-scores from the mean and standard deviation of the whole data set.
 std::vector<Known> scaled_at_once(std::span<const AnchorBar> bars) {
   double sum = 0, squares = 0;
   for (const AnchorBar& bar : bars) sum += bar.bar.close, squares += bar.bar.close * bar.bar.close;
@@ -34,33 +36,35 @@ std::vector<Known> scaled_at_once(std::span<const AnchorBar> bars) {
   return known;
 }
 
-std::optional<training::SeesAhead> judged(const training::ColumnMaker& make, std::span<const AnchorBar> bars) {
+std::optional<training::SeesAhead> find_column_look_ahead(const training::ColumnMaker& make, std::span<const AnchorBar> bars) {
   return training::column_sees_ahead("column", make(bars), make, bars);
 }
 
 }  // namespace
 
-TEST_CASE("A centred mean sees ahead, in every cut") {
+TEST_CASE("A centred mean shows look-ahead at every cutoff") {
   const auto bars = test::planted_bars(1, 2'000, 0);
   const auto make = mean_of(5, 5);
   for (std::size_t k = 1; k <= 20; ++k) {
     const std::span<const AnchorBar> shorter = std::span(bars).first(k * 95);
     CHECK(training::difference("column", make(bars), make(shorter), shorter.back().closed_at));
   }
-  const auto found = judged(make, bars);
+  const auto found = find_column_look_ahead(make, bars);
   REQUIRE(found);
   CHECK(found->feature == "column");
   CHECK(found->at <= found->cut_at);
 }
 
-TEST_CASE("What is scaled by all there is sees ahead") { CHECK(judged(scaled_at_once, test::planted_bars(1, 2'000, 0))); }
-
-TEST_CASE("A mean of the past does not see ahead, nor does a centred one that says when it was known") {
-  const auto bars = test::planted_bars(1, 2'000, 0);
-  CHECK_FALSE(judged(mean_of(10, 0), bars));
-  CHECK_FALSE(judged(mean_of(5, 5, 5), bars));
+TEST_CASE("Scaling by the whole data set is look-ahead") {
+  CHECK(find_column_look_ahead(scaled_at_once, test::planted_bars(1, 2'000, 0)));
 }
 
-TEST_CASE("Features of the grammar do not see ahead") {
+TEST_CASE("A trailing mean has no look-ahead, nor does a centred mean with the correct timestamps") {
+  const auto bars = test::planted_bars(1, 2'000, 0);
+  CHECK_FALSE(find_column_look_ahead(mean_of(10, 0), bars));
+  CHECK_FALSE(find_column_look_ahead(mean_of(5, 5, 5), bars));
+}
+
+TEST_CASE("Features written in the rule language have no look-ahead") {
   CHECK_FALSE(training::features_see_ahead(test::usual_features(), test::planted_bars(1, 3'000, 0), {}));
 }

@@ -1,5 +1,5 @@
-// Training by XGBoost, and what comes of it: predictions without the library, the same file twice, luck told as luck, a rule
-// found.
+// Tests of training with XGBoost: prediction without the library, reproducible model files, no edge in noise, and the detection
+// of a planted pattern.
 #include <iostream>
 #include <optional>
 
@@ -31,7 +31,7 @@ const XgBoost* library() {
   return here.get();
 }
 
-// Numbers of every size, some of them often, so that rows lie on the trees' borders.
+// Random numbers of all magnitudes. Some values repeat often, so that rows fall exactly on the trees' split thresholds.
 Matrix random_rows(std::uint64_t seed, std::size_t rows, std::size_t columns) {
   advice::Draws draws(seed);
   Matrix matrix{columns, {}};
@@ -65,7 +65,7 @@ training::Written trained(std::uint64_t seed, std::size_t bars, double strength,
 
 }  // namespace
 
-TEST_CASE("A short walk through the trees gives XGBoost's own prediction, in each of 100,000 rows") {
+TEST_CASE("Our tree evaluation matches XGBoost's prediction in each of 100,000 rows") {
   if (!library()) return;
   const Matrix rows = random_rows(1, 20'000, 6), others = random_rows(2, 100'000, 6);
   const std::vector<float> yes = answers_of(rows), weights(rows.rows(), 1);
@@ -74,9 +74,9 @@ TEST_CASE("A short walk through the trees gives XGBoost's own prediction, in eac
   const std::string json = library()->train(rows, yes, weights, terms), half = R"("base_score":"5E-1")";
   REQUIRE(json.find(half) != std::string::npos);
   const std::vector<std::string> names{"a", "b", "c", "d", "e", "f"};
-  for (const char* begins : {"5E-1", "3E-1"}) {  // models made elsewhere begin with their share of yes
+  for (const char* base_score_text : {"5E-1", "3E-1"}) {  // external models use their positive rate as the base score
     std::string elsewhere = json;
-    elsewhere.replace(json.find(half), half.size(), std::string(R"("base_score":")") + begins + '"');
+    elsewhere.replace(json.find(half), half.size(), std::string(R"("base_score":")") + base_score_text + '"');
     const auto model = training::read_xgboost_model(elsewhere, names);
     const Forest forest(model.begin, model.trees, names.size());
     const std::vector<float> expected = library()->margins(elsewhere, others);
@@ -88,7 +88,7 @@ TEST_CASE("A short walk through the trees gives XGBoost's own prediction, in eac
   }
 }
 
-TEST_CASE("A model of XGBoost that cannot be walked is refused by what it is") {
+TEST_CASE("An unsupported XGBoost model is refused with the reason") {
   const std::vector<std::string> names{"a"};
   const auto refused = [&](const std::string& json) -> std::string {
     try {
@@ -128,7 +128,7 @@ TEST_CASE("The same training twice gives the same file, and another seed another
   CHECK(model->facts() == first.facts);
 }
 
-TEST_CASE("Noise is told as noise, and a rule is found") {
+TEST_CASE("Training finds no edge in noise, and finds a planted pattern") {
   if (!library()) return;
   int edges = 0;
   for (std::uint64_t seed = 1; seed <= 6; ++seed) edges += trained(seed, 15'000, 0).facts.verdict == Verdict::edge ? 1 : 0;
@@ -141,23 +141,23 @@ TEST_CASE("Noise is told as noise, and a rule is found") {
   }
 }
 
-TEST_CASE("Confidence can be taken at its word, on bars that came later") {
+TEST_CASE("Confidence is calibrated on out-of-sample bars") {
   if (!library()) return;
   const auto found = trained(1, 30'000, 0.3);
   const auto model = advice::Model::read(found.bytes, {});
   const auto later = training::barrier_samples(model->features(), model->label(), test::planted_bars(9, 30'000, 0.3), {}, 5);
-  double said = 0, came = 0, rows = 0;
+  double predicted_sum = 0, observed_sum = 0, rows = 0;
   for (std::size_t i = 0; i < later.answers.size(); ++i) {
     const std::span<const float> row = later.rows.row(i);
     const Ratio confidence = model->confidence(std::vector<double>(row.begin(), row.end()));
     if (confidence < Ratio::parse("0.6")) continue;
-    said += static_cast<double>(confidence.units()) / 1e9, came += later.answers[i].yes ? 1 : 0, ++rows;
+    predicted_sum += static_cast<double>(confidence.units()) / 1e9, observed_sum += later.answers[i].yes ? 1 : 0, ++rows;
   }
   REQUIRE(rows > 200);
-  CHECK(came / rows == Approx(said / rows).margin(0.06));
+  CHECK(observed_sum / rows == Approx(predicted_sum / rows).margin(0.06));
 }
 
-TEST_CASE("A few bars give a model that says nothing, and the verdict that they were too few") {
+TEST_CASE("Too few bars give an uninformative model and the verdict too_few_bars") {
   if (!library()) return;
   const auto few = trained(1, 400, 0);
   CHECK(few.facts.verdict == Verdict::too_few_bars);
@@ -165,7 +165,7 @@ TEST_CASE("A few bars give a model that says nothing, and the verdict that they 
   CHECK(advice::Model::read(few.bytes, {})->features()->names().size() == 12);
 }
 
-TEST_CASE("An opening is answered by its two trades, after costs") {
+TEST_CASE("An entry is labelled by the P&L of its round trip after costs") {
   const auto features = [] {
     advice::FeatureDefinition definition;
     definition.features = "last";
@@ -183,8 +183,8 @@ TEST_CASE("An opening is answered by its two trades, after costs") {
     bars.push_back({static_cast<std::int64_t>(bars.size() + 1) * 60 * ns_per_s, 0, {price, price, price, price, 1}});
   const auto program = strategy::compile(definition);
   const auto samples = training::entry_samples(features, *program, 0.1, bars, {});
-  // In at 12 after 11, out at 12.6 after 9: 5 % are less than the costs. Then long at 4 after 12.6, and at once short at 4
-  // after 4.
+  // The first trade enters at 12 (signal at 11) and exits at 12.6 (signal at 9). Its 5 % gain is less than the costs. The second
+  // goes long at 4 (signal at 12.6), and reverses at once to short at 4 (signal at 4).
   REQUIRE(samples.answers.size() == 3);
   CHECK(samples.rows.row(0)[0] == 11);
   CHECK_FALSE(samples.answers[0].yes);

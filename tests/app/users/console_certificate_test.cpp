@@ -1,4 +1,5 @@
-// The console's own certificate, judged by OpenSSL as a browser would judge it that trusts the console's authority.
+// Tests of the console's TLS certificate. OpenSSL verifies it like a browser that trusts the console's certificate authority
+// (CA).
 #include "app/gateway/users/console_certificate.hpp"
 
 #include <openssl/x509v3.h>
@@ -29,18 +30,18 @@ class Console {
   TemporaryDirectory directory_;
 };
 
-// OpenSSL's word; "ok" where it believes the certificate.
+// Returns OpenSSL's verification result, which is "ok" for a valid certificate.
 std::string verdict(const std::string& authority, const std::string& pem, const char* host, std::int64_t day) {
   const auto root = drafting::certificate_in(authority), leaf = drafting::certificate_in(pem);
   const std::unique_ptr<X509_STORE, cluster::Freed<X509_STORE_free>> store(X509_STORE_new());
   const std::unique_ptr<X509_STORE_CTX, cluster::Freed<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
   X509_STORE_add_cert(store.get(), root.get());
   X509_STORE_CTX_init(check.get(), store.get(), leaf.get(), nullptr);
-  X509_VERIFY_PARAM* asked = X509_STORE_CTX_get0_param(check.get());
-  X509_VERIFY_PARAM_set_flags(asked, X509_V_FLAG_X509_STRICT);
-  X509_VERIFY_PARAM_set_purpose(asked, X509_PURPOSE_SSL_SERVER);
-  X509_VERIFY_PARAM_set_time(asked, start.ns / ns_per_s + day * 86'400);
-  if (X509_VERIFY_PARAM_set1_ip_asc(asked, host) != 1) X509_VERIFY_PARAM_set1_host(asked, host, 0);
+  X509_VERIFY_PARAM* verify_params = X509_STORE_CTX_get0_param(check.get());
+  X509_VERIFY_PARAM_set_flags(verify_params, X509_V_FLAG_X509_STRICT);
+  X509_VERIFY_PARAM_set_purpose(verify_params, X509_PURPOSE_SSL_SERVER);
+  X509_VERIFY_PARAM_set_time(verify_params, start.ns / ns_per_s + day * 86'400);
+  if (X509_VERIFY_PARAM_set1_ip_asc(verify_params, host) != 1) X509_VERIFY_PARAM_set1_host(verify_params, host, 0);
   X509_verify_cert(check.get());
   return X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
 }
@@ -53,7 +54,7 @@ unsigned mode_of(const std::filesystem::path& file) {
 
 }  // namespace
 
-TEST_CASE("Who trusts the console's authority believes the console, under each of its names and no other") {
+TEST_CASE("The console's certificate is valid for each of its names, and for no other") {
   Console console;
   const TlsFiles files = console.at(0);
   CHECK(files.certificate == console.place() / "console.pem");
@@ -69,7 +70,7 @@ TEST_CASE("Who trusts the console's authority believes the console, under each o
   CHECK(mode_of(console.place()) == 0700);
 }
 
-TEST_CASE("The console's authority cannot vouch for anybody else, whoever has its key") {
+TEST_CASE("The console's CA cannot certify other hosts, even if its key is stolen") {
   Console console;
   console.at(0);
   const auto authority = drafting::certificate_in(console.authority());
@@ -90,7 +91,7 @@ TEST_CASE("The console's authority cannot vouch for anybody else, whoever has it
   CHECK(verdict(console.authority(), forged("IP:9.9.9.9"), "9.9.9.9", 0) == "permitted subtree violation");
 }
 
-TEST_CASE("It is kept as long as it serves, and renewed a month before its end by the same authority") {
+TEST_CASE("The certificate is reused while it is valid, and the same CA renews it a month before expiry") {
   Console console;
   console.at(0);
   const std::string first = console.own(), authority = console.authority();
@@ -102,7 +103,7 @@ TEST_CASE("It is kept as long as it serves, and renewed a month before its end b
   CHECK(verdict(authority, console.own(), "desk", 600) == "ok");
 }
 
-TEST_CASE("Another address in a private network needs no other authority; another name does") {
+TEST_CASE("A new private IP address keeps the CA, but a new host name needs a new CA") {
   Console console;
   console.at(0);
   const std::string authority = console.authority();
@@ -114,7 +115,7 @@ TEST_CASE("Another address in a private network needs no other authority; anothe
   CHECK(verdict(console.authority(), console.own(), "books.example", 1) == "ok");
 }
 
-TEST_CASE("An authority near its end, or half of one, is replaced") {
+TEST_CASE("A CA that is incomplete or about to expire is replaced") {
   Console console;
   console.at(0);
   const std::string authority = console.authority();
@@ -126,7 +127,7 @@ TEST_CASE("An authority near its end, or half of one, is replaced") {
   CHECK(verdict(console.authority(), console.own(), "desk", 3'700) == "ok");
 }
 
-TEST_CASE("This machine's names are names, and what is none never gets into a certificate") {
+TEST_CASE("This machine's names are valid, and an invalid name never gets into a certificate") {
   Console console;
   const auto names = machine_names();
   CHECK(std::find(names.begin(), names.end(), "127.0.0.1") != names.end());
@@ -135,7 +136,7 @@ TEST_CASE("This machine's names are names, and what is none never gets into a ce
     CHECK_THROWS_WITH(console.at(0, {name}), ContainsSubstring("not a valid host name or IP address"));
 }
 
-TEST_CASE("A person's own certificate is used with its own key alone") {
+TEST_CASE("A user-supplied certificate is accepted only with its matching key") {
   Console console, other;
   const auto pem = console.at(0).certificate, key = other.at(0).key;
   CHECK(own_certificate(pem, pem, start).key == pem);

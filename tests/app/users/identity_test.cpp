@@ -1,4 +1,4 @@
-// Links, second factors, approvals and account assignments, on a clock that the tests control.
+// Tests of invitation and reset links, second factors, approvals and account assignments, on a simulated clock.
 #include <boost/json.hpp>
 #include <future>
 #include <set>
@@ -126,7 +126,7 @@ TEST_CASE_METHOD(Identities, "An account requires a second factor of its own use
   CHECK_THROWS_WITH(users.disable_second_factor(session, {old_password, code(1), peer}), ContainsSubstring("requires"));
 }
 
-TEST_CASE_METHOD(Identities, "A link sets a password once, and ends with its reason") {
+TEST_CASE_METHOD(Identities, "A link sets a password once, and becomes invalid if it expires or its user or issuer changes") {
   const std::string link = users.submit({Change::invite, "cy", "auditor"}, as("ada")).link;
   CHECK(users.inspect_link(link).user == "cy");
   CHECK(read_file(user_log_file(data)).find(link) == std::string::npos);
@@ -153,7 +153,7 @@ TEST_CASE_METHOD(Identities, "A reset ends the sessions, and removes the second 
   CHECK(users.log_in("ann", new_password, peer).who.account == "main");
 }
 
-TEST_CASE_METHOD(Identities, "Under a second approval, neither operator alone obtains a login") {
+TEST_CASE_METHOD(Identities, "If a second approval is required, neither operator alone can obtain a login") {
   users.add("aud", Role::auditor, "", old_password, as("ada"));
   const Requester ada = as("ada"), ben = as("ben");
   const Requester token{*users.by_token(users.make_token("ben", {"script"}, "test").secret), peer};

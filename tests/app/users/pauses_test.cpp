@@ -1,4 +1,4 @@
-// How long those wait whose logins fail, and how few events come of them.
+// Tests of login throttling, and of the aggregation of failed logins into audit events.
 #include <rapidcheck.h>
 
 #include <atomic>
@@ -26,7 +26,7 @@ TEST_CASE("Pauses double from the third failure on, up to a bound, and are forgo
   std::vector<std::int64_t> seen;
   Time now = start;
   for (int i = 0; i < 9; ++i) {
-    pauses.failed("ada", "10.0.0." + std::to_string(i), now);  // from everywhere: the name alone counts
+    pauses.failed("ada", "10.0.0." + std::to_string(i), now);  // a new address each time, so only the name is throttled
     seen.push_back(pauses.pause_s("ada", "10.0.1.1", now));
     now = now + seen.back() * ns_per_s;
     CHECK(pauses.pause_s("ada", "10.0.1.1", now) == 0);
@@ -37,7 +37,7 @@ TEST_CASE("Pauses double from the third failure on, up to a bound, and are forgo
   CHECK(pauses.pause_s("ada", "10.0.1.1", now + 3'600 * ns_per_s) == 0);
 }
 
-TEST_CASE("Who tries one name after the other waits by address, and may not begin anew by logging in") {
+TEST_CASE("Trying many names is throttled by address, and a successful login does not reset that") {
   LoginPauses pauses;
   for (int i = 0; i < 12; ++i) pauses.failed("name" + std::to_string(i), "10.0.0.7", start);
   CHECK(pauses.pause_s("other", "10.0.0.7", start) == 4);
@@ -47,7 +47,7 @@ TEST_CASE("Who tries one name after the other waits by address, and may not begi
   CHECK(pauses.pause_s("other", "10.0.0.7", start) == 4);
 }
 
-TEST_CASE("Guesses from elsewhere do not lock out who got in from here before") {
+TEST_CASE("Failed logins from other addresses do not lock a user out of a known address") {
   LoginPauses pauses;
   pauses.succeeded("ada", "10.0.0.1");
   for (int i = 0; i < 9; ++i) pauses.failed("ada", "192.168.0." + std::to_string(i), start);
@@ -55,7 +55,7 @@ TEST_CASE("Guesses from elsewhere do not lock out who got in from here before") 
   CHECK(pauses.pause_s("ada", "10.0.0.1", start) == 0);
 }
 
-TEST_CASE("Addresses that somebody can choose among are one") {
+TEST_CASE("IPv6 addresses in one /64 prefix count as one address") {
   CHECK(household_of("2001:db8:1:2:3::4") == household_of("2001:db8:1:2:ffff::"));
   CHECK(household_of("2001:db8:1:2::1") != household_of("2001:db8:1:3::1"));
   CHECK(household_of("10.0.0.1") != household_of("10.0.0.2"));
@@ -67,7 +67,7 @@ TEST_CASE("Addresses that somebody can choose among are one") {
     CHECK_FALSE(is_this_machine(other));
 }
 
-TEST_CASE("The tables of failures have an end, and keep those who failed most") {
+TEST_CASE("The failure table is bounded, and keeps the keys with the most failures") {
   FailureCounts counts(1, 30);
   for (int i = 0; i < 3; ++i) counts.failed("guessed", start);
   for (std::size_t i = 0; i < FailureCounts::rows_max + 100; ++i) counts.failed(std::to_string(i), start);
@@ -75,7 +75,7 @@ TEST_CASE("The tables of failures have an end, and keep those who failed most") 
   CHECK(counts.pause_s("guessed", start) == 4);
 }
 
-TEST_CASE("Whatever is tried and when, nobody waits longer than the bound, and time alone ends each pause") {
+TEST_CASE("For any sequence of attempts, each pause is bounded and expires by itself") {
   REQUIRE(rc::check("pauses are bounded", [](const std::vector<std::pair<std::uint8_t, std::uint16_t>>& tries) {
     LoginPauses pauses;
     Time now = start;
@@ -90,7 +90,7 @@ TEST_CASE("Whatever is tried and when, nobody waits longer than the bound, and t
   }));
 }
 
-TEST_CASE("Failed logins become few events, which count them all") {
+TEST_CASE("Failed logins are aggregated into a few events with a complete count") {
   FailedLogins failures;
   CHECK_FALSE(failures.due(start));
   failures.add("ada", "10.0.0.7", start);
@@ -100,17 +100,17 @@ TEST_CASE("Failed logins become few events, which count them all") {
     failures.add(std::nullopt, "10.0.0." + std::to_string(i), after(2));
     CHECK_FALSE(failures.due(after(599)));
   }
-  const auto told = failures.due(after(600));
-  REQUIRE(told);
-  CHECK(told->severity == Severity::warning);
+  const auto summary = failures.due(after(600));
+  REQUIRE(summary);
+  CHECK(summary->severity == Severity::warning);
   CHECK(
-      told->text ==
+      summary->text ==
       "40 logins failed since 2024-01-02T00:00:01Z: ada from 10.0.0.7 (20), an unknown name from 10.0.0.0, an unknown name from "
       "10.0.0.1, an unknown name from 10.0.0.2, an unknown name from 10.0.0.3 and 16 others");
   CHECK_FALSE(failures.due(after(5'000)));
 }
 
-TEST_CASE("Who guesses is paused, whether the name is known or not, and a pause costs no look at a password") {
+TEST_CASE("Known and unknown names are throttled alike, and no password is checked during a pause") {
   TemporaryDirectory directory;
   Time now = start;
   UsersSettings settings{{4, 1, 1}};
@@ -138,9 +138,9 @@ TEST_CASE("Who guesses is paused, whether the name is known or not, and a pause 
   CHECK(audited[2].text == "A login failed: ada from 10.0.0.7.");
 }
 
-TEST_CASE("Who guesses many times at once has no more tries than who guesses one after the other") {
+TEST_CASE("Concurrent logins share one attempt limit") {
   TemporaryDirectory directory;
-  UsersSettings settings{{13, 8, 1}};  // slow enough for all to be there before the first is answered
+  UsersSettings settings{{13, 8, 1}};  // hashing is slow enough for all attempts to overlap
   settings.now = [] { return start; };
   Users people({directory.path()}, settings);
   people.add("ada", Role::operator_, "", "correct horse", "test");

@@ -1,4 +1,4 @@
-// `tally user` as people and scripts use it.
+// Command-line tests of `tally user`.
 #include <pty.h>
 #include <unistd.h>
 
@@ -29,7 +29,7 @@ class UserCommand {
   TemporaryDirectory directory_;
 };
 
-// What the terminal shows while `keys` are typed, each line once there is another question; and how the command ended.
+// Runs a command on a pseudo-terminal and types one element of `keys` at each prompt. Returns the output and the exit code.
 std::pair<std::string, int> typed(const std::vector<std::string>& arguments, const std::vector<std::string>& keys) {
   int terminal = -1;
   const pid_t child = ::forkpty(&terminal, nullptr, nullptr, nullptr);
@@ -60,7 +60,7 @@ std::pair<std::string, int> typed(const std::vector<std::string>& arguments, con
 
 }  // namespace
 
-TEST_CASE("Users come and go by command, and a console goes by them") {
+TEST_CASE("Users are added and removed by command, and a console sees the changes") {
   const UserCommand user;
   CHECK(user("list").out.find("There are no users yet") == 0);
   CHECK(user("add ada --role operator" + user.with_password()).out ==
@@ -75,7 +75,7 @@ TEST_CASE("Users come and go by command, and a console goes by them") {
   CHECK(user("list --json").parsed().at("people").as_array().size() == 1);
 }
 
-TEST_CASE("A token is all there is on standard output, works, and ends when it is revoked") {
+TEST_CASE("A new token is the only text on standard output, and works until it is revoked") {
   const UserCommand user;
   CHECK(user("add charts --role provider --of tv-btc --no-password").code == exit_done);
   const Ended made = user("token charts --what 'alerts of the site' --expires 90");

@@ -1,4 +1,4 @@
-// Who gets in, and who does not. Passwords cost next to nothing here.
+// Tests of user authentication, sessions and tokens. Password hashing uses a minimal cost here, for speed.
 #include "app/gateway/users/users.hpp"
 
 #include <sys/stat.h>
@@ -19,10 +19,10 @@ constexpr const char* here = "127.0.0.1";
 constexpr const char* away = "10.1.2.3";
 constexpr const char* good = "correct horse";
 
-// A data directory, its clock, and what was put on record.
-class House {
+// A data directory with users, a simulated clock, and access to the audit log.
+class UsersFixture {
  public:
-  House() : people(open()) {
+  UsersFixture() : people(open()) {
     people->add("ada", Role::operator_, "", good, "test");
     people->add("bea", Role::investor, "bea", good, "test");
   }
@@ -58,31 +58,31 @@ unsigned mode_of(const std::filesystem::path& file) {
 
 }  // namespace
 
-TEST_CASE("Somebody gets in by name and password, and is who they are") {
-  House house;
-  const Users::LetIn in = house.people->log_in("bea", good, away);
+TEST_CASE("A login with name and password returns the user's identity and role") {
+  UsersFixture fixture;
+  const Users::LetIn in = fixture.people->log_in("bea", good, away);
   CHECK(in.who.role == Role::investor);
   CHECK(in.who.of == "bea");
-  const auto who = house.people->by_session(in.cookie);
+  const auto who = fixture.people->by_session(in.cookie);
   REQUIRE(who);
   CHECK(who->name == "bea");
   CHECK(who->session == in.who.session);
-  CHECK(house.people->still_in(*who));
-  CHECK_FALSE(house.people->by_session(in.cookie + "0"));
-  CHECK_FALSE(house.people->by_session(in.who.session));
-  CHECK_FALSE(house.people->by_session(""));
-  CHECK_FALSE(house.people->by_token(in.cookie));
-  house.people->log_out(*who);
-  CHECK_FALSE(house.people->by_session(in.cookie));
-  CHECK_FALSE(house.people->still_in(*who));
+  CHECK(fixture.people->still_in(*who));
+  CHECK_FALSE(fixture.people->by_session(in.cookie + "0"));
+  CHECK_FALSE(fixture.people->by_session(in.who.session));
+  CHECK_FALSE(fixture.people->by_session(""));
+  CHECK_FALSE(fixture.people->by_token(in.cookie));
+  fixture.people->log_out(*who);
+  CHECK_FALSE(fixture.people->by_session(in.cookie));
+  CHECK_FALSE(fixture.people->still_in(*who));
 }
 
-TEST_CASE("A wrong name and a wrong password are answered alike, and neither gets in") {
-  House house;
-  house.people->add("tv", Role::provider, "tv-btc", std::nullopt, "test");
+TEST_CASE("A wrong name and a wrong password get the same refusal") {
+  UsersFixture fixture;
+  fixture.people->add("tv", Role::provider, "tv-btc", std::nullopt, "test");
   const auto refusal = [&](const char* name, std::string_view password) {
     try {
-      house.people->log_in(name, password, away);
+      fixture.people->log_in(name, password, away);
     } catch (const NotLetIn& error) {
       return std::string(error.what());
     }
@@ -95,7 +95,7 @@ TEST_CASE("A wrong name and a wrong password are answered alike, and neither get
   CHECK(refusal("bea", std::string(2'000, 'x')) == wrong);
 }
 
-TEST_CASE("Passwords are kept as scrypt makes them, each with a salt of its own") {
+TEST_CASE("Passwords are hashed with scrypt, each with its own salt") {
   // RFC 7914, section 12: scrypt("pleaseletmein", "SodiumChloride", 16384, 8, 1), its first 32 bytes.
   const PasswordHash known{
       "536f6469756d43686c6f72696465", "7023bdcb3afd7348461c06cd81fd38ebfda8fbba904f8e3ea9b543f6545da1f2", {14, 8, 1}};
@@ -108,126 +108,126 @@ TEST_CASE("Passwords are kept as scrypt makes them, each with a salt of its own"
   CHECK(hash_password(good, {4, 1, 1}).hash != hash_password(good, {4, 1, 1}).hash);
 }
 
-TEST_CASE("No secret stands in the file or on record, and the file is its owner's alone") {
-  House house;
-  const std::string cookie = house.people->log_in("bea", good, away).cookie;
-  const std::string token = house.people->make_token("ada", {"backups", 30}, "ada").secret;
-  CHECK_THROWS_AS(house.people->log_in("hunter2hunter2", "x", away), NotLetIn);  // a password where the name belongs
-  const std::string text = read_file(house.file());
-  REQUIRE(house.audited("login_failed").size() == 1);
+TEST_CASE("Neither the user file nor the audit log contains a secret, and only the owner can read the file") {
+  UsersFixture fixture;
+  const std::string cookie = fixture.people->log_in("bea", good, away).cookie;
+  const std::string token = fixture.people->make_token("ada", {"backups", 30}, "ada").secret;
+  CHECK_THROWS_AS(fixture.people->log_in("hunter2hunter2", "x", away), NotLetIn);  // a password where the name belongs
+  const std::string text = read_file(fixture.file());
+  REQUIRE(fixture.audited("login_failed").size() == 1);
   for (const std::string& secret : {std::string(good), cookie, token, token.substr(6), std::string("hunter2hunter2")})
     CHECK(text.find(secret) == std::string::npos);
   CHECK(token.size() == 6 + 64);
-  CHECK(mode_of(house.file()) == 0600);
-  CHECK(mode_of(house.file().parent_path()) == 0700);
+  CHECK(mode_of(fixture.file()) == 0600);
+  CHECK(mode_of(fixture.file().parent_path()) == 0700);
 }
 
-TEST_CASE("A session ends when it is not used, and in the end") {
-  House house;
+TEST_CASE("A session has an idle timeout and a maximum lifetime") {
+  UsersFixture fixture;
   const std::int64_t hour = 3'600 * ns_per_s;
-  const std::string cookie = house.people->log_in("bea", good, away).cookie;
+  const std::string cookie = fixture.people->log_in("bea", good, away).cookie;
   for (int i = 0; i < 16; ++i) {
-    house.now = house.now + 10 * hour;
-    REQUIRE(house.people->by_session(cookie));
+    fixture.now = fixture.now + 10 * hour;
+    REQUIRE(fixture.people->by_session(cookie));
   }
-  house.now = house.now + 8 * hour;  // seven days
-  CHECK_FALSE(house.people->by_session(cookie));
+  fixture.now = fixture.now + 8 * hour;  // seven days
+  CHECK_FALSE(fixture.people->by_session(cookie));
 
-  const std::string other = house.people->log_in("bea", good, away).cookie;
-  house.now = house.now + 11 * hour;
-  const auto who = house.people->by_session(other);
+  const std::string other = fixture.people->log_in("bea", good, away).cookie;
+  fixture.now = fixture.now + 11 * hour;
+  const auto who = fixture.people->by_session(other);
   REQUIRE(who);
-  house.now = house.now + 11 * hour;
-  CHECK(house.people->still_in(*who));  // which is no use of it
-  house.now = house.now + hour;
-  CHECK_FALSE(house.people->still_in(*who));
-  CHECK_FALSE(house.people->by_session(other));
+  fixture.now = fixture.now + 11 * hour;
+  CHECK(fixture.people->still_in(*who));  // this check does not reset the idle timeout
+  fixture.now = fixture.now + hour;
+  CHECK_FALSE(fixture.people->still_in(*who));
+  CHECK_FALSE(fixture.people->by_session(other));
 }
 
-TEST_CASE("A console that starts anew throws nobody out, and lets nobody back in") {
-  House house;
+TEST_CASE("A console restart keeps valid sessions, and does not revive ended ones") {
+  UsersFixture fixture;
   const std::int64_t hour = 3'600 * ns_per_s;
-  const std::string used = house.people->log_in("bea", good, away).cookie;
-  const std::string idle = house.people->log_in("bea", good, away).cookie;
-  house.now = house.now + 10 * hour;
-  REQUIRE(house.people->by_session(used));
-  house.people.reset();
-  house.now = house.now + 10 * hour;
-  house.people = house.open();
-  CHECK(house.people->by_session(used));
-  CHECK_FALSE(house.people->by_session(idle));
+  const std::string used = fixture.people->log_in("bea", good, away).cookie;
+  const std::string idle = fixture.people->log_in("bea", good, away).cookie;
+  fixture.now = fixture.now + 10 * hour;
+  REQUIRE(fixture.people->by_session(used));
+  fixture.people.reset();
+  fixture.now = fixture.now + 10 * hour;
+  fixture.people = fixture.open();
+  CHECK(fixture.people->by_session(used));
+  CHECK_FALSE(fixture.people->by_session(idle));
 }
 
-TEST_CASE("Who has many sessions loses the oldest") {
-  House house;
+TEST_CASE("A user who exceeds the session limit loses the oldest session") {
+  UsersFixture fixture;
   std::vector<std::string> cookies;
-  for (std::size_t i = 0; i <= Users::sessions_max; ++i) cookies.push_back(house.people->log_in("bea", good, away).cookie);
-  CHECK_FALSE(house.people->by_session(cookies[0]));
-  CHECK(house.people->by_session(cookies[1]));
-  CHECK(house.people->by_session(cookies.back()));
+  for (std::size_t i = 0; i <= Users::sessions_max; ++i) cookies.push_back(fixture.people->log_in("bea", good, away).cookie);
+  CHECK_FALSE(fixture.people->by_session(cookies[0]));
+  CHECK(fixture.people->by_session(cookies[1]));
+  CHECK(fixture.people->by_session(cookies.back()));
 }
 
-TEST_CASE("What another process changes counts at once") {
-  House house;
-  const auto other = house.open();  // `tally user`
-  const auto bea = house.people->log_in("bea", good, away);
-  const std::string token = house.people->make_token("bea", {"export", 30}, "ada").secret;
-  REQUIRE(house.people->by_token(token));
+TEST_CASE("Changes by another process take effect at once") {
+  UsersFixture fixture;
+  const auto other = fixture.open();  // `tally user`
+  const auto bea = fixture.people->log_in("bea", good, away);
+  const std::string token = fixture.people->make_token("bea", {"export", 30}, "ada").secret;
+  REQUIRE(fixture.people->by_token(token));
 
-  SECTION("removed: sessions and tokens are over") {
+  SECTION("a removal ends sessions and tokens") {
     other->remove("bea", "root");
-    CHECK_FALSE(house.people->by_session(bea.cookie));
-    CHECK_FALSE(house.people->still_in(bea.who));
-    CHECK_FALSE(house.people->by_token(token));
-    CHECK_THROWS_AS(house.people->log_in("bea", good, away), NotLetIn);
+    CHECK_FALSE(fixture.people->by_session(bea.cookie));
+    CHECK_FALSE(fixture.people->still_in(bea.who));
+    CHECK_FALSE(fixture.people->by_token(token));
+    CHECK_THROWS_AS(fixture.people->log_in("bea", good, away), NotLetIn);
   }
-  SECTION("another role: what was made for the old one is over") {
+  SECTION("a role change ends sessions and tokens") {
     other->change_role("bea", Role::auditor, "", "root");
-    CHECK_FALSE(house.people->by_session(bea.cookie));
-    CHECK_FALSE(house.people->by_token(token));
-    CHECK(house.people->log_in("bea", good, away).who.role == Role::auditor);
+    CHECK_FALSE(fixture.people->by_session(bea.cookie));
+    CHECK_FALSE(fixture.people->by_token(token));
+    CHECK(fixture.people->log_in("bea", good, away).who.role == Role::auditor);
   }
-  SECTION("another password: sessions are over, tokens are not") {
+  SECTION("a password change ends sessions, but not tokens") {
     other->set_password("bea", "battery staple", "root");
-    CHECK_FALSE(house.people->by_session(bea.cookie));
-    CHECK(house.people->by_token(token));
-    CHECK_THROWS_AS(house.people->log_in("bea", good, away), NotLetIn);
-    CHECK_NOTHROW(house.people->log_in("bea", "battery staple", away));
+    CHECK_FALSE(fixture.people->by_session(bea.cookie));
+    CHECK(fixture.people->by_token(token));
+    CHECK_THROWS_AS(fixture.people->log_in("bea", good, away), NotLetIn);
+    CHECK_NOTHROW(fixture.people->log_in("bea", "battery staple", away));
   }
-  SECTION("and is in the audit log") {
+  SECTION("the change is in the audit log") {
     other->remove("bea", "root");
-    const std::vector<AuditRow> removals = house.audited("user_removed");
+    const std::vector<AuditRow> removals = fixture.audited("user_removed");
     REQUIRE(removals.size() == 1);
     CHECK(removals[0].user == "bea");
     CHECK(removals[0].by == "root");
   }
 }
 
-TEST_CASE("Two who change people at once lose nobody") {
-  House house;
+TEST_CASE("Concurrent writers lose no user") {
+  UsersFixture fixture;
   const auto add = [&](const std::string& letter) {
-    const auto people = house.open();
+    const auto people = fixture.open();
     for (int i = 0; i < 20; ++i) people->add(letter + std::to_string(i), Role::auditor, "", std::nullopt, "test");
   };
   std::thread one(add, "x"), two(add, "y");
   one.join();
   two.join();
-  CHECK(house.people->list().size() == 42);
+  CHECK(fixture.people->list().size() == 42);
 }
 
-TEST_CASE("There is always an operator") {
-  House house;
-  CHECK_THROWS_WITH(house.people->remove("ada", "ada"), ContainsSubstring("last operator"));
-  CHECK_THROWS_WITH(house.people->change_role("ada", Role::auditor, "", "ada"), ContainsSubstring("last operator"));
-  CHECK_NOTHROW(house.people->change_role("ada", Role::operator_, "", "ada"));
-  house.people->add("eve", Role::operator_, "", good, "ada");
-  CHECK_NOTHROW(house.people->remove("ada", "eve"));
-  CHECK_THROWS_WITH(house.people->remove("eve", "eve"), ContainsSubstring("last operator"));
+TEST_CASE("The last operator cannot be removed or demoted") {
+  UsersFixture fixture;
+  CHECK_THROWS_WITH(fixture.people->remove("ada", "ada"), ContainsSubstring("last operator"));
+  CHECK_THROWS_WITH(fixture.people->change_role("ada", Role::auditor, "", "ada"), ContainsSubstring("last operator"));
+  CHECK_NOTHROW(fixture.people->change_role("ada", Role::operator_, "", "ada"));
+  fixture.people->add("eve", Role::operator_, "", good, "ada");
+  CHECK_NOTHROW(fixture.people->remove("ada", "eve"));
+  CHECK_THROWS_WITH(fixture.people->remove("eve", "eve"), ContainsSubstring("last operator"));
 }
 
-TEST_CASE("A token reaches no further than who has it, until it is over or revoked") {
-  House house;
-  Users& people = *house.people;
+TEST_CASE("A token has at most its owner's rights, until it expires or is revoked") {
+  UsersFixture fixture;
+  Users& people = *fixture.people;
   const auto own = people.make_token("bea", {"export", 30}, "ada");
   const auto hook = people.make_token("ada", {"charts", 2, Role::provider, "tv-btc"}, "ada");
   const auto who = people.by_token(hook.secret);
@@ -240,19 +240,19 @@ TEST_CASE("A token reaches no further than who has it, until it is over or revok
   CHECK_THROWS_AS(people.make_token("bea", {"other", 30, Role::investor, "ann"}, "bea"), Denied);
   CHECK_THROWS_AS(people.make_token("zoe", {"export", 30}, "ada"), NotFound);
 
-  house.now = house.now + 2 * ns_per_day;
+  fixture.now = fixture.now + 2 * ns_per_day;
   CHECK_FALSE(people.by_token(hook.secret));
   CHECK_FALSE(people.still_in(*who));
   CHECK_THROWS_AS(people.revoke_token("ada", own.token.id, "ada"), NotFound);  // it is bea's
   people.revoke_token("bea", own.token.id, "ada");
   CHECK_FALSE(people.by_token(own.secret));
-  CHECK(house.audited("token_created").size() == 2);
-  CHECK(house.audited("token_revoked").size() == 1);
+  CHECK(fixture.audited("token_created").size() == 2);
+  CHECK(fixture.audited("token_revoked").size() == 1);
 }
 
-TEST_CASE("The first operator comes by a link that works once, on this machine, until there is one") {
-  House house;
-  CHECK(house.people->first_token().empty());
+TEST_CASE("The setup link for the first operator works once, only locally, and only while there is no operator") {
+  UsersFixture fixture;
+  CHECK(fixture.people->first_token().empty());
   TemporaryDirectory fresh;
   Users people({fresh.path()}, {{4, 1, 1}});
   const std::string old = people.first_token(), token = people.first_token();
@@ -260,14 +260,14 @@ TEST_CASE("The first operator comes by a link that works once, on this machine, 
   CHECK_THROWS_AS(people.first(token, "ada", good, away), Denied);
   CHECK_THROWS_AS(people.first(old, "ada", good, here), NotLetIn);
   CHECK_THROWS_AS(people.first("", "ada", good, here), NotLetIn);
-  CHECK_THROWS_AS(people.first(token, "ada", "short", here), BadRequest);  // and may be tried again
+  CHECK_THROWS_AS(people.first(token, "ada", "short", here), BadRequest);  // the link stays valid
   const auto in = people.first(token, "ada", good, "::1");
   CHECK(people.by_session(in.cookie)->role == Role::operator_);
   CHECK_THROWS_AS(people.first(token, "eve", good, here), NotLetIn);
   CHECK(people.first_token().empty());
 }
 
-TEST_CASE("A link is of no use once somebody else made an operator") {
+TEST_CASE("The setup link becomes invalid when an operator is created another way") {
   TemporaryDirectory fresh;
   Users people({fresh.path()}, {{4, 1, 1}});
   const std::string token = people.first_token();
@@ -276,18 +276,18 @@ TEST_CASE("A link is of no use once somebody else made an operator") {
   CHECK(people.list().size() == 1);
 }
 
-TEST_CASE("One's own password changes for who knows it, and ends the other sessions") {
-  House house;
-  const auto desk = house.people->log_in("bea", good, away), phone = house.people->log_in("bea", good, away);
-  CHECK_THROWS_AS(house.people->change_password(desk.who, "wrong horse", "battery staple", away), NotLetIn);
-  CHECK_THROWS_AS(house.people->change_password(desk.who, good, "short", away), BadRequest);
-  house.people->change_password(desk.who, good, "battery staple", away);
-  CHECK(house.people->by_session(desk.cookie));
-  CHECK_FALSE(house.people->by_session(phone.cookie));
-  CHECK_NOTHROW(house.people->log_in("bea", "battery staple", away));
+TEST_CASE("Changing your own password needs the old one, and ends your other sessions") {
+  UsersFixture fixture;
+  const auto desk = fixture.people->log_in("bea", good, away), phone = fixture.people->log_in("bea", good, away);
+  CHECK_THROWS_AS(fixture.people->change_password(desk.who, "wrong horse", "battery staple", away), NotLetIn);
+  CHECK_THROWS_AS(fixture.people->change_password(desk.who, good, "short", away), BadRequest);
+  fixture.people->change_password(desk.who, good, "battery staple", away);
+  CHECK(fixture.people->by_session(desk.cookie));
+  CHECK_FALSE(fixture.people->by_session(phone.cookie));
+  CHECK_NOTHROW(fixture.people->log_in("bea", "battery staple", away));
 }
 
-TEST_CASE("What cannot be somebody is refused in words") {
+TEST_CASE("An invalid user is refused with an explanation") {
   struct Row {
     const char* name;
     Role role;
@@ -306,28 +306,28 @@ TEST_CASE("What cannot be somebody is refused in words") {
       {"cyd", Role::auditor, "", std::string(1'025, 'x'), "not exceed 1,024"},
       {"bea", Role::auditor, "", good, "already"},
   };
-  House house;
+  UsersFixture fixture;
   for (const Row& row : rows) {
     CAPTURE(row.name, row.says);
-    CHECK_THROWS_WITH(house.people->add(row.name, row.role, row.of, row.password, "ada"), ContainsSubstring(row.says));
+    CHECK_THROWS_WITH(fixture.people->add(row.name, row.role, row.of, row.password, "ada"), ContainsSubstring(row.says));
   }
-  CHECK_THROWS_AS(house.people->make_token("bea", {"", 30}, "ada"), BadRequest);
-  CHECK_THROWS_AS(house.people->make_token("bea", {"two\nlines", 30}, "ada"), BadRequest);
-  CHECK_THROWS_AS(house.people->make_token("bea", {"never over", 4'000}, "ada"), BadRequest);
-  CHECK(house.people->list().size() == 2);
+  CHECK_THROWS_AS(fixture.people->make_token("bea", {"", 30}, "ada"), BadRequest);
+  CHECK_THROWS_AS(fixture.people->make_token("bea", {"two\nlines", 30}, "ada"), BadRequest);
+  CHECK_THROWS_AS(fixture.people->make_token("bea", {"never over", 4'000}, "ada"), BadRequest);
+  CHECK(fixture.people->list().size() == 2);
 }
 
-TEST_CASE("There is an end to people and tokens") {
-  House house;
-  for (std::size_t i = 0; i < Users::tokens_max; ++i) house.people->make_token("bea", {"export", 30}, "ada");
-  CHECK_THROWS_WITH(house.people->make_token("bea", {"export", 30}, "ada"), ContainsSubstring("32 tokens"));
-  house.now = house.now + 30 * ns_per_day;  // those that are over make room
-  CHECK_NOTHROW(house.people->make_token("bea", {"export", 30}, "ada"));
+TEST_CASE("The numbers of users and tokens are bounded") {
+  UsersFixture fixture;
+  for (std::size_t i = 0; i < Users::tokens_max; ++i) fixture.people->make_token("bea", {"export", 30}, "ada");
+  CHECK_THROWS_WITH(fixture.people->make_token("bea", {"export", 30}, "ada"), ContainsSubstring("32 tokens"));
+  fixture.now = fixture.now + 30 * ns_per_day;  // expired tokens do not count
+  CHECK_NOTHROW(fixture.people->make_token("bea", {"export", 30}, "ada"));
 }
 
 TEST_CASE("Revoking a token revokes the tokens that were created with it, for any user") {
-  House house;
-  Users& people = *house.people;
+  UsersFixture fixture;
+  Users& people = *fixture.people;
   const auto with = [&](const Users::MadeToken& token) { return Requester(*people.by_token(token.secret), away); };
   const auto root = people.make_token("ada", {"root", 30}, "test"), other = people.make_token("ada", {"other", 30}, "test");
   const auto child = people.make_token("bea", {"child", 90}, with(root));
@@ -342,14 +342,14 @@ TEST_CASE("Revoking a token revokes the tokens that were created with it, for an
 }
 
 TEST_CASE("An investor cannot fill the user log, and can always revoke") {
-  House house;
-  const Requester bea(house.people->log_in("bea", good, away).who, away);
+  UsersFixture fixture;
+  const Requester bea(fixture.people->log_in("bea", good, away).who, away);
   for (std::size_t i = 0; i < Users::daily_changes_max / 2 - 1; ++i)
-    house.people->revoke_token("bea", house.people->make_token("bea", {"loop", 1}, bea).token.id, bea);
-  house.people->make_token("bea", {"kept", 1}, bea);
-  const auto last = house.people->make_token("bea", {"last", 1}, bea);
-  CHECK_THROWS_WITH(house.people->make_token("bea", {"more", 1}, bea), ContainsSubstring("200 changes"));
-  CHECK_NOTHROW(house.people->revoke_token("bea", last.token.id, bea));
+    fixture.people->revoke_token("bea", fixture.people->make_token("bea", {"loop", 1}, bea).token.id, bea);
+  fixture.people->make_token("bea", {"kept", 1}, bea);
+  const auto last = fixture.people->make_token("bea", {"last", 1}, bea);
+  CHECK_THROWS_WITH(fixture.people->make_token("bea", {"more", 1}, bea), ContainsSubstring("200 changes"));
+  CHECK_NOTHROW(fixture.people->revoke_token("bea", last.token.id, bea));
 }
 
 TEST_CASE("Only many failed logins raise an alert") {
@@ -372,29 +372,29 @@ TEST_CASE("Only many failed logins raise an alert") {
   CHECK(alerts[0].severity == Severity::warning);
 }
 
-TEST_CASE("A damaged file lets nobody in, says what to do, and is left as it is") {
-  House house;
-  const std::string cookie = house.people->log_in("ada", good, here).cookie;
-  const std::string sound = read_file(house.file());
-  std::string flipped = sound;
-  flipped[sound.find("investor")] ^= 1;
+TEST_CASE("A damaged user file blocks all logins, gives a remedy, and is left unchanged") {
+  UsersFixture fixture;
+  const std::string cookie = fixture.people->log_in("ada", good, here).cookie;
+  const std::string intact = read_file(fixture.file());
+  std::string flipped = intact;
+  flipped[intact.find("investor")] ^= 1;
   const std::string newer = "tallystick-users 2 0\n";
   for (const std::string& damaged : {flipped, std::string(), newer, std::string("[]")}) {
     CAPTURE(damaged.substr(0, 60));
-    write_private_file_atomically(house.file(), damaged);
-    CHECK_THROWS_AS(house.people->by_session(cookie), Damaged);
-    CHECK_THROWS_AS(house.people->log_in("ada", good, here), Damaged);
-    CHECK_THROWS_AS(house.people->add("eve", Role::auditor, "", good, "ada"), Damaged);
-    CHECK_THROWS_WITH(house.people->first_token(), ContainsSubstring("users.log") && ContainsSubstring("from a backup"));
-    CHECK(read_file(house.file()) == damaged);
+    write_private_file_atomically(fixture.file(), damaged);
+    CHECK_THROWS_AS(fixture.people->by_session(cookie), Damaged);
+    CHECK_THROWS_AS(fixture.people->log_in("ada", good, here), Damaged);
+    CHECK_THROWS_AS(fixture.people->add("eve", Role::auditor, "", good, "ada"), Damaged);
+    CHECK_THROWS_WITH(fixture.people->first_token(), ContainsSubstring("users.log") && ContainsSubstring("from a backup"));
+    CHECK(read_file(fixture.file()) == damaged);
   }
-  write_private_file_atomically(house.file(), sound);
-  CHECK(house.people->by_session(cookie));
+  write_private_file_atomically(fixture.file(), intact);
+  CHECK(fixture.people->by_session(cookie));
 }
 
-TEST_CASE("Many who come, go, ask and change at once see each what they did") {
-  House house;
-  const auto busy = house.open();
+TEST_CASE("Concurrent logins, logouts, queries and changes each see their own effects") {
+  UsersFixture fixture;
+  const auto busy = fixture.open();
   std::atomic<int> wrong = 0;
   std::vector<std::thread> threads;
   for (int i = 0; i < 6; ++i)
@@ -413,5 +413,5 @@ TEST_CASE("Many who come, go, ask and change at once see each what they did") {
     });
   for (std::thread& thread : threads) thread.join();
   CHECK(wrong == 0);
-  CHECK(house.people->list().size() == 2);
+  CHECK(fixture.people->list().size() == 2);
 }
