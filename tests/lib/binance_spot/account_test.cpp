@@ -1,5 +1,6 @@
-// Each row of what Binance really does, as a case: in virtual time without a socket, and over TLS on loopback. After each the
-// account's books are the venue's to the last unit, no order was placed twice, and none is forgotten.
+// Tests of the Binance spot adapter, with one case for each known behaviour of the venue. on_both() runs a case in virtual time
+// without a socket, and over TLS on loopback. It then checks that the books match the venue's exactly, and that no order was
+// duplicated or lost.
 #include "tests/lib/binance_spot/rig.hpp"
 #include "tests/support/catch.hpp"
 
@@ -23,7 +24,7 @@ std::string text_of(const ClientOrderId& id) { return std::string(id.text()); }
 
 }  // namespace
 
-TEST_CASE("Orders trade, and the part that the venue keeps of what was bought is missing in the books, too") {
+TEST_CASE("Orders fill, and the fee in kind is deducted from the position") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.market_parts = 3; });
     const auto bought = rig.buy("0.01");
@@ -35,7 +36,7 @@ TEST_CASE("Orders trade, and the part that the venue keeps of what was bought is
   });
 }
 
-TEST_CASE("A fill that comes before the answer to its order counts, once") {
+TEST_CASE("A fill that arrives before the order's response is booked once") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) {
       bad.events_first = true;
@@ -46,7 +47,7 @@ TEST_CASE("A fill that comes before the answer to its order counts, once") {
   });
 }
 
-TEST_CASE("A fill whose event never comes is found") {
+TEST_CASE("A fill whose event is lost is recovered") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) {
       bad.lose_events = 3;
@@ -62,7 +63,7 @@ TEST_CASE("A fill whose event never comes is found") {
   });
 }
 
-TEST_CASE("An order that was placed though the answer says 500 is asked about, and never sent again") {
+TEST_CASE("An order that was placed despite a status 500 is queried, and never resent") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) {
       bad.fail_but_place = 1;
@@ -74,7 +75,7 @@ TEST_CASE("An order that was placed though the answer says 500 is asked about, a
   });
 }
 
-TEST_CASE("An order whose answer is lost or cut in the middle is asked about, and never sent again") {
+TEST_CASE("An order whose response is lost or truncated is queried, and never resent") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_answers = 1; });
     const auto lost = rig.buy("0.01", "49000");
@@ -91,7 +92,7 @@ TEST_CASE("An order whose answer is lost or cut in the middle is asked about, an
   });
 }
 
-TEST_CASE("That the venue does not know an order proves nothing while it may still arrive") {
+TEST_CASE("An order that the venue does not know stays open while it may still arrive") {
   BinanceSettings settings = test::quick_settings();
   settings.rules.answer_within_ms = 150;
   const auto arrive_late = [](Rig& rig) {
@@ -104,7 +105,7 @@ TEST_CASE("That the venue does not know an order proves nothing while it may sti
   on_both(arrive_late, settings);
 }
 
-TEST_CASE("An order that never arrived is given back once it cannot arrive any more, and is not sent again") {
+TEST_CASE("An order that never arrived ends after its receive window, and is not resent") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_orders = 1; });
     const Time sent = rig.desk().now();
@@ -215,7 +216,7 @@ TEST_CASE("The adapter reports the account's fee rate, including taxes") {
   CHECK(rig->hours().terms->at(0).fee_rate == Ratio::parse("0.001"));
 }
 
-TEST_CASE("A venue that says 429 or 418 is asked nothing until it allows it") {
+TEST_CASE("After a status 429 or 418, no request is sent until the venue allows it") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.too_many_requests = 1; });
     rig.agree();
@@ -225,7 +226,7 @@ TEST_CASE("A venue that says 429 or 418 is asked nothing until it allows it") {
     });
     rig.agree();
     CHECK(rig.desk().noted("VENUE_PAUSE") >= 2);
-    CHECK(rig.venue.asked("while forbidden") <= 8);  // those that were under way
+    CHECK(rig.venue.asked("while forbidden") <= 8);  // requests that were already in flight
     rig.ends(rig.buy("0.01"), "filled");
   });
 }
@@ -263,17 +264,17 @@ TEST_CASE("After a restart, the fills of an order are found although a cancel ha
   rig->agree();
 }
 
-TEST_CASE("A clock that is an hour off does not keep orders from the venue, nor does one that moves") {
+TEST_CASE("Orders still reach the venue if the clock is an hour off or jumps") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.clock_ahead_ms = 3'600'000; });
     const auto refused = rig.buy("0.01");
-    rig.ends(refused, "rejected");  // the venue says that it never took it
+    rig.ends(refused, "rejected");  // the venue rejects the timestamp
     rig.pass(300);
     rig.ends(rig.buy("0.01"), "filled");
   });
 }
 
-TEST_CASE("An order against filters that changed at noon is refused, and the new ones are told") {
+TEST_CASE("An order that violates newly changed filters is rejected, and the new filters are reported") {
   on_both([](Rig& rig) {
     CHECK(rig.desk().instrument()->lot == Quantity::parse("0.00001"));
     CHECK(rig.desk().instrument()->quantity_max == Quantity::parse("120.5"));
@@ -286,7 +287,7 @@ TEST_CASE("An order against filters that changed at noon is refused, and the new
   });
 }
 
-TEST_CASE("Before a connection ends by its age the next one has taken over, and no order notices") {
+TEST_CASE("A connection is replaced before its maximum age, without affecting orders") {
   BinanceSettings settings = test::quick_settings();
   settings.rules.connection_age_ms_max = 700;
   const auto order_after_order = [](Rig& rig) {
@@ -299,7 +300,7 @@ TEST_CASE("Before a connection ends by its age the next one has taken over, and 
   on_both(order_after_order, settings);
 }
 
-TEST_CASE("A venue that says it will shut a connection down is left for another one first") {
+TEST_CASE("A connection is replaced when the venue announces its shutdown") {
   on_both([](Rig& rig) {
     const auto resting = rig.buy("0.01", "49000");
     REQUIRE(rig.until([&] { return rig.desk().accepted(resting); }));
@@ -311,7 +312,7 @@ TEST_CASE("A venue that says it will shut a connection down is left for another 
   });
 }
 
-TEST_CASE("What traded while no connection stood is found after it") {
+TEST_CASE("Trades during a disconnection are recovered after the reconnect") {
   on_both([](Rig& rig) {
     const auto resting = rig.buy("0.02", "49000");
     REQUIRE(rig.until([&] { return rig.desk().accepted(resting); }));
@@ -323,7 +324,7 @@ TEST_CASE("What traded while no connection stood is found after it") {
   });
 }
 
-TEST_CASE("A fill that is told after the cancel is a part of the order before its end") {
+TEST_CASE("A fill that is reported after the cancel is booked before the order ends") {
   on_both([](Rig& rig) {
     const auto order = rig.buy("0.02", "49000");
     REQUIRE(rig.until([&] { return rig.desk().accepted(order); }));
@@ -334,7 +335,7 @@ TEST_CASE("A fill that is told after the cancel is a part of the order before it
   });
 }
 
-TEST_CASE("A cancel that comes too late changes nothing, and one that is repeated is answered") {
+TEST_CASE("A late cancel changes nothing, and a repeated cancel gets a response") {
   on_both([](Rig& rig) {
     const auto filled = rig.buy("0.02", "49000");
     REQUIRE(rig.until([&] { return rig.desk().accepted(filled); }));
@@ -351,7 +352,7 @@ TEST_CASE("A cancel that comes too late changes nothing, and one that is repeate
   });
 }
 
-TEST_CASE("Other terms: the rest goes on under another name, and all fills are the one order's") {
+TEST_CASE("An amendment replaces the remainder under a new client id, and all fills belong to the original order") {
   on_both([](Rig& rig) {
     const auto order = rig.buy("0.02", "49000");
     REQUIRE(rig.until([&] { return rig.desk().accepted(order); }));
@@ -361,7 +362,7 @@ TEST_CASE("Other terms: the rest goes on under another name, and all fills are t
     CHECK(rig.desk().changes()[0].changed);
     CHECK(rig.desk().filled(order) == Quantity::parse("0.01"));
     CHECK(rig.desk().find(text_of(order) + "_2")->command.order == order);
-    rig.change(order, 1, "49500");  // said again: answered again
+    rig.change(order, 1, "49500");  // a retry gets a response too
     REQUIRE(rig.until([&] { return rig.desk().changes().size() == 2; }));
     CHECK(rig.venue.orders() == 2);
     rig.change(order, 2, "");
@@ -371,7 +372,7 @@ TEST_CASE("Other terms: the rest goes on under another name, and all fills are t
   });
 }
 
-TEST_CASE("A change whose rest is lost on the way ends the order, and nothing of it is placed again") {
+TEST_CASE("If the replacement order of an amendment is lost, the order ends and is not resent") {
   on_both([](Rig& rig) {
     const auto order = rig.buy("0.02", "49000");
     REQUIRE(rig.until([&] { return rig.desk().accepted(order); }));
@@ -383,11 +384,11 @@ TEST_CASE("A change whose rest is lost on the way ends the order, and nothing of
   });
 }
 
-TEST_CASE("Orders of a person are seen, told and left alone") {
+TEST_CASE("Manual orders are reported, but not cancelled") {
   on_both([](Rig& rig) {
     rig.venue.trade_by_hand(Side::buy, "0.5");
     rig.venue.trade_by_hand(Side::sell, "0.1", "60000");
-    CHECK(rig.until([&] { return rig.desk().strangers() >= 3; }));
+    CHECK(rig.until([&] { return rig.desk().external_reports() >= 3; }));
     rig.ends(rig.buy("0.01"), "filled");
     rig.pass(1'500);
     CHECK(rig.venue.open() == 1);
@@ -411,7 +412,7 @@ TEST_CASE("Fees in BNB and transfers of coins are reported, but transfers of cas
   });
 }
 
-TEST_CASE("Another process goes on with the orders of one that ended, in the middle of a change, too") {
+TEST_CASE("A restarted process takes over the open orders, even during an amendment") {
   on_both([](Rig& rig) {
     const auto resting = rig.buy("0.02", "49000");
     const auto other = rig.buy("0.01", "48500");
@@ -429,7 +430,7 @@ TEST_CASE("Another process goes on with the orders of one that ended, in the mid
   });
 }
 
-TEST_CASE("What the venue refuses is refused, with its words") {
+TEST_CASE("A rejection carries the venue's message") {
   on_both([](Rig& rig) {
     const auto poor = rig.buy("1000");
     rig.ends(poor, "rejected");
@@ -447,7 +448,7 @@ TEST_CASE("What the venue refuses is refused, with its words") {
   });
 }
 
-TEST_CASE("While the WebSocket API is away the venue is asked over REST, cancels go there, and orders are refused here") {
+TEST_CASE("While the WebSocket API is down, queries and cancels use REST, and new orders are refused locally") {
   on_both([](Rig& rig) {
     const auto filled = rig.buy("0.02", "49000");
     const auto canceled = rig.buy("0.01", "48500");
@@ -470,7 +471,7 @@ TEST_CASE("While the WebSocket API is away the venue is asked over REST, cancels
   });
 }
 
-TEST_CASE("An order that arrives though it had been given up is cancelled at once, and an operator hears of it") {
+TEST_CASE("An order that arrives after it was declared lost is cancelled at once, with an alert") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) {
       bad.late_orders = 1;
@@ -484,7 +485,7 @@ TEST_CASE("An order that arrives though it had been given up is cancelled at onc
   });
 }
 
-TEST_CASE("An operator hears of an order that nobody can be asked about, and of a key that the venue refuses") {
+TEST_CASE("An order that cannot be queried and a rejected API key each raise an alert") {
   const auto rig = test::virtual_rig();
   REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
   rig->venue.misbehave([](Misbehaviour& bad) {

@@ -7,7 +7,7 @@ namespace tally::test {
 void MemoryDesk::say(std::vector<Message> reports) {
   const std::lock_guard held(mutex_);
   for (const Message& message : reports) {
-    said_.push_back(message);
+    reported_.push_back(message);
     if (const auto* report = std::get_if<ExecutionReported>(&message)) {
       take(*report, {});
     } else if (const auto* trade = std::get_if<TradeReported>(&message)) {
@@ -27,7 +27,7 @@ void MemoryDesk::take(const ExecutionReported& report, Quantity kept) {
   }
   const auto found = orders_.find(report.order);
   if (found == orders_.end()) {
-    ++strangers_;
+    ++external_reports_;
     return;
   }
   Kept& order = found->second;
@@ -125,9 +125,9 @@ std::size_t MemoryDesk::noted(std::string_view rule) const {
   const std::lock_guard held(mutex_);
   return static_cast<std::size_t>(std::ranges::count(notes_, rule));
 }
-std::size_t MemoryDesk::strangers() const {
+std::size_t MemoryDesk::external_reports() const {
   const std::lock_guard held(mutex_);
-  return strangers_;
+  return external_reports_;
 }
 Quantity MemoryDesk::bought() const {
   const std::lock_guard held(mutex_);
@@ -145,7 +145,7 @@ Money MemoryDesk::fees_in(const std::string& asset) const {
 
 std::size_t MemoryDesk::count(const std::function<bool(const Message&)>& like) const {
   const std::lock_guard held(mutex_);
-  return static_cast<std::size_t>(std::ranges::count_if(said_, like));
+  return static_cast<std::size_t>(std::ranges::count_if(reported_, like));
 }
 std::size_t MemoryDesk::cancel_refusals() const {
   return count([](const Message& message) {
@@ -157,19 +157,19 @@ std::size_t MemoryDesk::cancel_refusals() const {
 std::vector<OrderChangeReported> MemoryDesk::changes() const {
   const std::lock_guard held(mutex_);
   std::vector<OrderChangeReported> found;
-  for (const Message& message : said_)
+  for (const Message& message : reported_)
     if (const auto* change = std::get_if<OrderChangeReported>(&message)) found.push_back(*change);
   return found;
 }
 std::optional<VenueStateReported> MemoryDesk::state() const {
   const std::lock_guard held(mutex_);
-  for (auto message = said_.rbegin(); message != said_.rend(); ++message)
+  for (auto message = reported_.rbegin(); message != reported_.rend(); ++message)
     if (const auto* state = std::get_if<VenueStateReported>(&*message)) return *state;
   return std::nullopt;
 }
 std::optional<InstrumentReported> MemoryDesk::instrument() const {
   const std::lock_guard held(mutex_);
-  for (auto message = said_.rbegin(); message != said_.rend(); ++message)
+  for (auto message = reported_.rbegin(); message != reported_.rend(); ++message)
     if (const auto* instrument = std::get_if<InstrumentReported>(&*message)) return *instrument;
   return std::nullopt;
 }

@@ -1,4 +1,5 @@
-// A BrokerDesk in memory: it keeps the record that a real one keeps, and adds up what the account would hold.
+// An in-memory BrokerDesk (the interface to which an adapter reports). It tracks orders like the real one, and sums up the
+// account's position and cash.
 #pragma once
 
 #include <functional>
@@ -28,23 +29,23 @@ class MemoryDesk : public BrokerDesk {
   AccountId account() const override { return AccountId("demo"); }
   const std::vector<ProductDefined>& products() const override { return products_; }
 
-  // ---- for a test ----
+  // ---- Test interface ----
   bool fixes_placements = false;
-  void record(const OrderCommanded& order);  // before it is placed
+  void record(const OrderCommanded& order);  // call before placing the order
   void record(const OrderChangeCommanded& change);
   bool is_connected() const;
-  std::string end_of(const ClientOrderId& order) const;  // "filled", "canceled" ...; empty: it works, or nobody knows
+  std::string end_of(const ClientOrderId& order) const;  // "filled", "canceled" and so on. Empty if open or unknown
   std::string end_text_of(const ClientOrderId& order) const;
   bool accepted(const ClientOrderId& order) const;
   Quantity filled(const ClientOrderId& order) const;
   std::vector<OrderChangeReported> changes() const;
-  std::optional<VenueStateReported> state() const;  // the newest
+  std::optional<VenueStateReported> state() const;  // the latest state report
   std::size_t noted(std::string_view rule) const;
-  std::size_t strangers() const;  // reports of orders that nobody here gave
+  std::size_t external_reports() const;  // the number of reports about external orders
   std::optional<InstrumentReported> instrument() const;
   std::size_t cancel_refusals() const;
   std::size_t count(const std::function<bool(const Message&)>& like) const;
-  // What its messages add up to, without what was there before.
+  // Totals of the reported changes, excluding the initial balances.
   Quantity bought() const;
   Money cash() const;
   Money fees_in(const std::string& asset) const;
@@ -62,14 +63,14 @@ class MemoryDesk : public BrokerDesk {
   std::map<ClientOrderId, Kept> orders_;
   std::set<ExecutionId> known_;
   std::vector<ExecutionReported> executions_;
-  std::vector<Message> said_;
+  std::vector<Message> reported_;
   std::vector<std::string> notes_;
   std::vector<ProductDefined> products_;
   bool connected_ = false;
   Quantity bought_;
   Money cash_;
   std::map<std::string, Money> fees_;
-  std::size_t strangers_ = 0;
+  std::size_t external_reports_ = 0;
 };
 
 }  // namespace tally::test

@@ -1,4 +1,4 @@
-// Random lives of an account at a venue that misbehaves at random: whatever happened, the books agree in the end.
+// Random account histories at a mock venue with random faults. The books must always match the venue's in the end.
 #include <random>
 
 #include "tests/lib/binance_spot/rig.hpp"
@@ -9,9 +9,9 @@ using test::Misbehaviour;
 
 namespace {
 
-class Life {
+class RandomSpotHistory {
  public:
-  explicit Life(unsigned seed) : dice_(seed), rig_(test::virtual_rig()) {}
+  explicit RandomSpotHistory(unsigned seed) : dice_(seed), rig_(test::virtual_rig()) {}
 
   void live(int steps) {
     REQUIRE(rig_->until([&] { return rig_->desk().is_connected(); }));
@@ -90,9 +90,9 @@ class Life {
 
 }  // namespace
 
-TEST_CASE("After any history no order was placed twice, none is forgotten, and the books are the venue's") {
+TEST_CASE("After any history, no order is duplicated or lost, and the books match the venue's") {
   for (unsigned seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
-    Life(seed).live(40);
+    RandomSpotHistory(seed).live(40);
   }
 }

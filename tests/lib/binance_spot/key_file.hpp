@@ -1,4 +1,4 @@
-// A key of the tests' own, as an account at the venue has one, and its public half, as the venue has it.
+// A generated API key file for tests. The mock venue uses its public key to verify signatures.
 #pragma once
 
 #include <openssl/evp.h>

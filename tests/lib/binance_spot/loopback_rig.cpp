@@ -20,7 +20,7 @@ Time wall_now() {
   return {std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count()};
 }
 
-// What misbehaves is not shown in the tests' output.
+// Keeps the log messages about injected faults out of the test output.
 struct QuietLog {
   QuietLog() { spdlog::set_level(spdlog::level::off); }
   ~QuietLog() { spdlog::set_level(spdlog::level::info); }

@@ -1,4 +1,4 @@
-// What is said to the venue and what its words mean, without a socket.
+// Tests of encoding Binance requests and decoding responses, without a socket.
 #include "venues/binance_spot/placement_result.hpp"
 #include "venues/binance_spot/instrument.hpp"
 #include "venues/binance_spot/weight_limiter.hpp"
@@ -26,7 +26,7 @@ TradeSeen trade_with_fee(const std::string& fee, const std::string& asset) {
 
 }  // namespace
 
-TEST_CASE("A request says the same on the WebSocket API and over REST, and REST is signed over what is sent") {
+TEST_CASE("WebSocket and REST requests have the same parameters, and the REST signature covers the encoded query") {
   const OrderCommanded order = test::order_of("TABC", Side::sell, "0.25", "51000.5");
   const Request request = place(order, "TABC_2", Quantity::parse("0.1"), "BTCUSDT", SelfTrade::expire_both);
   CHECK(frame(7, request, {1'760'000'000'123, 5'000}) ==
@@ -38,18 +38,18 @@ TEST_CASE("A request says the same on the WebSocket API and over REST, and REST 
                      signed_text = text;
                      return std::string("a+b/c=");
                    }};
-  const HttpRequest asked = http(order_named("\xE5\xB8\x81USDT", "TABC"), key, {5, 6});
+  const HttpRequest rest_request = http(order_named("\xE5\xB8\x81USDT", "TABC"), key, {5, 6});
   CHECK(signed_text == "symbol=%E5%B8%81USDT&origClientOrderId=TABC&recvWindow=6&timestamp=5");  // encoded first, then signed
-  CHECK(asked.target == "/api/v3/order?" + signed_text + "&signature=a%2Bb%2Fc%3D");
-  CHECK(asked.verb == "GET");
-  CHECK(asked.key_name == "name1");
+  CHECK(rest_request.target == "/api/v3/order?" + signed_text + "&signature=a%2Bb%2Fc%3D");
+  CHECK(rest_request.verb == "GET");
+  CHECK(rest_request.key_name == "name1");
   CHECK(http(instrument("BTCUSDT"), key, {}).key_name.empty());
   CHECK(logon_frame(1, key, {5, 6}) ==
         R"({"id":"1","method":"session.logon","params":{"apiKey":"name1","recvWindow":6,"timestamp":5,"signature":"a+b/c="}})");
   CHECK(signed_text == "apiKey=name1&recvWindow=6&timestamp=5");
 }
 
-TEST_CASE("An order that the venue has no words for is refused here") {
+TEST_CASE("An order that the venue does not support is refused locally") {
   OrderCommanded order = test::order_of("T1", Side::buy, "1");
   CHECK(cannot_place(order).empty());
   order.time_in_force = TimeInForce::day;
@@ -61,7 +61,7 @@ TEST_CASE("An order that the venue has no words for is refused here") {
   CHECK_FALSE(cannot_place(order).empty());
 }
 
-TEST_CASE("What an answer means for an order") {
+TEST_CASE("Each response status and error code maps to the right order outcome") {
   struct Row {
     unsigned status;
     std::int64_t code;
@@ -86,32 +86,32 @@ TEST_CASE("What an answer means for an order") {
   }
 }
 
-TEST_CASE("Questions keep to our share of the weight, and to every pause that the venue asks for") {
-  WeightLimiter pace(100);
+TEST_CASE("Queries stay within our share of the request weight, and obey the venue's retry times") {
+  WeightLimiter limiter(100);
   const Time now{1'760'000'040 * ns_per_s};
-  CHECK(pace.take(80, now));
-  CHECK_FALSE(pace.take(40, now));
-  CHECK(pace.take(40, now + 60 * ns_per_s));
+  CHECK(limiter.take(80, now));
+  CHECK_FALSE(limiter.take(40, now));
+  CHECK(limiter.take(40, now + 60 * ns_per_s));
   Reply others = refusal(200, 0);
-  others.weight = WeightUsed{99, 6'000};  // others behind this address
-  CHECK_FALSE(pace.heard(others, now + 60 * ns_per_s));
-  CHECK_FALSE(pace.take(4, now + 60 * ns_per_s));
+  others.weight = WeightUsed{99, 6'000};  // used by other clients at this IP address
+  CHECK_FALSE(limiter.heard(others, now + 60 * ns_per_s));
+  CHECK_FALSE(limiter.take(4, now + 60 * ns_per_s));
   Reply ban = refusal(418, -1003);
   ban.retry_at_ms = (now + 1'000 * ns_per_s).ns / ns_per_ms;
-  CHECK(pace.heard(ban, now));
-  CHECK(pace.paused(now + 999 * ns_per_s));
-  CHECK_FALSE(pace.take(1, now + 999 * ns_per_s));
-  CHECK(pace.take(1, now + 1'000 * ns_per_s));
-  CHECK(pace.heard(refusal(429, -1003), now + 1'000 * ns_per_s));  // without a word of how long: a minute
-  CHECK(pace.paused(now + 1'059 * ns_per_s));
+  CHECK(limiter.heard(ban, now));
+  CHECK(limiter.paused(now + 999 * ns_per_s));
+  CHECK_FALSE(limiter.take(1, now + 999 * ns_per_s));
+  CHECK(limiter.take(1, now + 1'000 * ns_per_s));
+  CHECK(limiter.heard(refusal(429, -1003), now + 1'000 * ns_per_s));  // without a retry time, the pause is one minute
+  CHECK(limiter.paused(now + 1'059 * ns_per_s));
 }
 
 TEST_CASE("A cancel's event names the order that it ended, and self-trade prevention ends one as expired") {
-  const std::string said =
+  const std::string reported =
       R"({"subscriptionId":0,"event":{"e":"executionReport","E":1,"s":"BTCUSDT","c":"other","C":"TABC","S":"BUY","o":"LIMIT",)"
       R"("q":"1.0","p":"5","x":"CANCELED","X":"EXPIRED_IN_MATCH","r":"NONE","i":9,"l":"0","z":"0.5","L":"0","n":"0","N":null,)"
       R"("T":2,"t":-1}})";
-  const Word word = read_frame(said);
+  const Word word = read_frame(reported);
   const OrderEvent& event = std::get<OrderEvent>(word);
   CHECK(event.order.name == "TABC");
   CHECK(event.order.standing == Standing::expired);
@@ -124,21 +124,21 @@ TEST_CASE("A cancel's event names the order that it ended, and self-trade preven
 
 TEST_CASE("A fee is booked in its own asset") {
   const Market market{ProductId("BTC-USDT"), "BTCUSDT", "BTC"};
-  const auto said = [&](const std::string& fee, const std::string& asset) {
+  const auto reported = [&](const std::string& fee, const std::string& asset) {
     return trade_report(trade_with_fee(fee, asset), ClientOrderId("T1"), market, "USDT", AccountId("demo"));
   };
-  const auto in_kind = std::get<TradeReported>(said("0.0005", "BTC"));
+  const auto in_kind = std::get<TradeReported>(reported("0.0005", "BTC"));
   CHECK(in_kind.kept == Quantity::parse("0.0005"));
   CHECK(in_kind.trade.fee == Money{});
   CHECK(in_kind.execution == ExecutionId("BTCUSDT-77"));
-  CHECK(std::get<ExecutionReported>(said("25", "USDT")).fee == Money::whole(25));
-  const auto other = std::get<TradeReported>(said("0.01", "BNB"));
+  CHECK(std::get<ExecutionReported>(reported("25", "USDT")).fee == Money::whole(25));
+  const auto other = std::get<TradeReported>(reported("0.01", "BNB"));
   CHECK(other.fee_asset == "BNB");
   CHECK(other.fee_amount == Money::parse("0.01"));
   CHECK(other.kept == Quantity{});
 }
 
-TEST_CASE("A symbol in any script has execution ids of its own") {
+TEST_CASE("A non-ASCII symbol gets distinct execution ids") {
   const ExecutionId one = execution_of("\xE5\xB8\x81\xE5\xAE\x89USDT", 123'456'789'012);
   CHECK(one != execution_of("\xE5\xB8\x81\xE5\xAE\x89USDT", 123'456'789'013));
   CHECK(one.text().ends_with("-123456789012"));

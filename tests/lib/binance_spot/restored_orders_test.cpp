@@ -16,8 +16,8 @@ TEST_CASE("Another machine's order in doubt delays the account's state only unti
   orders.look_at_all(now);
   CHECK(orders.unsettled(now));
 
-  binance_spot::Told told;
-  orders.not_found("T1", now, told);
+  binance_spot::Told effects;
+  orders.not_found("T1", now, effects);
   CHECK_FALSE(orders.unsettled(now));
-  CHECK(told.say.empty());  // it may still arrive, so it has not ended
+  CHECK(effects.say.empty());  // it may still arrive, so it has not ended
 }

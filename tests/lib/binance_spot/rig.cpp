@@ -106,7 +106,7 @@ void Rig::agree() {
 
 namespace {
 
-// 10 ms at a time; what is sent is there at once.
+// Advances virtual time in steps of 10 ms. Messages arrive without latency.
 class VirtualRig : public Rig {
  public:
   explicit VirtualRig(const BinanceSettings& settings) : settings_(settings), desk_([this] { return now_; }) { restart(); }

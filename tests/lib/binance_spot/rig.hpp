@@ -1,5 +1,5 @@
-// An account at the tests' venue, in one of two ways: in virtual time without a socket, or over TLS on loopback. What is tried is
-// said once, and holds for both.
+// Test fixture: the Binance adapter connected to the mock venue, either in virtual time without a socket or over TLS on loopback.
+// Both variants have this interface, so each test is written once.
 #pragma once
 
 #include <memory>
@@ -20,20 +20,20 @@ class Rig {
   SpotVenue venue;
 
   virtual MemoryDesk& desk() = 0;
-  // The process ends without a word, and another begins with the same record.
+  // Simulates a crash and restart of the broker process, which keeps its order records.
   virtual void restart() = 0;
-  // Lets time pass until then; false after so many seconds.
+  // Runs until the condition holds. Returns false if it does not within `seconds`.
   virtual bool until(const std::function<bool()>& condition, int seconds = 15) = 0;
 
   ClientOrderId place(const OrderCommanded& order);
   ClientOrderId buy(const std::string& quantity, const std::string& limit = {});
   ClientOrderId sell(const std::string& quantity, const std::string& limit = {});
   void cancel(const ClientOrderId& order);
-  void change(const ClientOrderId& order, std::uint32_t number, const std::string& limit);  // empty: to the market
+  void change(const ClientOrderId& order, std::uint32_t number, const std::string& limit);  // an empty limit means a market order
   void pass(int ms);
   bool ends(const ClientOrderId& order, const std::string& how);
-  // Asks the venue for everything: the answer is whole, and says what the desk's messages add up to, to the last unit; no order
-  // was placed twice, and both know of the same open ones.
+  // Queries the venue's state and checks that it is complete and exactly matches the totals of the adapter's reports. Also checks
+  // that no order was placed twice, and that both sides have the same open orders.
   void agree();
   VenueStateReported ask();
   virtual HoursReply hours() { return {}; }

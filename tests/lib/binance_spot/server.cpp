@@ -95,7 +95,7 @@ struct SpotServer::State {
         co_await client->web.async_read(buffer, use_awaitable);
         venue.receive(number, beast::buffers_to_string(buffer.data()), wall_ms());
       }
-    } catch (const std::exception&) {  // the client is gone
+    } catch (const std::exception&) {  // the client has disconnected
     }
     if (number == 0) co_return;
     clients.erase(number);

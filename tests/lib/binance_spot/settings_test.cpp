@@ -1,4 +1,4 @@
-// The documented configuration, the key's file, and what `broker check` finds.
+// Tests of the Binance settings, the API key file, and `tally broker check`.
 #include <filesystem>
 #include <fstream>
 
@@ -45,7 +45,7 @@ std::string refusal_of(const std::filesystem::path& file) {
 
 }  // namespace
 
-TEST_CASE("The documented settings are read, every key of them, and no other") {
+TEST_CASE("Every documented setting is read, and an unknown key is refused") {
   const BinanceSettings settings = settings_of(example());
   CHECK(settings.currency == "USDT");
   CHECK(settings.rules.recv_window_ms == BinanceRules{}.recv_window_ms);
@@ -55,7 +55,7 @@ TEST_CASE("The documented settings are read, every key of them, and no other") {
   CHECK_THROWS_WITH(settings_of(replaced(example(), "keyFile: binance.key", "keyFile: \"\"")), ContainsSubstring("keyFile"));
 }
 
-TEST_CASE("A key's file is read only where nobody else can read it, and what it holds is never said") {
+TEST_CASE("A key file is refused if others can read it, and its content is never printed") {
   const TemporaryDirectory directory;
   const test::KeyFile key(directory.path());
   const auto read = read_binance_key(key.file());
@@ -71,7 +71,7 @@ TEST_CASE("A key's file is read only where nobody else can read it, and what it 
   CHECK_THAT(refusal_of(other), ContainsSubstring("Ed25519") && !ContainsSubstring("secret"));
 }
 
-TEST_CASE("A check says what is missing and what to do, and leaves nothing behind") {
+TEST_CASE("The check reports what is missing and how to fix it, and leaves no order behind") {
   const TemporaryDirectory directory;
   const test::KeyFile key(directory.path());
   const test::Authority authority("the tests' authority");
@@ -96,7 +96,7 @@ TEST_CASE("A check says what is missing and what to do, and leaves nothing behin
   CHECK(found.at("clock").verdict == Verdict::warning);
   CHECK(found.at("key").verdict == Verdict::good);
   CHECK(found.at("account").verdict == Verdict::good);
-  CHECK(found.at("rights").verdict == Verdict::warning);  // it may withdraw
+  CHECK(found.at("rights").verdict == Verdict::warning);  // the key has the withdrawal permission
   CHECK_THAT(found.at("fees").text, ContainsSubstring("BNB"));
   CHECK(found.at("BTC-USDT").verdict == Verdict::good);
   CHECK(found.at("BTC-USDT test order").verdict == Verdict::good);
@@ -107,7 +107,7 @@ TEST_CASE("A check says what is missing and what to do, and leaves nothing behin
   CHECK(broker.check().back().verdict == Verdict::missing);
 }
 
-TEST_CASE("A product whose lot or tick the venue does not take is missing, with the value to set") {
+TEST_CASE("The check fails for a lot or tick that the venue does not accept, and gives the correct value") {
   ProductDefined product;
   product.product = ProductId("BTC-USDT");
   product.lot = Quantity::parse("0.000015");
@@ -125,7 +125,7 @@ TEST_CASE("A product whose lot or tick the venue does not take is missing, with 
   CHECK(binance_spot::check_product(product, known, "BTC", "USDT").verdict == Verdict::missing);
 }
 
-TEST_CASE("An adapter is made of its section, and its key lies beside the configuration") {
+TEST_CASE("An adapter is created from its section, with the key file's path relative to the configuration") {
   const TemporaryDirectory directory;
   const test::KeyFile key(directory.path());
   const auto made = [&] {

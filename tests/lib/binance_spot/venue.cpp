@@ -11,7 +11,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr const char* symbol = "BTCUSDT";
-constexpr std::int64_t eight_decimals = 10;  // of a quantity's units; of money's: with another 1e9
+constexpr std::int64_t eight_decimals = 10;  // 1e-8 in Quantity units. Multiply by 1e9 for Money units
 
 Money rounded(Money amount) {
   const Int128 unit = Int128{eight_decimals} * 1'000'000'000;
@@ -85,7 +85,7 @@ std::vector<VenueText> SpotVenue::due(std::int64_t now_ms) {
   return out;
 }
 
-// ---- wires ----
+// ---- Transport ----
 void SpotVenue::receive(unsigned connection, const std::string& text, std::int64_t now_ms) {
   const std::lock_guard held(mutex_);
   now_ms_ = now_ms;
@@ -95,7 +95,7 @@ void SpotVenue::receive(unsigned connection, const std::string& text, std::int64
   Fields fields;
   if (const json::value* params = request.if_contains("params"))
     for (const auto& [name, value] : params->as_object()) fields[std::string(name)] = text_of_value(value);
-  ++asked_[method];
+  ++request_counts_[method];
   if (method == "time") now_ms += bad_.time_request_ms;
 
   const bool is_order = method == "order.place";
@@ -139,7 +139,7 @@ void SpotVenue::receive(unsigned connection, const std::string& text, std::int64
       {"rateLimitType", "REQUEST_WEIGHT"}, {"interval", "MINUTE"}, {"intervalNum", 1}, {"limit", 6'000}, {"count", 10}}};
   if (!lose) texts_.push_back({now_ms, connection, json::serialize(answer), cut, false});
   hold_events_ = false;
-  for (const std::string& one : std::exchange(late_events_, {})) tell(one, now_ms);
+  for (const std::string& one : std::exchange(late_events_, {})) send_event(one, now_ms);
 }
 
 VenueAnswer SpotVenue::http(const std::string& verb, const std::string& target, const std::string& key, std::int64_t now_ms) {
@@ -168,7 +168,7 @@ VenueAnswer SpotVenue::http(const std::string& verb, const std::string& target, 
                                                           {"GET /sapi/v1/account/apiRestrictions", "rights"}};
   const auto method = methods.find(verb + " " + path);
   if (method == methods.end()) return {404, "<html>no such page</html>", {}};
-  ++asked_["REST " + method->second];
+  ++request_counts_["REST " + method->second];
   try {
     if (fields.contains("signature")) {
       if (key.empty() || bad_.refuse_key) throw Problem{401, -2015, "Invalid API-key, IP, or permissions for action."};
@@ -177,7 +177,7 @@ VenueAnswer SpotVenue::http(const std::string& verb, const std::string& target, 
         throw Problem{400, -1022, "Signature for this request is not valid."};
     }
     VenueAnswer answer{200, json::serialize(perform(method->second, fields, now_ms)), {{"X-MBX-USED-WEIGHT-1M", "20"}}};
-    for (const std::string& one : std::exchange(late_events_, {})) tell(one, now_ms);
+    for (const std::string& one : std::exchange(late_events_, {})) send_event(one, now_ms);
     return answer;
   } catch (const Problem& problem) {
     VenueAnswer answer{problem.status, json::serialize(json::object{{"code", problem.code}, {"msg", problem.text}}), {}};
@@ -187,11 +187,11 @@ VenueAnswer SpotVenue::http(const std::string& verb, const std::string& target, 
   }
 }
 
-// ---- requests ----
+// ---- Requests ----
 void SpotVenue::check(const Fields& fields, std::int64_t now_ms) const {
-  const std::int64_t said = std::stoll(fields.at("timestamp")), window = std::stoll(fields.at("recvWindow"));
+  const std::int64_t sent_ms = std::stoll(fields.at("timestamp")), window = std::stoll(fields.at("recvWindow"));
   const std::int64_t here = now_ms + bad_.clock_ahead_ms;
-  if (said > here + 1'000 || said < here - window)
+  if (sent_ms > here + 1'000 || sent_ms < here - window)
     throw Problem{400, -1021, "Timestamp for this request is outside of the recvWindow."};
 }
 
@@ -204,7 +204,7 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
       --(ban ? bad_.bans : bad_.too_many_requests);
       forbidden_until_ms_ = now_ms + bad_.wait_ms;
     } else {
-      ++asked_["while forbidden"];
+      ++request_counts_["while forbidden"];
     }
     throw Problem{ban ? 418u : 429u, -1003, "Too much request weight used."};
   }
@@ -278,9 +278,9 @@ json::value SpotVenue::place(const Fields& fields, std::int64_t now_ms) {
   if (order.quantity.units() % lot_.units() != 0) throw Problem{400, -1013, "Filter failure: LOT_SIZE"};
   if (status_ != "TRADING") throw Problem{400, -2010, "Market is closed."};
   const std::string pays = order.side == "BUY" ? "USDT" : "BTC";
-  const Money worth =
+  const Money trade_value =
       order.side == "BUY" ? notional(order.limit == Price{} ? price_ : order.limit, order.quantity) : money_of(order.quantity);
-  if (worth > balances_[pays]) throw Problem{400, -2010, "Account has insufficient balance for requested action."};
+  if (trade_value > balances_[pays]) throw Problem{400, -2010, "Account has insufficient balance for requested action."};
   order.number = 1'000 + static_cast<std::int64_t>(orders_.size());
   ++placed_[name];
   orders_.push_back(order);
@@ -297,18 +297,18 @@ json::value SpotVenue::cancel(const Fields& fields, std::int64_t now_ms) {
                                                             : one.name == fields.at("origClientOrderId")))
       order = &one;
   if (!order) throw Problem{400, -2011, "Unknown order sent."};
-  std::vector<std::string> fill_told_late;
+  std::vector<std::string> delayed_fill_events;
   if (bad_.fill_during_cancel > 0 && bad_.fill_during_cancel--) {
     const bool held = std::exchange(hold_events_, true);
     const std::size_t before = late_events_.size();
     execute(*order, Quantity::from_units(order->quantity.units() / 2 / lot_.units() * lot_.units()), order->limit, now_ms);
-    fill_told_late.assign(late_events_.begin() + static_cast<std::ptrdiff_t>(before), late_events_.end());
+    delayed_fill_events.assign(late_events_.begin() + static_cast<std::ptrdiff_t>(before), late_events_.end());
     late_events_.resize(before);
     hold_events_ = held;
   }
   order->status = "CANCELED";
   event(*order, "CANCELED", nullptr, now_ms, "cancel-of-" + std::to_string(order->number));
-  for (std::string& one : fill_told_late) late_events_.push_back(std::move(one));
+  for (std::string& one : delayed_fill_events) late_events_.push_back(std::move(one));
   json::object answer = json_of(*order);
   answer["origClientOrderId"] = order->name;
   answer["clientOrderId"] = "cancel-of-" + std::to_string(order->number);
@@ -321,7 +321,7 @@ SpotVenue::Order& SpotVenue::order_by(const Fields& fields) {
     if (fields.contains("orderId") ? std::to_string(order->number) == fields.at("orderId")
                                    : order->name == fields.at("origClientOrderId"))
       return *order;
-  ++asked_["an order that is not there"];
+  ++request_counts_["an order that is not there"];
   throw Problem{400, -2013, "Order does not exist."};
 }
 
@@ -367,7 +367,7 @@ json::object SpotVenue::json_of(const Order& order) {
           {"side", order.side}};
 }
 
-// ---- the market ----
+// ---- Matching ----
 bool SpotVenue::crosses(const Order& order) const {
   if (order.stop != Price{}) return order.side == "BUY" ? price_ >= order.stop : price_ <= order.stop;
   return order.type == "MARKET" || (order.side == "BUY" ? price_ <= order.limit : price_ >= order.limit);
@@ -387,12 +387,12 @@ void SpotVenue::match(Order& order, std::int64_t now_ms) {
 
 void SpotVenue::execute(Order& order, Quantity quantity, Price price, std::int64_t now_ms) {
   const bool buy = order.side == "BUY";
-  const Money worth = notional(price, quantity);
-  const Money received = buy ? money_of(quantity) : worth;
+  const Money trade_value = notional(price, quantity);
+  const Money received = buy ? money_of(quantity) : trade_value;
   const std::string asset = bad_.fees_in_bnb ? "BNB" : buy ? "BTC" : "USDT";
   const Money fee = bad_.fees_in_bnb ? Money::parse("0.00012345") : rounded(Money::from_units(received.units() / 1'000));
   balances_["BTC"] += buy ? money_of(quantity) : -money_of(quantity);
-  balances_["USDT"] += buy ? -worth : worth;
+  balances_["USDT"] += buy ? -trade_value : trade_value;
   balances_[asset] -= fee;
   order.executed += quantity;
   order.status = order.executed == order.quantity ? "FILLED" : "PARTIALLY_FILLED";
@@ -427,16 +427,16 @@ void SpotVenue::event(const Order& order, const std::string& what, const Trade* 
   if (hold_events_)
     late_events_.push_back(text);
   else
-    tell(text, now_ms);
+    send_event(text, now_ms);
 }
 
-void SpotVenue::tell(const std::string& text, std::int64_t now_ms) {
+void SpotVenue::send_event(const std::string& text, std::int64_t now_ms) {
   if (bad_.lose_events > 0 && bad_.lose_events--) return;
   for (const unsigned connection : subscribed_)
     for (int i = 0; i < (bad_.events_twice ? 2 : 1); ++i) texts_.push_back({now_ms, connection, text, false, false});
 }
 
-// ---- for a test ----
+// ---- Test interface ----
 void SpotVenue::misbehave(const std::function<void(Misbehaviour&)>& change) {
   const std::lock_guard held(mutex_);
   change(bad_);
@@ -497,9 +497,9 @@ void SpotVenue::end_connections(bool with_notice) {
 void SpotVenue::move_money(const std::string& asset, const std::string& amount) {
   const std::lock_guard held(mutex_);
   balances_[asset] += Money::parse(amount);
-  tell(json::serialize(json::object{
-           {"event", json::object{{"e", "balanceUpdate"}, {"E", now_ms_}, {"a", asset}, {"d", amount}, {"T", now_ms_}}}}),
-       now_ms_);
+  send_event(json::serialize(json::object{
+                 {"event", json::object{{"e", "balanceUpdate"}, {"E", now_ms_}, {"a", asset}, {"d", amount}, {"T", now_ms_}}}}),
+             now_ms_);
 }
 
 Money SpotVenue::balance(const std::string& asset) const {
@@ -525,8 +525,8 @@ std::size_t SpotVenue::open() const {
 }
 std::size_t SpotVenue::asked(const std::string& method) const {
   const std::lock_guard held(mutex_);
-  const auto found = asked_.find(method);
-  return found == asked_.end() ? 0 : found->second;
+  const auto found = request_counts_.find(method);
+  return found == request_counts_.end() ? 0 : found->second;
 }
 std::size_t SpotVenue::connections() const {
   const std::lock_guard held(mutex_);

@@ -1,5 +1,5 @@
-// A venue of the tests' own that speaks the documented protocol of Binance spot, keeps exact books, and misbehaves as it is told.
-// It has no socket: texts go in and come out, so that the same venue serves virtual time and a server on loopback. Any thread.
+// A mock Binance spot venue that implements the documented protocol, keeps exact balances, and injects faults on request. It
+// exchanges strings and has no socket, so it works both in virtual time and behind a loopback server. Thread-safe.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -14,41 +14,41 @@
 
 namespace tally::test {
 
-// Each is used up by one each time, where it is a number.
+// The faults to inject. A counter is decremented each time its fault occurs.
 struct Misbehaviour {
-  int fail_but_place = 0;         // an order is placed, and answered with status 500
-  int lose_answers = 0;           // an order is placed, and never answered
-  int cut_answers = 0;            // an order is placed, and the connection ends in the middle of the answer
-  int lose_orders = 0;            // an order never arrives, and nothing is said
-  int late_orders = 0;            // an order arrives at the end of its window; meanwhile the venue does not know it
-  std::int64_t late_by_ms = -50;  // after the end of the window
-  int lose_events = 0;            // account events that never come
+  int fail_but_place = 0;         // the order is placed, but the response has status 500
+  int lose_answers = 0;           // the order is placed, but gets no response
+  int cut_answers = 0;            // the order is placed, but the connection closes during the response
+  int lose_orders = 0;            // the order never arrives, and gets no response
+  int late_orders = 0;            // the order arrives at the end of its recvWindow, and is unknown until then
+  std::int64_t late_by_ms = -50;  // arrival time of a late order, relative to the end of its recvWindow
+  int lose_events = 0;            // account events that are dropped
   bool events_twice = false;
-  bool events_first = false;   // before the answer to the order
-  int fill_during_cancel = 0;  // a part trades before the cancel counts, and is told after it
-  int too_many_requests = 0;   // questions answered with 429
+  bool events_first = false;   // events are sent before the order's response
+  int fill_during_cancel = 0;  // a partial fill occurs before the cancel, but is reported after it
+  int too_many_requests = 0;   // queries that get status 429
   int too_many_orders = 0;     // new orders that are refused with 429 and -1015
-  int bans = 0;                // ... with 418
-  std::int64_t wait_ms = 300;  // of all three
+  int bans = 0;                // requests that get status 418
+  std::int64_t wait_ms = 300;  // the retry time for the three faults above
   std::int64_t clock_ahead_ms = 0;
-  std::int64_t time_request_ms = 0;  // until a request for the time arrives. Its response takes no time
-  bool checks_late_orders = false;   // against their window, when they arrive
+  std::int64_t time_request_ms = 0;  // latency of a server time request. The response has no latency
+  bool checks_late_orders = false;   // late orders are checked against their recvWindow on arrival
   bool delisted = false;
   bool caps_market_notional = false;
   bool fees_in_bnb = false;
   bool lists_lag = false;  // queries show no order and no trade
   bool garbles_balances = false;
   bool refuse_key = false;
-  bool refuse_streams = false;  // the WebSocket API is away; REST answers
-  int market_parts = 1;         // trades that a market order is filled by
+  bool refuse_streams = false;  // the WebSocket API is down, but REST works
+  int market_parts = 1;         // the number of trades that fill a market order
 };
 
 struct VenueText {
-  std::int64_t at_ms = 0;  // not before
+  std::int64_t at_ms = 0;  // earliest delivery time
   unsigned connection = 0;
   std::string text;
-  bool half = false;  // of its frame, and then the connection ends
-  bool end = false;   // nothing but the end
+  bool half = false;  // send half of the frame, then close the connection
+  bool end = false;   // close the connection without sending text
 };
 
 struct VenueAnswer {
@@ -61,22 +61,22 @@ class SpotVenue {
  public:
   SpotVenue();
 
-  // ---- for the wires ----
-  bool connected(unsigned connection);  // false: it is not taken
+  // ---- Transport interface ----
+  bool connected(unsigned connection);  // returns false if the connection is refused
   void gone(unsigned connection);
   void receive(unsigned connection, const std::string& text, std::int64_t now_ms);
   VenueAnswer http(const std::string& verb, const std::string& target, const std::string& key, std::int64_t now_ms);
   std::vector<VenueText> due(std::int64_t now_ms);
-  // Whether a signature is the key's; the tests' own where it is not set.
+  // Verifies a request's signature. If it is not set, any signature is accepted.
   std::function<bool(const std::string& payload, const std::string& signature)> verify;
 
-  // ---- for a test ----
+  // ---- Test interface ----
   void misbehave(const std::function<void(Misbehaviour&)>& change);
-  void set_price(const std::string& price);  // fills what rests at it
+  void set_price(const std::string& price);  // also fills the resting orders that this price crosses
   void fill(const std::string& name, const std::string& quantity);
   // Fills a part of an order and cancels the rest, and loses both events.
   void cancel_unreported(const std::string& name, const std::string& filled);
-  // A person's order, by hand.
+  // Places a manual order, outside the adapter.
   void trade_by_hand(Side side, const std::string& quantity, const std::string& limit = {});
   void set_lot(const std::string& lot);
   void set_status(const std::string& status);
@@ -84,13 +84,13 @@ class SpotVenue {
   void move_money(const std::string& asset, const std::string& amount);
 
   Money balance(const std::string& asset) const;
-  std::size_t placed(const std::string& name) const;  // how often an order of this name was taken
+  std::size_t placed(const std::string& name) const;  // the number of accepted orders with this client id
   std::size_t placed_more_than_once() const;
   std::size_t orders() const;
   std::size_t open() const;
   std::size_t asked(const std::string& method) const;
-  std::size_t connections() const;         // that there were
-  std::vector<std::string> texts() const;  // all that was received
+  std::size_t connections() const;         // total so far, including closed ones
+  std::vector<std::string> texts() const;  // all received messages
 
  private:
   struct Trade {
@@ -126,7 +126,7 @@ class SpotVenue {
   void execute(Order& order, Quantity quantity, Price price, std::int64_t now_ms);
   void event(const Order& order, const std::string& what, const Trade* trade, std::int64_t now_ms,
              const std::string& cancel_name = {});
-  void tell(const std::string& event, std::int64_t now_ms);
+  void send_event(const std::string& event, std::int64_t now_ms);
   bool crosses(const Order& order) const;
   static boost::json::object json_of(const Order& order);
 
@@ -135,12 +135,12 @@ class SpotVenue {
   std::map<std::string, Money> balances_;
   std::vector<Order> orders_;
   std::vector<Trade> trades_;
-  std::map<std::string, std::size_t> placed_, asked_;
+  std::map<std::string, std::size_t> placed_, request_counts_;
   std::set<unsigned> open_, subscribed_, logged_on_;
   std::size_t connections_ = 0;
   std::vector<VenueText> texts_;
   std::vector<std::string> received_;
-  std::vector<std::string> late_events_;  // told after the answer
+  std::vector<std::string> late_events_;  // events to send after the response
   bool hold_events_ = false;
   struct Late {
     std::int64_t at_ms;

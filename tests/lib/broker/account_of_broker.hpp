@@ -1,4 +1,4 @@
-// An account's node whose venue is a broker's desk, and what a test has it do.
+// Test fixture: an account node whose venue is a broker process, with helpers to fund it, trade and reconcile.
 #pragma once
 
 #include "node/account/account_node.hpp"
@@ -25,7 +25,7 @@ class AccountOfBroker {
     return profile;
   }
 
-  // The price now, as a feed would tell it through the desk.
+  // Sends a current price through the broker process, as a market data feed would.
   static void show_price(const std::string& address, ProductId product, const char* price) {
     BarObserved bar;
     bar.product = product;
@@ -75,7 +75,7 @@ class AccountOfBroker {
     return found;
   }
   std::size_t compared() const { return all<ReconciliationCompleted>().size(); }
-  // Whether a comparison that began from now on finds nothing.
+  // Runs a new reconciliation and returns whether it is clean.
   bool compares_clean() {
     const std::size_t before = compared();
     say(RequestReconciliation{fresh_key(), "test"});

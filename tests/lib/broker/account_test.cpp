@@ -1,4 +1,4 @@
-// An account that trades at a broker: its books are the broker's, to the last unit.
+// Tests of an account that trades through a broker process. Its books must match the broker's exactly.
 #include "examples/own_broker/line_adapter.hpp"
 #include "examples/own_broker/line_exchange.hpp"
 #include "node/broker/broker_process.hpp"
@@ -12,7 +12,7 @@ namespace {
 const ProductId btc("BTC-USD");
 const ProductId spy("SPY");
 
-// The small broker of examples/, in a directory.
+// The example broker from examples/, with a broker process in a temporary directory.
 struct LineBroker {
   LineBroker() {
     auto adapter =
@@ -31,7 +31,7 @@ struct LineBroker {
 
 }  // namespace
 
-TEST_CASE("An account buys, sells and has a trade taken back at a broker that keeps its fee: both hold the same throughout") {
+TEST_CASE("Positions match the broker's through a purchase, a sale and a bust, with fees in kind") {
   LineBroker broker;
   AccountOfBroker account(broker.process->address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
@@ -41,7 +41,7 @@ TEST_CASE("An account buys, sells and has a trade taken back at a broker that ke
   const auto same = [&] { return account.held(btc) == broker.exchange.position("BTC"); };
   account.wish(btc, 1);
   REQUIRE(eventually([&] { return broker.exchange.position("BTC") > Quantity{} && same(); }));
-  CHECK(account.held(btc).units() % Quantity::parse("0.001").units() != 0);  // a part was kept
+  CHECK(account.held(btc).units() % Quantity::parse("0.001").units() != 0);  // the fee in kind left a fractional lot
   CHECK(account.compares_clean());
   const Quantity bought = account.held(btc);
   account.wish(btc, 0);
@@ -55,7 +55,7 @@ TEST_CASE("An account buys, sells and has a trade taken back at a broker that ke
   CHECK_FALSE(account.node().venue_is_simulated());
 }
 
-TEST_CASE("What the broker did while the account's node was away is booked when it comes back, the kept part included") {
+TEST_CASE("Fills during the node's downtime are booked after its restart, including the fee in kind") {
   DeskWithDoor broker;
   const auto journal = std::make_shared<MemoryJournal>();
   ClientOrderId order;
@@ -80,11 +80,11 @@ TEST_CASE("What the broker did while the account's node was away is booked when 
   CHECK(account.all<DriftDetected>().empty());
 }
 
-TEST_CASE("When the broker is there again the account compares, on the session that it has") {
+TEST_CASE("When the broker reconnects, the account reconciles on its existing session") {
   DeskWithDoor broker(std::make_unique<DeskAtHome>());
   broker.desk->node.go_live("ada", "a test");
   AccountOfBroker account(broker.server.address());
-  REQUIRE(eventually([&] { return !account.all<VenueStateReported>().empty(); }));  // nobody could answer
+  REQUIRE(eventually([&] { return !account.all<VenueStateReported>().empty(); }));  // the broker is not connected yet
   CHECK_FALSE(account.all<VenueStateReported>().front().complete);
   CHECK(account.compared() == 0);
   broker.desk->node.connected(true, "");
@@ -99,7 +99,7 @@ TEST_CASE("When the broker is there again the account compares, on the session t
   CHECK(logins == 1);
 }
 
-TEST_CASE("An order of a broker that is away, or of a dry run, is rejected at the account with the reason") {
+TEST_CASE("An order is rejected with the reason if the broker is disconnected or in dry-run mode") {
   DeskWithDoor broker;
   AccountOfBroker account(broker.server.address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
@@ -113,20 +113,20 @@ TEST_CASE("An order of a broker that is away, or of a dry run, is rejected at th
   CHECK(broker.desk->adapter.placed.empty());
 }
 
-TEST_CASE("What the broker says of its instruments reaches an account that logs in later") {
+TEST_CASE("The broker's instrument data reaches an account that logs in later") {
   DeskWithDoor broker;
   InstrumentReported bounds;
   bounds.product = spy;
   bounds.lot = Quantity::whole(1);
   bounds.tick = Price::parse("0.01");
   broker.desk->node.say({bounds});
-  broker.desk->node.say({bounds});  // as every day
+  broker.desk->node.say({bounds});  // the daily repeat of an unchanged report
   CHECK(broker.desk->all<InstrumentReported>().size() == 1);
   AccountOfBroker account(broker.server.address());
   REQUIRE(eventually([&] { return account.all<InstrumentReported>().size() == 1; }));
 }
 
-TEST_CASE("A revision of a trade that is no fill of the account becomes an alert") {
+TEST_CASE("A revision of an unknown trade raises an alert") {
   DeskWithDoor broker;
   AccountOfBroker account(broker.server.address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
@@ -142,7 +142,7 @@ TEST_CASE("A revision of a trade that is no fill of the account becomes an alert
   CHECK(account.all<FillCorrected>().empty());
 }
 
-TEST_CASE("What of a trade is no whole lot is told when the trade is corrected, and gone when it is taken back") {
+TEST_CASE("A trade's fractional lot is reported when the trade is corrected, and removed when it is busted") {
   DeskWithDoor broker;
   AccountOfBroker account(broker.server.address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
@@ -164,12 +164,12 @@ TEST_CASE("What of a trade is no whole lot is told when the trade is corrected, 
   revision.price = Price::whole(42'001);
   broker.desk->node.say({revision});
   REQUIRE(eventually([&] { return !account.all<FillCorrected>().empty(); }));
-  const auto told = [&] {
+  const auto report_count = [&] {
     return std::ranges::count(account.all<AlertTriggered>(), RuleId("CORRECTED_IN_PART"), &AlertTriggered::rule);
   };
-  CHECK(told() == 1);
-  CHECK_FALSE(account.compares_clean());  // the desk repeats what it said
-  CHECK(told() == 1);
+  CHECK(report_count() == 1);
+  CHECK_FALSE(account.compares_clean());  // the broker process resends its reports
+  CHECK(report_count() == 1);
 
   revision.revision = ExecutionId("r-2");
   revision.price.reset();
@@ -179,7 +179,7 @@ TEST_CASE("What of a trade is no whole lot is told when the trade is corrected, 
   CHECK(eventually([&] { return account.held(btc) == Quantity{}; }));
 }
 
-TEST_CASE("A broker serves its own account alone") {
+TEST_CASE("A broker process refuses the login of another account") {
   DeskWithDoor broker;
   RawClient other(broker.server.address());
   venue_protocol::Login login = login_of("x");

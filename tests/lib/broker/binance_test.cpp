@@ -1,4 +1,4 @@
-// An account at Binance spot: its node, the desk, the adapter, and the venue of the adapter's own tests, over TLS on loopback.
+// End-to-end tests of a node, a broker process and the Binance spot adapter against the mock venue, over TLS on loopback.
 #include <boost/json.hpp>
 #include <fstream>
 #include <regex>
@@ -33,7 +33,7 @@ binance: {}
 struct SpotBroker {
   SpotBroker() {
     venue.verify = [this](const std::string& payload, const std::string& signature) { return key.signed_it(payload, signature); };
-    venue.move_money("BTC", "-2");  // what it holds of before would be the account's drift
+    venue.move_money("BTC", "-2");  // the initial coins would cause a reconciliation break
     const std::string ca_file = (directory.path() / "ca.pem").string();
     std::ofstream(ca_file) << authority.certificate();
     settings.currency = "USDT";
@@ -96,7 +96,7 @@ struct SpotCluster {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));  // callers poll
     return ControlClient::connect(root / node / "node.sock").value().ask({{"op", op}});
   }
-  // Returns the command's output, or throws it.
+  // Returns the command's output. If the command fails, throws an exception with that output.
   std::string run(const std::string& node, const std::string& line) const {
     std::vector<std::string> command{TALLY_BINARY_DIR "/tally"};
     std::istringstream words(line);
@@ -134,8 +134,7 @@ struct SpotCluster {
 
 }  // namespace
 
-TEST_CASE(
-    "An account buys and sells at Binance spot, which keeps a part of what is bought: coins and money agree to the last unit") {
+TEST_CASE("An account trades at Binance spot with fees in kind, and coins and cash match exactly") {
   SpotBroker broker;
   Profile profile = AccountOfBroker::profile(broker.process->address());
   profile.products.front().product = btc;

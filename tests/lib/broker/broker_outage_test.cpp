@@ -1,4 +1,4 @@
-// When a node that cannot reach the broker gives up the account, in simulated time.
+// Tests of when a node that cannot reach the broker becomes unready to lead the account, in simulated time.
 #include "app/service/broker_outage.hpp"
 
 #include "tests/support/catch.hpp"

@@ -1,4 +1,4 @@
-// What a broker's process refuses to start with, and what can be seen without the broker.
+// Tests of the broker process's configuration, and of the checks that need no broker connection.
 #include <fstream>
 
 #include "app/exit_code.hpp"
@@ -47,7 +47,7 @@ BrokerCheck::Verdict verdict_on(const std::vector<BrokerCheck>& checks, const st
 
 }  // namespace
 
-TEST_CASE("A broker's configuration is read whole, and every mistake is named with its place") {
+TEST_CASE("A broker configuration is read completely, and each error is reported with its location") {
   const BrokerConfig config = read_broker_config_text(text, "b.yaml");
   CHECK(config.broker == "binance");
   CHECK(config.products.front().symbol == "BTCUSDT");
@@ -63,7 +63,7 @@ TEST_CASE("A broker's configuration is read whole, and every mistake is named wi
   CHECK(refusal_of(with("binance: {}", twice)).find("is defined twice") != std::string::npos);
 }
 
-TEST_CASE("A broker without an adapter is named, with the nearest that there is") {
+TEST_CASE("An unknown broker name is reported, with the closest known name") {
   const BrokerConfig config = read_broker_config_text(
       "broker: binanse\nvenue: x\naccount: demo\nlisten: 127.0.0.1:0\nbinanse: {}\nproducts:\n"
       "  - {product: SPY, symbol: SPY, lot: 1, tick: 0.01, multiplier: 1}\n",
@@ -71,7 +71,7 @@ TEST_CASE("A broker without an adapter is named, with the nearest that there is"
   CHECK_THROWS_WITH(make_adapter(config, {}), "unknown broker adapter 'binanse'. Did you mean 'binance'?");
 }
 
-TEST_CASE("The check finds what of the account's profile does not lead to this broker") {
+TEST_CASE("The check finds the profile settings that do not match the broker configuration") {
   TemporaryDirectory directory;
   const DataDirectory data{directory.path()};
   const BrokerConfig config = read_broker_config_text(text, "b.yaml");
@@ -95,7 +95,7 @@ TEST_CASE("The check finds what of the account's profile does not lead to this b
   CHECK(verdict_on(checks(), "limits") == BrokerCheck::Verdict::missing);
 }
 
-TEST_CASE("The command line refuses what cannot be meant") {
+TEST_CASE("The broker command refuses invalid arguments") {
   TemporaryDirectory directory;
   const std::string tally = TALLY_BINARY_DIR "/tally broker ";
   const std::string file = (directory.path() / "b.yaml").string();

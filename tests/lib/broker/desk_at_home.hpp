@@ -1,4 +1,5 @@
-// A broker's desk in this process, over a journal in memory, with an adapter whose broker the test plays.
+// Test fixture: an in-process broker desk (the order-tracking core of a broker process) with an in-memory journal and a mock
+// adapter.
 #pragma once
 
 #include <atomic>
@@ -11,7 +12,7 @@
 
 namespace tally {
 
-// Keeps what the desk asked of it, and does what the test says.
+// A mock adapter that records the desk's requests and runs the test's callbacks.
 class PlayedAdapter final : public BrokerAdapter {
  public:
   void start(BrokerDesk&) override {}
@@ -76,7 +77,7 @@ class DeskAtHome {
               {},
               traits},
              journal, adapter) {}
-  // Live and connected.
+  // Returns a desk that is connected and not in dry-run mode.
   static std::unique_ptr<DeskAtHome> open(std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>()) {
     auto desk = std::make_unique<DeskAtHome>(std::move(journal));
     desk->node.go_live("ada", "a test");
@@ -89,7 +90,7 @@ class DeskAtHome {
     node.take(std::move(message), "account:demo", [&](const Outcome& outcome) { answer.set_value(outcome); });
     return answer.get_future().get();
   }
-  // Everything of one type that stands in the record.
+  // Returns all messages of type M in the desk's journal.
   template <class M>
   std::vector<M> all() const {
     std::vector<M> found;
@@ -106,7 +107,7 @@ class DeskAtHome {
   BrokerNode node;
 };
 
-// What a broker says of an order.
+// Builds the broker's execution report for an order.
 inline ExecutionReported said_of(const char* order, ExecutionType type, const char* text = "") {
   ExecutionReported report;
   report.order = ClientOrderId(order);

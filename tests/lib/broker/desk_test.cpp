@@ -1,26 +1,27 @@
-// What a broker's desk keeps to, whatever its adapter and its account do.
+// Tests of the broker desk, the part of a broker process that tracks orders between the account and the adapter. Its guarantees
+// must hold whatever those two do.
 #include "files/yaml_section.hpp"
 #include "node/core/failure.hpp"
 #include "tests/lib/broker/desk_at_home.hpp"
 
 using namespace tally;
 
-TEST_CASE("An order is placed once: the same one again is told what became of it") {
+TEST_CASE("An order is placed once, and a duplicate gets the order's status") {
   const auto desk = DeskAtHome::open();
   desk->adapter.on_place = [&](const OrderCommanded& order) {
     const std::string id(order.order.text());
-    desk->node.say({trade_of(id.c_str(), "t-1", "1")});  // the fill overtakes the answer
+    desk->node.say({trade_of(id.c_str(), "t-1", "1")});  // the fill arrives before the acknowledgement
     desk->node.say({said_of(id.c_str(), ExecutionType::accepted)});
     return std::nullopt;
   };
   REQUIRE(desk->ask(order_of("o-1", "3")).accepted);
-  const std::size_t said = desk->all<ExecutionReported>().size();
+  const std::size_t reports_before = desk->all<ExecutionReported>().size();
   REQUIRE(desk->ask(order_of("o-1", "3")).accepted);
   CHECK(desk->adapter.placed.size() == 1);
   const auto reports = desk->all<ExecutionReported>();
-  REQUIRE(reports.size() == said + 2);
-  CHECK(reports[said].type == ExecutionType::accepted);
-  CHECK(reports[said + 1].execution.text() == "t-1");
+  REQUIRE(reports.size() == reports_before + 2);
+  CHECK(reports[reports_before].type == ExecutionType::accepted);
+  CHECK(reports[reports_before + 1].execution.text() == "t-1");
   CHECK(desk->node.find("o-1")->filled.text() == "1");  // counted once
 }
 
@@ -41,7 +42,7 @@ TEST_CASE("A trade counts once, however often it comes, and quantities that the 
   CHECK(desk->node.find("o-1")->closed);
 }
 
-TEST_CASE("A fill that comes after the cancel is booked, and a cancel of what has ended is answered without the broker") {
+TEST_CASE("A fill after the cancel is booked, and the cancel of a closed order does not reach the broker") {
   const auto desk = DeskAtHome::open();
   desk->ask(order_of("o-1", "3"));
   desk->ask(cancel_of("o-1"));
@@ -57,7 +58,7 @@ TEST_CASE("A fill that comes after the cancel is booked, and a cancel of what ha
   CHECK(desk->all<ExecutionReported>().back().type == ExecutionType::cancel_rejected);
 }
 
-TEST_CASE("An order of which the adapter is certain that it never left is rejected in the adapter's words") {
+TEST_CASE("An order that the adapter definitely did not send is rejected with the adapter's message") {
   const auto desk = DeskAtHome::open();
   desk->adapter.on_place = [](const OrderCommanded&) { return std::optional<std::string>("the price has too many digits"); };
   REQUIRE(desk->ask(order_of("o-1")).accepted);
@@ -79,19 +80,19 @@ TEST_CASE("An order is refused after its deadline, or if it was created for anot
   }
 }
 
-TEST_CASE("An adapter that throws harms one order, on record, and no other") {
+TEST_CASE("An adapter exception affects only its order, and raises an alert") {
   const auto desk = DeskAtHome::open();
   desk->adapter.on_place = [](const OrderCommanded& order) -> std::optional<std::string> {
     if (order.order.text() == "o-1") throw std::runtime_error("a defect");
     return std::nullopt;
   };
-  CHECK(desk->ask(order_of("o-1")).accepted);  // it may have left
+  CHECK(desk->ask(order_of("o-1")).accepted);  // the order may have been sent
   CHECK(desk->ask(order_of("o-2")).accepted);
   CHECK(desk->node.open_orders().size() == 2);
   CHECK(desk->all<AlertTriggered>().back().rule.text() == "ADAPTER_FAILED");
 }
 
-TEST_CASE("While the broker is away orders are refused with proof that they never left") {
+TEST_CASE("While the broker is disconnected, orders are refused as definitely not sent") {
   const auto desk = DeskAtHome::open();
   desk->ask(order_of("o-1"));
   desk->node.connected(false, "the line is cut");
@@ -99,7 +100,7 @@ TEST_CASE("While the broker is away orders are refused with proof that they neve
   CHECK_FALSE(refused.accepted);
   CHECK(refused.refusal == "NOT_CONNECTED: the line is cut");
   CHECK(desk->adapter.placed.size() == 1);
-  CHECK(desk->ask(cancel_of("o-1")).accepted);  // there may be another way to cancel, and to ask
+  CHECK(desk->ask(cancel_of("o-1")).accepted);  // the adapter may have another channel for cancels and queries
   CHECK(desk->ask(VenueStateRequested{1, "start", AccountId("demo"), {}}).accepted);
   CHECK(desk->adapter.cancelled.size() == 1);
   CHECK(desk->adapter.asked.size() == 1);
@@ -107,7 +108,7 @@ TEST_CASE("While the broker is away orders are refused with proof that they neve
   CHECK(desk->ask(order_of("o-3")).accepted);
 }
 
-TEST_CASE("A dry run refuses every order, says what it would have sent, and still cancels what left before") {
+TEST_CASE("A dry run refuses and reports every new order, but still cancels earlier ones") {
   const auto journal = std::make_shared<MemoryJournal>();
   DeskAtHome::open(journal)->ask(order_of("o-1"));
   DeskAtHome desk(journal);
@@ -123,7 +124,7 @@ TEST_CASE("A dry run refuses every order, says what it would have sent, and stil
   CHECK(desk.adapter.cancelled.size() == 1);
 }
 
-TEST_CASE("Orders leave only on the word of somebody who is named, which is on record and holds for later starts") {
+TEST_CASE("Going live needs a named operator, is journaled, and survives a restart") {
   const auto journal = std::make_shared<MemoryJournal>();
   {
     DeskAtHome desk(journal);
@@ -140,7 +141,7 @@ TEST_CASE("Orders leave only on the word of somebody who is named, which is on r
   CHECK(again.ask(order_of("o-3")).accepted);
 }
 
-TEST_CASE("After a restart the desk knows its orders, their names, trades and positions, and places nothing again") {
+TEST_CASE("After a restart, the desk knows its orders, client ids, trades and positions, and resends nothing") {
   const auto journal = std::make_shared<MemoryJournal>();
   {
     const auto desk = DeskAtHome::open(journal);
@@ -162,19 +163,19 @@ TEST_CASE("After a restart the desk knows its orders, their names, trades and po
   CHECK(desk->adapter.placed.empty());
 }
 
-TEST_CASE("An order that a kill took from the record is taken over from the door's history, and not placed again") {
+TEST_CASE("An order that a crash removed from the journal is recovered from the request log, and not resent") {
   const auto journal = std::make_shared<MemoryJournal>();
   DeskAtHome::open(journal)->ask(order_of("o-1"));
   OrderCommanded lost = order_of("o-2"), old = order_of("o-0"), known = order_of("o-1");
   lost.commanded_at = known.commanded_at = wall_clock();
-  old.commanded_at = wall_clock() + -3'600 * ns_per_s;  // it was refused, long before the end
+  old.commanded_at = wall_clock() + -3'600 * ns_per_s;  // refused long before the crash
   DeskAtHome desk(journal, {old, known, lost});
   REQUIRE(desk.node.open_orders().size() == 2);
   CHECK(desk.node.find("o-2"));
   CHECK(desk.adapter.placed.empty());
 }
 
-TEST_CASE("A change that was answered is answered again; one of an order that has ended changes nothing") {
+TEST_CASE("A retried amendment gets its response again, and amending a closed order changes nothing") {
   const auto desk = DeskAtHome::open();
   OrderCommanded order = order_of("o-1", "3");
   order.type = OrderType::limit;
@@ -186,7 +187,7 @@ TEST_CASE("A change that was answered is answered again; one of an order that ha
   change.type = OrderType::market;
   desk->ask(change);
   REQUIRE(desk->adapter.changed.size() == 1);
-  CHECK(desk->adapter.changed[0].second.command.type == OrderType::limit);  // as it still is
+  CHECK(desk->adapter.changed[0].second.command.type == OrderType::limit);  // the order before the amendment
   CHECK(desk->adapter.changed[0].second.changes == 1);
   OrderChangeReported done;
   done.order = order.order;
@@ -203,7 +204,7 @@ TEST_CASE("A change that was answered is answered again; one of an order that ha
   CHECK_FALSE(desk->all<OrderChangeReported>().back().changed);
 }
 
-TEST_CASE("A trade that is taken back leaves the position as it was, once, and is no news when it comes again") {
+TEST_CASE("A bust restores the position once, and a duplicate of the busted trade is ignored") {
   const auto desk = DeskAtHome::open();
   desk->ask(order_of("o-1", "3"));
   desk->node.say({trade_of("o-1", "t-1", "1"), trade_of("o-1", "t-2", "2")});
@@ -219,7 +220,7 @@ TEST_CASE("A trade that is taken back leaves the position as it was, once, and i
   CHECK(desk->node.executions({}).size() == 1);
 }
 
-TEST_CASE("An open order that the broker's whole records lack is closed, unless it may still be on its way") {
+TEST_CASE("An open order that is missing from a complete broker report is closed, unless it may still be in flight") {
   const auto desk = DeskAtHome::open();
   OrderCommanded old = order_of("old"), fresh = order_of("fresh"), there = order_of("there");
   old.commanded_at = there.commanded_at = wall_clock() + -60 * ns_per_s;
@@ -228,14 +229,14 @@ TEST_CASE("An open order that the broker's whole records lack is closed, unless 
   VenueStateReported state;
   state.open_orders = {said_of("there", ExecutionType::status)};
   desk->node.say({state});
-  CHECK(desk->node.open_orders().size() == 3);  // it was not complete
+  CHECK(desk->node.open_orders().size() == 3);  // the report was incomplete
   state.complete = true;
   desk->node.say({state});
   CHECK(desk->node.open_orders().size() == 2);
   CHECK(desk->node.find("old")->closed);
 }
 
-TEST_CASE("A record is of one account and one venue") {
+TEST_CASE("A desk's journal belongs to one account and one venue") {
   const auto journal = std::make_shared<MemoryJournal>();
   { const DeskAtHome first{journal}; }
   PlayedAdapter adapter;
@@ -243,7 +244,7 @@ TEST_CASE("A record is of one account and one venue") {
   CHECK_THROWS_AS(BrokerNode({VenueId("other"), AccountId("demo"), {}, {}, {}, {}}, journal, adapter), ProfileError);
 }
 
-TEST_CASE("An adapter cannot hand in what no broker says") {
+TEST_CASE("An adapter can submit only broker reports") {
   const auto desk = DeskAtHome::open();
   DepositFunds gift;
   gift.amount = Money::whole(1);
@@ -252,7 +253,7 @@ TEST_CASE("An adapter cannot hand in what no broker says") {
   CHECK(desk->all<AlertTriggered>().back().rule.text() == "ADAPTER_FAILED");
 }
 
-TEST_CASE("On a full disk what closes a position leaves, and so do cancels; what opens one does not") {
+TEST_CASE("On a full disk, exits and cancels are sent, but entries are refused") {
   const auto desk = DeskAtHome::open();
   const auto ask = [&](const char* id, const char* quantity, Side side) {
     OrderCommanded order = order_of(id, quantity);
@@ -266,19 +267,19 @@ TEST_CASE("On a full disk what closes a position leaves, and so do cancels; what
   CHECK(ask("o-3", "1", Side::buy).refusal.starts_with("DISK_RESERVE"));
   CHECK(ask("o-4", "4", Side::sell).refusal.starts_with("DISK_RESERVE"));  // it would open a short
   CHECK(ask("o-5", "2", Side::sell).accepted);
-  CHECK(ask("o-6", "2", Side::sell).refusal.starts_with("DISK_RESERVE"));  // one is left
+  CHECK(ask("o-6", "2", Side::sell).refusal.starts_with("DISK_RESERVE"));  // only one share is left to sell
   CHECK(ask("o-7", "1", Side::sell).accepted);
   CHECK(desk->ask(cancel_of("o-2")).accepted);
   CHECK(desk->adapter.cancelled.size() == 1);
 
-  VenueStateReported state;  // what it holds from before the record
+  VenueStateReported state;  // a position from before the desk's journal began
   state.complete = true;
   state.positions = {{ProductId("SPY"), Quantity::whole(-5)}};
   desk->node.say({state});
   CHECK(ask("o-8", "4", Side::buy).accepted);
 }
 
-TEST_CASE("A trade that is told again with another quantity or price reaches the account, once, and moves nothing") {
+TEST_CASE("A duplicate trade with another quantity or price is forwarded once, and changes no position") {
   const auto desk = DeskAtHome::open();
   desk->ask(order_of("o-1", "3"));
   const ExecutionReported first = trade_of("o-1", "t-1", "1");
@@ -294,7 +295,7 @@ TEST_CASE("A trade that is told again with another quantity or price reaches the
   CHECK(later.node.find("o-1")->filled.text() == "1");
 }
 
-TEST_CASE("What has no id is known again by its moment") {
+TEST_CASE("Reports without an id are deduplicated by their timestamps") {
   const auto desk = DeskAtHome::open();
   ExecutionReported trade = trade_of("by-hand", "", "1");
   trade.product = ProductId("SPY");
@@ -311,7 +312,7 @@ TEST_CASE("What has no id is known again by its moment") {
   CHECK(desk->node.positions().front().quantity.text() == "4");
 }
 
-TEST_CASE("A desk repeats only what accounts are sure to know, and knows a trade as long as its order") {
+TEST_CASE("A desk resends only reports that accounts can still deduplicate, and remembers a trade as long as its order") {
   BrokerRecord record;
   const Time start{1'704'153'600 * ns_per_s};
   VenueFactReported fact;
@@ -321,18 +322,18 @@ TEST_CASE("A desk repeats only what accounts are sure to know, and knows a trade
   CHECK(record.told_beside_executions({}, start + 6 * ns_per_day + 1).empty());
 
   record.take(Message(order_of("o-1", "3")), start);
-  ExecutionReported told = trade_of("o-1", "t-1", "1"), untold = trade_of("o-1", "t-2", "1");
-  told.at = untold.at = start;
-  record.take(Message(told), start);
+  ExecutionReported known_trade = trade_of("o-1", "t-1", "1"), new_trade = trade_of("o-1", "t-2", "1");
+  known_trade.at = new_trade.at = start;
+  record.take(Message(known_trade), start);
   const Time later = start + 30 * ns_per_day;
   record.take(Message(said_of("o-1", ExecutionType::status)), later);
-  CHECK_FALSE(record.is_news(Message(told)));
-  CHECK(record.is_news(Message(untold)));
+  CHECK_FALSE(record.is_news(Message(known_trade)));
+  CHECK(record.is_news(Message(new_trade)));
   record.take(Message(said_of("o-1", ExecutionType::canceled)), later);
   record.take(Message(said_of("o-2", ExecutionType::status)), later + 9 * ns_per_day);
   CHECK(record.find("o-1") == nullptr);
-  CHECK_FALSE(record.is_news(Message(told)));
-  CHECK_FALSE(record.is_news(Message(untold)));
+  CHECK_FALSE(record.is_news(Message(known_trade)));
+  CHECK_FALSE(record.is_news(Message(new_trade)));
 }
 
 TEST_CASE("A protective stop does not reach an adapter without the capability") {

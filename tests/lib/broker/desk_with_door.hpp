@@ -1,4 +1,4 @@
-// A broker's desk that accounts can log in to, with a broker that the test plays.
+// Test fixture: a broker desk (the core of a broker process) with a mock adapter, and a listener to which accounts can log in.
 #pragma once
 
 #include "tests/lib/broker/desk_at_home.hpp"

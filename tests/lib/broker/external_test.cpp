@@ -165,7 +165,7 @@ TEST_CASE("A cancel without a response waits like an accepted one, but not for a
   CHECK(schedule.is_due(sent + -3'600 * ns_per_s));
 }
 
-TEST_CASE("After a failed attempt, a reconciliation leaves the rate limit to the orders until they pause") {
+TEST_CASE("A failed reconciliation is retried when orders pause, so that it does not use up their rate limit") {
   const auto at = [](std::int64_t seconds) { return Time{(100 + seconds) * ns_per_s}; };
   StateSchedule states;
   REQUIRE(states.is_due(at(0), 1));

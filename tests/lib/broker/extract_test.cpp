@@ -1,4 +1,4 @@
-// A broker process's record, completed from an extract of the account's journal.
+// Tests of BrokerRecord (a broker process's order state) when it is completed from an extract of the account's journal.
 #include "node/broker/broker_record.hpp"
 #include "node/venue/journal_extract.hpp"
 #include "node/venue/venue_protocol.hpp"

@@ -1,5 +1,5 @@
-// The desk's process and the account's node are killed at random moments while orders are under way: none is placed twice, none
-// is forgotten, and all books agree. TALLY_SEED says which moments, TALLY_BROKER_KILLS how many.
+// Kills the broker process ("desk") and the account's node at random moments while orders are in flight. No order may be
+// duplicated or lost, and all books must agree. TALLY_SEED selects the moments, and TALLY_BROKER_KILLS the number of kills.
 #include <atomic>
 #include <cstdlib>
 #include <fstream>
@@ -28,11 +28,11 @@ const std::vector<std::string> products{"BTC-USD", "EUR-USD", "SPY"};
 const std::string price = "420";
 
 long setting(const char* name, long otherwise) {
-  const char* said = std::getenv(name);
-  return said ? std::atol(said) : otherwise;
+  const char* env_value = std::getenv(name);
+  return env_value ? std::atol(env_value) : otherwise;
 }
 
-// All products trade in thousandths here.
+// Returns `text` with the given replacements.
 std::string text_with(std::string text, const std::vector<std::pair<std::string, std::string>>& others) {
   for (const auto& [before, after] : others) {
     const auto place = text.find(before);
@@ -68,13 +68,13 @@ struct World {
         directory.path() / "node.log");
   }
 
-  // Said again under its key until somebody has answered.
-  void say(const Message& message, const std::atomic<bool>* give_up = nullptr) {
+  // Submits a command, and retries it with the same idempotency key until the node responds.
+  void submit_with_retry(const Message& message, const std::atomic<bool>* give_up = nullptr) {
     for (int tries = 0; tries < 6'000 && !(give_up && *give_up); ++tries) {
       try {
         access_running_node(data, "demo")->submit(message, "test");
         return;
-      } catch (const std::exception&) {  // it was killed, or is starting
+      } catch (const std::exception&) {  // the node was killed, or is starting
         std::this_thread::sleep_for(std::chrono::milliseconds(10));
       }
     }
@@ -83,7 +83,7 @@ struct World {
     for (const std::string& product : products) {
       try {
         AccountOfBroker::show_price(address, ProductId(product), price.c_str());
-      } catch (const std::exception&) {  // the next one will come
+      } catch (const std::exception&) {  // a lost price is harmless, because more follow
       }
     }
   }
@@ -101,13 +101,13 @@ void fund(World& world) {
   deposit.key = fresh_key();
   deposit.investor = InvestorId("ada");
   deposit.amount = Money::whole(1'000'000);
-  world.say(deposit);
+  world.submit_with_retry(deposit);
   SubscriptionTerms terms;
   terms.risk_fraction = Ratio::parse("0.02");
   terms.leverage_max = Ratio::whole(1);
   for (const std::string& product : products)
-    world.say(AddSubscription{fresh_key(), SubscriptionId("ada-" + product), InvestorId("ada"), SignalSourceId("trend"),
-                              ProductId(product), Money::whole(50'000), terms});
+    world.submit_with_retry(AddSubscription{fresh_key(), SubscriptionId("ada-" + product), InvestorId("ada"),
+                                            SignalSourceId("trend"), ProductId(product), Money::whole(50'000), terms});
 }
 
 SendSignal signal_for(const std::string& product, int direction) {
@@ -120,40 +120,40 @@ SendSignal signal_for(const std::string& product, int direction) {
   return signal;
 }
 
-// What the account's journal says of its orders.
-struct Told {
+// The orders according to the account's journal.
+struct JournalOrderTotals {
   std::map<std::string, Quantity> commanded;
   std::map<std::string, Quantity> filled;
   std::map<std::string, int> ended;  // rejected, cancelled or filled
-  bool clean = false;                // the last comparison
+  bool clean = false;                // whether the last reconciliation was clean
 };
 
-Told told_by(const Journal& journal) {
-  Told told;
+JournalOrderTotals journal_order_totals(const Journal& journal) {
+  JournalOrderTotals totals;
   const Symbol account("demo");
   for_each_entry(journal, account, 1, journal.end(account), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
       if (const auto* order = std::get_if<OrderCommanded>(&event.body))
-        told.commanded[std::string(order->order.text())] = order->quantity;
-      if (const auto* rejected = std::get_if<OrderRejected>(&event.body)) ++told.ended[std::string(rejected->order.text())];
-      if (const auto* cancelled = std::get_if<OrderCanceled>(&event.body)) ++told.ended[std::string(cancelled->order.text())];
-      if (const auto* compared = std::get_if<ReconciliationCompleted>(&event.body)) told.clean = compared->clean;
+        totals.commanded[std::string(order->order.text())] = order->quantity;
+      if (const auto* rejected = std::get_if<OrderRejected>(&event.body)) ++totals.ended[std::string(rejected->order.text())];
+      if (const auto* cancelled = std::get_if<OrderCanceled>(&event.body)) ++totals.ended[std::string(cancelled->order.text())];
+      if (const auto* compared = std::get_if<ReconciliationCompleted>(&event.body)) totals.clean = compared->clean;
       const auto* fill = std::get_if<OrderFilled>(&event.body);
       if (!fill) continue;
       const std::string order(fill->order.text());
-      told.filled[order] += fill->last_quantity;
-      if (fill->leaves_quantity == Quantity{}) ++told.ended[order];
+      totals.filled[order] += fill->last_quantity;
+      if (fill->leaves_quantity == Quantity{}) ++totals.ended[order];
     }
   });
-  return told;
+  return totals;
 }
 
-// As the running node's journal has them by now; false while it cannot be asked, or something is open.
+// Whether the running node's journal shows everything as settled. Returns false if the node is unreachable.
 bool settled(World& world) {
   try {
     const auto journal = access_running_node(world.data, "demo")->journal();
-    const Told told = told_by(*journal);
-    if (!told.clean || told.ended.size() != told.commanded.size()) return false;
+    const JournalOrderTotals totals = journal_order_totals(*journal);
+    if (!totals.clean || totals.ended.size() != totals.commanded.size()) return false;
     auto books = account_books(*journal, Symbol("demo"), {});
     return std::ranges::all_of(products, [&](const std::string& product) {
       return books.positions[ProductId(product)] == world.exchange.position(product);
@@ -196,12 +196,12 @@ TEST_CASE("Desk and node are killed at random moments: no order is placed twice,
     traders.emplace_back([&, product] {
       for (int n = 0; !over; ++n) {
         if (n % 20 == 0) world.show_prices();
-        world.say(signal_for(product, n % 3 - 1), &over);
+        world.submit_with_retry(signal_for(product, n % 3 - 1), &over);
       }
     });
   for (long kill = 0; kill < kills; ++kill) {
     const std::size_t wanted = world.exchange.orders().size() + 1 + random() % 4;
-    if (random() % 4 != 0)  // else it may be killed while it starts
+    if (random() % 4 != 0)  // otherwise the kill may hit a process during startup
       for (int tries = 0; tries < 1'500 && world.exchange.orders().size() < wanted; ++tries)
         std::this_thread::sleep_for(std::chrono::milliseconds(2));
     std::this_thread::sleep_for(std::chrono::microseconds(random() % 20'000));
@@ -215,24 +215,25 @@ TEST_CASE("Desk and node are killed at random moments: no order is placed twice,
   for (std::thread& trader : traders) trader.join();
   bool quiet = false;  // an order that never reached the desk is in doubt for some seconds
   for (int tries = 0; tries < 120 && !(quiet = settled(world)); ++tries) {
-    if (tries % 10 == 9) world.say(RequestReconciliation{fresh_key(), "test"});
+    if (tries % 10 == 9) world.submit_with_retry(RequestReconciliation{fresh_key(), "test"});
     std::this_thread::sleep_for(std::chrono::milliseconds(500));
   }
   world.node->stop(10'000);
   world.desk->kill();
 
   const auto journal = open_own_journal(world.data, 0);
-  const Told told = told_by(*journal);
+  const JournalOrderTotals totals = journal_order_totals(*journal);
   const auto at_broker = world.exchange.orders();
   std::size_t forgotten = 0, twice = 0, strange = 0, different = 0;
-  for (const auto& [id, quantity] : told.commanded) forgotten += !told.ended.contains(id);
+  for (const auto& [id, quantity] : totals.commanded) forgotten += !totals.ended.contains(id);
   for (const auto& [id, order] : at_broker) {
     twice += order.arrivals > 1;
-    strange += !told.commanded.contains(id);
-    const auto filled = told.filled.find(id);
-    different += filled == told.filled.end() || filled->second != order.filled;
+    strange += !totals.commanded.contains(id);
+    const auto filled = totals.filled.find(id);
+    different += filled == totals.filled.end() || filled->second != order.filled;
   }
-  std::cerr << kills << " kills, " << told.commanded.size() << " orders, " << at_broker.size() << " of them reached the broker\n";
+  std::cerr << kills << " kills, " << totals.commanded.size() << " orders, " << at_broker.size()
+            << " of them reached the broker\n";
   CHECK(quiet);
   CHECK(forgotten == 0);
   CHECK(twice == 0);

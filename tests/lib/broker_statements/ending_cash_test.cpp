@@ -1,4 +1,4 @@
-// The proof of a statement's ending cash by its own rows.
+// Tests that a broker statement's ending cash is verified against its own rows.
 #include <fstream>
 
 #include "files/statements/broker_statement.hpp"
@@ -64,7 +64,7 @@ TEST_CASE("The starting cash and the rows of an activity statement give its endi
   }
 }
 
-TEST_CASE("A Flex query's cash is proved for each account, over all of its days") {
+TEST_CASE("A Flex query's cash is verified for each account, over all of its days") {
   const auto day = [](const std::string& account, const std::string& date, const std::string& balances) {
     const std::string shared = " accountId='" + account + "' currency='USD' toDate='" + date + "' ";
     return "<FlexStatement" + shared + "><CashReport><CashReportCurrency" + shared + balances +

@@ -1,4 +1,4 @@
-// A program of a test's own, ended with it.
+// A test's child process. The destructor ends it.
 #pragma once
 
 #include <signal.h>

@@ -1,4 +1,5 @@
-// An adapter between a desk in memory and a broker on this machine, with a wire between them that can be cut.
+// Test fixture: the FIX adapter between an in-memory desk (which receives its reports) and a local mock broker. A relay between
+// adapter and broker can cut the connection.
 #pragma once
 
 #include "venues/fix/fix_adapter.hpp"
@@ -49,14 +50,14 @@ struct DeskAndBroker {
     REQUIRE(desk.up());
   }
 
-  // Places it and waits until the broker has it.
+  // Places a limit order and waits until the broker has received it.
   OrderCommanded place(const char* id, std::int64_t quantity = 10, Side side = Side::buy) {
     OrderCommanded order = desk.add(id, side, quantity, OrderType::limit, "10");
     REQUIRE_FALSE(adapter->place(order));
     REQUIRE(desk.wait([&] { return broker.came("D", id) == 1; }));
     return order;
   }
-  // As a node does after a connection.
+  // Requests the broker's state, as a node does after connecting.
   VenueStateReported ask() {
     const std::uint64_t request = ++requests;
     adapter->ask({request, "test", desk.account(), {}});
@@ -69,7 +70,7 @@ struct DeskAndBroker {
     REQUIRE(answered);
     return found;
   }
-  // What must hold whatever happened: no order left twice, none is forgotten, and both sides hold the same.
+  // Checks the invariants: no order was sent twice or lost, and both sides have the same position.
   void settled() {
     CHECK(desk.wait([&] { return desk.position() == broker.position(); }));
     CHECK(desk.position() == broker.position());

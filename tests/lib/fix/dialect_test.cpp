@@ -114,7 +114,7 @@ TEST_CASE("A short sale has side 5, also in a cancel after a restart, and the sa
   CHECK_FALSE(FixOrders(settings, {{ProductId("ES"), "ES"}}).marks_short_sales(ProductId("ES")));
 }
 
-TEST_CASE("Positions count only when the broker's list is whole and current") {
+TEST_CASE("Positions count only if the broker's list is complete and current") {
   using State = FixPositionRequest::State;
   FixSettings settings = settings_to(1);
   settings.account = "A1";

@@ -1,4 +1,4 @@
-// Against another implementation of FIX than the one that the adapter is built on.
+// Interoperability test against jspurefix, a different FIX engine from the adapter's.
 #include <iostream>
 
 #include "tests/lib/fix/child.hpp"

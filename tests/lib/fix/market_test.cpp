@@ -1,3 +1,4 @@
+// Tests of building bars from FIX market data.
 #include "venues/fix/fix_market.hpp"
 
 #include "venues/fix/fix_values.hpp"
@@ -15,18 +16,18 @@ FixMarket market_of(FixBarsFrom from) {
   return {settings, {{ProductId("SPY"), "SPY US"}}};
 }
 
-// A change of one price, as it comes at `at`.
+// An incremental market data refresh with one price, sent at `at`.
 FixMessage change(char type, const char* price, Time at, char action = '0') {
   return {"X", {{52, fix_time(at)}, {268, "1"}, {279, {action}}, {269, {type}}, {55, "SPY US"}, {270, price}, {271, "2"}}};
 }
 
 }  // namespace
 
-TEST_CASE("Trades make bars, each given out once its time is over") {
+TEST_CASE("Trades are aggregated into bars, and each bar is emitted after its period ends") {
   FixMarket market = market_of(FixBarsFrom::trades);
   market.take(change('2', "10", noon), noon);
   market.take(change('2', "12", noon + 20 * ns_per_s), noon + 20 * ns_per_s);
-  market.take(change('2', "9.5", noon + 59 * ns_per_s), noon + 60 * ns_per_s);  // it was on its way for a second
+  market.take(change('2', "9.5", noon + 59 * ns_per_s), noon + 60 * ns_per_s);  // arrives one second late
   market.take(change('2', "11", noon + 61 * ns_per_s), noon + 61 * ns_per_s);
   CHECK(market.closed(noon + 60 * ns_per_s).empty());
   const auto bars = market.closed(noon + 61 * ns_per_s);
@@ -42,7 +43,7 @@ TEST_CASE("Trades make bars, each given out once its time is over") {
   CHECK(market.closed(noon + 121 * ns_per_s).size() == 1);
 }
 
-TEST_CASE("Quotes make bars of their middles, while both sides are there") {
+TEST_CASE("Quotes are aggregated into mid-price bars while both a bid and an ask exist") {
   FixMarket market = market_of(FixBarsFrom::quotes);
   market.take(change('0', "10", noon), noon);
   market.take(change('1', "11", noon), noon);
@@ -54,7 +55,7 @@ TEST_CASE("Quotes make bars of their middles, while both sides are there") {
   CHECK(bars[0].volume == Quantity{});
 }
 
-TEST_CASE("A broker's prices come to the desk as bars, over a session of their own") {
+TEST_CASE("A broker's prices arrive as bars over a separate market data session") {
   const int port = free_port();
   DeskAndBroker both([&](FixSettings& settings) {
     settings.market_data = line_to(port, "PRICES");
@@ -67,7 +68,8 @@ TEST_CASE("A broker's prices come to the desk as bars, over a session of their o
   const FixMessage wanted = prices.newest("V");
   CHECK(wanted.text(55) == "SPY US");
   CHECK(wanted.text(269) == "2");
-  prices.line.send({"W", {{262, wanted.text(262)}, {55, "SPY US"}}}, 268, {{269, "2"}, {270, "5"}, {271, "1"}});  // of before
+  // An old trade in the snapshot.
+  prices.line.send({"W", {{262, wanted.text(262)}, {55, "SPY US"}}}, 268, {{269, "2"}, {270, "5"}, {271, "1"}});
   prices.line.send({"X", {{262, wanted.text(262)}}}, 268, {{279, "0"}, {269, "2"}, {270, "10.5"}, {271, "3"}});
   REQUIRE(both.desk.wait([&] { return both.desk.bars().size() == 1; }));
   CHECK(both.desk.bars()[0].open == Price::parse("10.5"));

@@ -1,5 +1,5 @@
-// A desk in memory: what an adapter said, judged as the real one does (a trade that is known changes nothing), and ways to wait
-// for it.
+// An in-memory BrokerDesk (the interface to which an adapter reports). It records the reports and ignores duplicate trades like
+// the real one. Tests can wait for a condition on it.
 #pragma once
 
 #include <algorithm>
@@ -22,7 +22,7 @@ class MemoryDesk final : public BrokerDesk {
     std::string text;
   };
 
-  // ---- as the adapter sees it ----
+  // ---- Adapter interface ----
   void say(std::vector<Message> reports) override {
     const std::lock_guard lock(mutex_);
     if (refuses > 0) {
@@ -91,7 +91,7 @@ class MemoryDesk final : public BrokerDesk {
   AccountId account() const override { return AccountId("demo"); }
   const std::vector<ProductDefined>& products() const override { return products_; }
 
-  // ---- as the test does ----
+  // ---- Test interface ----
   OrderCommanded add(const char* id, Side side, std::int64_t quantity, OrderType type = OrderType::market,
                      const char* limit = "0", TimeInForce time = TimeInForce::until_cancelled) {
     OrderCommanded order;
@@ -103,7 +103,7 @@ class MemoryDesk final : public BrokerDesk {
     order.limit = Price::parse(limit);
     order.time_in_force = time;
     order.account = account();
-    order.commanded_at = now() + -60 * ns_per_s;  // long enough ago to be judged
+    order.commanded_at = now() + -60 * ns_per_s;  // old enough to be declared lost if the broker does not know it
     const std::lock_guard lock(mutex_);
     orders_[order.order] = DeskOrder{order, {}, {}, 0, {}, false};
     return order;
@@ -155,7 +155,7 @@ class MemoryDesk final : public BrokerDesk {
   std::vector<M> said() const {
     const std::lock_guard lock(mutex_);
     std::vector<M> found;
-    for (const Message& one : said_)
+    for (const Message& one : reported_)
       if (const M* message = std::get_if<M>(&one)) found.push_back(*message);
     return found;
   }
@@ -165,11 +165,11 @@ class MemoryDesk final : public BrokerDesk {
         std::ranges::count_if(all, [&](const auto& one) { return one.type == type && one.order.text() == id; }));
   }
 
-  int refuses = 0;  // so many calls of say() fail
+  int refuses = 0;  // the number of upcoming say() calls that fail
 
  private:
   void take(const Message& message) {
-    said_.push_back(message);
+    reported_.push_back(message);
     if (const auto* report = std::get_if<ExecutionReported>(&message)) take_report(*report);
     if (const auto* trade = std::get_if<TradeReported>(&message)) take_report(trade->trade);
     if (const auto* fact = std::get_if<VenueFactReported>(&message)) others_[fact->product] += fact->quantity;
@@ -205,7 +205,7 @@ class MemoryDesk final : public BrokerDesk {
   std::map<ClientOrderId, DeskOrder> orders_;
   std::vector<ExecutionReported> trades_;
   std::map<ProductId, Quantity> others_;
-  std::vector<Message> said_;
+  std::vector<Message> reported_;
   std::vector<Note> notes_;
   std::vector<BarObserved> bars_;
   std::vector<ProductDefined> products_;

@@ -1,26 +1,26 @@
-// What brokers, wires and disks do to a session. After each: no order left twice, none is forgotten, and both sides hold the
-// same.
+// Tests of a FIX session under broker, network and disk faults. After each fault, no order was sent twice or lost, and both sides
+// have the same position.
 #include "node/broker/missed_trade.hpp"
 #include "tests/lib/fix/desk_and_broker.hpp"
 
 using namespace tally;
 
-TEST_CASE("A fill after the cancel is a fill") {
+TEST_CASE("A fill after the cancel is booked") {
   DeskAndBroker both;
   both.begin();
   const OrderCommanded order = both.place("T1");
   both.adapter->cancel({order.order, order.batch.product, order.account, {}}, both.desk.order("T1"));
   REQUIRE(both.desk.wait([&] { return both.desk.order("T1").closed; }));
   FixMessage late = both.broker.fill("T1", 3, "10", false);
-  SECTION("under the order's name") {}
-  SECTION("under the cancel's name alone") { late.fields[1].value = both.broker.newest("F").text(11); }
-  SECTION("under the broker's own name alone, while the order is known by it") { late.fields[1].value = "T1"; }
+  SECTION("with the order's ClOrdID") {}
+  SECTION("with only the cancel's ClOrdID") { late.fields[1].value = both.broker.newest("F").text(11); }
+  SECTION("with the broker's known OrderID") { late.fields[1].value = "T1"; }
   both.broker.line.send(late);
   both.settled();
   CHECK(both.desk.order("T1").filled == Quantity::whole(3));
 }
 
-TEST_CASE("A fill comes before the answer to its order") {
+TEST_CASE("A fill may arrive before the order's acknowledgement") {
   DeskAndBroker both;
   both.broker.answers_orders = false;
   both.begin();
@@ -33,7 +33,7 @@ TEST_CASE("A fill comes before the answer to its order") {
   both.settled();
 }
 
-TEST_CASE("A fill that is told twice, by the drop copy, too, is one fill") {
+TEST_CASE("A fill that is reported twice, also on the drop copy, is booked once") {
   const int copy_port = free_port();
   DeskAndBroker both([&](FixSettings& settings) { settings.drop_copy = line_to(copy_port, "COPY"); });
   TestBroker copy(copy_port, "COPY");
@@ -54,7 +54,7 @@ TEST_CASE("A fill that is told twice, by the drop copy, too, is one fill") {
   both.stop();
 }
 
-TEST_CASE("What was traded while the wire was cut is told again") {
+TEST_CASE("Trades during a disconnection are resent after the reconnect") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -66,18 +66,18 @@ TEST_CASE("What was traded while the wire was cut is told again") {
   both.broker.fill("T1", 6, "10");
   both.relay.open = true;
   REQUIRE(both.desk.up());
-  CHECK(both.desk.order("T1").closed);  // before orders are taken again
+  CHECK(both.desk.order("T1").closed);  // recovered before new orders are accepted
   CHECK(both.ask().complete);
-  CHECK(both.broker.came("D", "T2") == 0);  // and it is not sent now
-  CHECK(both.adapter->place(refused));      // no is no
-  ExecutionReported rejection;              // as the desk says it of a refusal
+  CHECK(both.broker.came("D", "T2") == 0);  // the refused order is not sent after the reconnect
+  CHECK(both.adapter->place(refused));      // a refusal is final
+  ExecutionReported rejection;              // the report that the real desk emits for a refusal
   rejection.order = refused.order;
   rejection.type = ExecutionType::rejected;
   both.desk.say({Message(rejection)});
   both.settled();
 }
 
-TEST_CASE("A broker that fills the gap instead of telling trades again") {
+TEST_CASE("If the broker sends a gap fill instead of resending a trade") {
   const auto lose_a_fill = [](DeskAndBroker& both) {
     both.begin();
     both.place("T1");
@@ -88,7 +88,7 @@ TEST_CASE("A broker that fills the gap instead of telling trades again") {
     both.relay.open = true;
     return missed;
   };
-  SECTION("leaves it to a person, and says which order") {
+  SECTION("an alert names the order, and an operator enters the trade") {
     DeskAndBroker both;
     lose_a_fill(both);
     REQUIRE(both.desk.up());
@@ -97,15 +97,15 @@ TEST_CASE("A broker that fills the gap instead of telling trades again") {
     CHECK_FALSE(both.desk.order("T1").closed);
 
     MissedTrade trade{"T1", ExecutionId("E2"), Quantity::whole(40), Price::whole(10), {}, {}, "ada", "the broker's statement"};
-    CHECK(enter_missed_trade(trade, both.desk));  // more than is open
+    CHECK(enter_missed_trade(trade, both.desk));  // refused, because it exceeds the open quantity
     trade.quantity = Quantity::whole(4);
     CHECK_FALSE(enter_missed_trade(trade, both.desk));
-    CHECK(enter_missed_trade(trade, both.desk));  // once
+    CHECK(enter_missed_trade(trade, both.desk));  // a duplicate is refused
     CHECK(both.desk.noted("TRADE_ENTERED") == 1);
     CHECK(both.ask().complete);
     both.settled();
   }
-  SECTION("is healed by its drop copy") {
+  SECTION("the drop copy recovers the trade") {
     const int copy_port = free_port();
     DeskAndBroker both([&](FixSettings& settings) {
       settings.drop_copy = line_to(copy_port, "COPY");
@@ -120,7 +120,7 @@ TEST_CASE("A broker that fills the gap instead of telling trades again") {
     both.settled();
     both.stop();
   }
-  SECTION("is healed by a trade capture, where it has that") {
+  SECTION("a trade capture report recovers the trade, if the broker supports it") {
     DeskAndBroker both([](FixSettings& settings) { settings.trade_capture = true; });
     both.broker.tells_trades = true;
     lose_a_fill(both);
@@ -131,7 +131,7 @@ TEST_CASE("A broker that fills the gap instead of telling trades again") {
   }
 }
 
-TEST_CASE("A report is cut in the middle") {
+TEST_CASE("A report that is truncated by a disconnection is recovered") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -143,23 +143,23 @@ TEST_CASE("A report is cut in the middle") {
   both.settled();
 }
 
-TEST_CASE("An order is cut in the middle: it never arrived, is not sent again, and is rejected once the broker says so") {
+TEST_CASE("A truncated order is not resent, and is rejected once the broker reports it as unknown") {
   DeskAndBroker both;
   both.begin();
   both.relay.cut_to_broker_after(60);
   const OrderCommanded order = both.desk.add("T1", Side::buy, 10);
-  CHECK_FALSE(both.adapter->place(order));  // it may have left
+  CHECK_FALSE(both.adapter->place(order));  // not refused, because it may have been sent
   REQUIRE(both.desk.down());
   REQUIRE(both.desk.up());
   CHECK(both.desk.order("T1").closed);
   CHECK(both.desk.reports(ExecutionType::rejected, "T1") == 1);
   CHECK(both.broker.came("D") == 0);
-  CHECK_FALSE(both.adapter->place(order));  // told again by the account: still once
+  CHECK_FALSE(both.adapter->place(order));  // the account's retry sends nothing
   CHECK(both.broker.came("D") == 0);
   both.settled();
 }
 
-TEST_CASE("The wire is cut between an order and its answer") {
+TEST_CASE("An order survives a disconnection before its acknowledgement") {
   DeskAndBroker both;
   both.begin();
   both.relay.cut_to_client_after(0);
@@ -175,7 +175,7 @@ TEST_CASE("The wire is cut between an order and its answer") {
   both.settled();
 }
 
-TEST_CASE("An order that was cancelled behind a lost connection ends") {
+TEST_CASE("An order that was cancelled during a disconnection ends") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -190,7 +190,7 @@ TEST_CASE("An order that was cancelled behind a lost connection ends") {
   both.settled();
 }
 
-TEST_CASE("The answer to a change is lost: the order's name at the broker tells") {
+TEST_CASE("If an amendment's response is lost, the order's ClOrdID at the broker shows the outcome") {
   DeskAndBroker both;
   both.begin();
   const OrderCommanded order = both.place("T1");
@@ -198,8 +198,8 @@ TEST_CASE("The answer to a change is lost: the order's name at the broker tells"
   OrderChangeCommanded change{order.order, 1, order.batch.product, order.account, Side::buy, order.quantity, OrderType::market,
                               {},          {}};
   bool arrives = true;
-  SECTION("it arrived") { both.relay.cut_to_client_after(0); }
-  SECTION("it did not") {
+  SECTION("the amendment arrived") { both.relay.cut_to_client_after(0); }
+  SECTION("the amendment did not arrive") {
     arrives = false;
     both.relay.cut_to_broker_after(40);
   }
@@ -213,7 +213,7 @@ TEST_CASE("The answer to a change is lost: the order's name at the broker tells"
   both.settled();
 }
 
-TEST_CASE("The process ends and begins again: what it missed is told, and what it sent is known") {
+TEST_CASE("A restarted process receives the missed reports and remembers its sent orders") {
   DeskAndBroker both;
   both.begin();
   const OrderCommanded order = both.place("T1");
@@ -228,7 +228,7 @@ TEST_CASE("The process ends and begins again: what it missed is told, and what i
   both.settled();
 }
 
-TEST_CASE("A report that could not be kept comes again") {
+TEST_CASE("A report that could not be stored is received again") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -240,14 +240,14 @@ TEST_CASE("A report that could not be kept comes again") {
   both.settled();
 }
 
-TEST_CASE("A fill among fields that nobody expects is a fill") {
+TEST_CASE("A fill with unexpected fields is booked") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
   FixMessage fill = both.broker.fill("T1", 10, "10", false);
   SECTION("a field of a newer version") { fill.fields.push_back({1057, "Y"}); }
-  SECTION("the broker's own") { fill.fields.push_back({9999, "x"}); }
-  SECTION("a group that is not described") {
+  SECTION("a custom field") { fill.fields.push_back({9999, "x"}); }
+  SECTION("a group that is not in the dictionary") {
     for (const FixField& field : std::vector<FixField>{{1907, "2"}, {1903, "A"}, {1903, "B"}}) fill.fields.push_back(field);
   }
   both.broker.line.send(fill);
@@ -255,7 +255,7 @@ TEST_CASE("A fill among fields that nobody expects is a fill") {
   both.settled();
 }
 
-TEST_CASE("Numbers that are too low end the session until an operator sets them") {
+TEST_CASE("Sequence numbers that are too low end the session until an operator sets them") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -263,11 +263,11 @@ TEST_CASE("Numbers that are too low end the session until an operator sets them"
   REQUIRE(both.desk.down());
   SequenceRepair repair{{}, {}, false, "ada", "the broker's desk says so"};
   const FixNumbers theirs = both.broker.line.numbers();
-  SECTION("ours, for the broker") {
+  SECTION("outgoing") {
     both.broker.line.set_numbers({theirs.in + 500, theirs.out});
     repair.out = theirs.in + 500;
   }
-  SECTION("the broker's, for us") {
+  SECTION("incoming") {
     both.broker.line.set_numbers({theirs.in, 1});
     repair.in = 1;
   }
@@ -275,7 +275,7 @@ TEST_CASE("Numbers that are too low end the session until an operator sets them"
   REQUIRE(both.desk.wait([&] { return both.desk.noted("SEQUENCE_NUMBERS") > 0; }));
   CHECK_FALSE(both.desk.is_up());
   CHECK(both.adapter->repair({1, 1, false, "", "no name"}, both.desk));
-  both.relay.open = false;  // it is repaired while nobody is connected
+  both.relay.open = false;  // a repair needs a disconnected session
   REQUIRE(both.desk.wait([&] { return !both.broker.line.logged_on(); }));
   if (repair.in) repair.in = both.broker.line.numbers().out;
   const auto refusal = both.adapter->repair(repair, both.desk);
@@ -283,13 +283,13 @@ TEST_CASE("Numbers that are too low end the session until an operator sets them"
   CHECK(both.desk.noted("SEQUENCE_REPAIRED") == 1);
   both.relay.open = true;
   REQUIRE(both.desk.up());
-  CHECK(both.adapter->repair(repair, both.desk));  // not while it is logged on
+  CHECK(both.adapter->repair(repair, both.desk));  // refused while logged on
   both.broker.fill("T1", 10, "10");
   REQUIRE(both.desk.wait([&] { return both.desk.order("T1").closed; }));
   both.settled();
 }
 
-TEST_CASE("A broker that answers no question about orders is worked with, and its state is not complete") {
+TEST_CASE("A broker that ignores order status requests is usable, but its state is incomplete") {
   DeskAndBroker both;
   both.broker.answers_statuses = false;
   both.begin();
@@ -300,7 +300,7 @@ TEST_CASE("A broker that answers no question about orders is worked with, and it
   both.settled();
 }
 
-TEST_CASE("The check logs on, asks, and takes no trade from those who come after it") {
+TEST_CASE("The broker check logs on and queries, without consuming trades that the next session needs") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");

@@ -1,9 +1,9 @@
-// An order's life with a broker that does as it should.
+// Tests of the order lifecycle with a well-behaved FIX broker.
 #include "tests/lib/fix/desk_and_broker.hpp"
 
 using namespace tally;
 
-TEST_CASE("An order is filled in parts, and both sides hold the same") {
+TEST_CASE("An order fills in parts, and both sides have the same position") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -43,7 +43,7 @@ TEST_CASE("A cancel ends an order, and one that comes too late is refused") {
   REQUIRE(both.desk.wait([&] { return both.desk.reports(ExecutionType::cancel_rejected, "T2") == 1; }));
 }
 
-TEST_CASE("A change is one message, the next refers to the name that was accepted, and fills under either go to the order") {
+TEST_CASE("An amendment is one message that refers to the last accepted ClOrdID, and fills under either id go to the order") {
   DeskAndBroker both;
   both.begin();
   const OrderCommanded order = both.place("T1");
@@ -67,11 +67,11 @@ TEST_CASE("A change is one message, the next refers to the name that was accepte
   REQUIRE(both.desk.wait([&] { return both.desk.order("T1").closed; }));
   both.settled();
 
-  both.adapter->change(change, both.desk.order("T1"));  // its answer was lost on the way to the account
+  both.adapter->change(change, both.desk.order("T1"));  // a retry, as if the account had missed the response
   CHECK(both.broker.came("G") == 2);
 }
 
-TEST_CASE("Stops and times in force are said in the broker's words") {
+TEST_CASE("Stop prices and time in force are mapped to their FIX fields") {
   DeskAndBroker both;
   OrderCommanded order = both.desk.add("T1", Side::sell, 3, OrderType::stop_limit, "9", TimeInForce::whole_or_none);
   order.stop = Price::parse("9.5");
@@ -84,7 +84,7 @@ TEST_CASE("Stops and times in force are said in the broker's words") {
   }
 }
 
-TEST_CASE("A day order ends with its day; one that works until it is cancelled does not") {
+TEST_CASE("A day order expires at the end of the day, but a GTC order does not") {
   DeskAndBroker both;
   both.begin();
   const OrderCommanded day = both.desk.add("T1", Side::buy, 10, OrderType::limit, "10", TimeInForce::day);
@@ -98,7 +98,7 @@ TEST_CASE("A day order ends with its day; one that works until it is cancelled d
   CHECK_FALSE(both.desk.order("T2").closed);
 }
 
-TEST_CASE("An order that the broker makes smaller ends once that is filled") {
+TEST_CASE("An order whose quantity the broker reduces ends when that quantity is filled") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -112,7 +112,7 @@ TEST_CASE("An order that the broker makes smaller ends once that is filled") {
   CHECK(both.desk.order("T1").filled == Quantity::whole(4));
 }
 
-TEST_CASE("A refused order is rejected; that its id is there already is no refusal") {
+TEST_CASE("A broker rejection ends the order, unless the reason is a duplicate id") {
   DeskAndBroker both;
   both.broker.answers_orders = false;
   both.begin();
@@ -121,11 +121,11 @@ TEST_CASE("A refused order is rejected; that its id is there already is no refus
   REQUIRE(both.desk.wait([&] { return both.desk.order("T1").closed; }));
   both.place("T2");
   both.broker.say("T2", '8', '0', {{103, "6"}, {58, "duplicate order"}});
-  REQUIRE(both.desk.wait([&] { return !both.desk.order("T2").venue_order.empty(); }));  // it was asked about
+  REQUIRE(both.desk.wait([&] { return !both.desk.order("T2").venue_order.empty(); }));  // its status was queried
   CHECK_FALSE(both.desk.order("T2").closed);
 }
 
-TEST_CASE("A trade is taken back, its price corrected, and its quantity") {
+TEST_CASE("A trade can be busted, or corrected in price or quantity") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -143,7 +143,7 @@ TEST_CASE("A trade is taken back, its price corrected, and its quantity") {
   CHECK(trades[1].last_quantity == Quantity::whole(5));
 }
 
-TEST_CASE("Fees are told in their own currency") {
+TEST_CASE("Fees are reported in their own currency") {
   DeskAndBroker both;
   both.begin();
   both.place("T1");
@@ -159,7 +159,7 @@ TEST_CASE("Fees are told in their own currency") {
   CHECK(trades[0].fee_amount == Money::parse("0.5"));
 }
 
-TEST_CASE("Somebody else's order is left alone and noted, and what it trades is the account's") {
+TEST_CASE("An external order is noted but not cancelled, and its trades count for the account") {
   DeskAndBroker both;
   both.begin();
   both.broker.trade_of_somebody_else("2", 3);

@@ -53,7 +53,7 @@ Relay::~Relay() {
 
 void Relay::cut() { cut_ = true; }
 
-// Hands on what there is. False: this connection is over.
+// Forwards the available bytes. Returns false if the connection has ended.
 bool Relay::pass(int from, int to, std::atomic<int>& allowance) {
   char bytes[4096];
   const ssize_t count = ::recv(from, bytes, sizeof bytes, 0);

@@ -1,4 +1,4 @@
-// A piece of wire on this machine between a client and a broker, which can be cut, in the middle of a message, too.
+// A local TCP relay between a client and a broker. Tests can cut the connection, even in the middle of a message.
 #pragma once
 
 #include <atomic>
@@ -16,10 +16,10 @@ class Relay {
   ~Relay();
 
   int port() const { return port_; }
-  void cut();                                                  // now
-  void cut_to_client_after(int bytes) { to_client_ = bytes; }  // of what the broker says from now on
+  void cut();                                                  // cuts the connection at once
+  void cut_to_client_after(int bytes) { to_client_ = bytes; }  // counts the broker's bytes from now on
   void cut_to_broker_after(int bytes) { to_broker_ = bytes; }
-  std::atomic<bool> open{true};  // false: nobody gets through
+  std::atomic<bool> open{true};  // if false, new connections are refused
 
  private:
   void work();

@@ -42,7 +42,7 @@ TEST_CASE("The example of a FIX broker's settings is read") {
   CHECK(read(two).drop_copy->password_file == "/etc/tally/copy.secret");
 }
 
-TEST_CASE("Settings that cannot be are refused with their key") {
+TEST_CASE("An invalid setting is refused, and the error names its key") {
   CHECK(complaint_about([](YAML::Node& fix) { fix["orders"]["endTime"] = "22:05:00"; }).find("endTime") != std::string::npos);
   CHECK(complaint_about([](YAML::Node& fix) { fix["orders"]["startTime"] = "9 am"; }).find("startTime") != std::string::npos);
   CHECK(complaint_about([](YAML::Node& fix) { fix["orders"]["port"] = 0; }).find("port") != std::string::npos);
@@ -54,7 +54,7 @@ TEST_CASE("Settings that cannot be are refused with their key") {
   CHECK_THROWS_AS(FixAdapter(read(example()), {{ProductId("QQQ"), "QQQ"}}, directory.path()), NameError);
 }
 
-TEST_CASE("A password that others can read is refused, and none is kept with the messages") {
+TEST_CASE("A password file that others can read is refused, and no password is stored with the messages") {
   const TemporaryDirectory directory;
   const std::filesystem::path secret = directory.path() / "secret";
   std::ofstream(secret) << "hunter2\n";
@@ -74,7 +74,7 @@ TEST_CASE("A password that others can read is refused, and none is kept with the
   CHECK(without_password(logon).size() == logon.size());
 }
 
-TEST_CASE("Values of FIX are exact, or refused") {
+TEST_CASE("FIX values are converted exactly, or refused") {
   CHECK(fix_time(read_fix_time("20261223-21:05:00.125")) == "20261223-21:05:00.125");
   CHECK(read_fix_time("19700102-00:00:01").ns == ns_per_day + ns_per_s);
   CHECK(read_fix_time("19700101-00:00:00.000000001").ns == 1);

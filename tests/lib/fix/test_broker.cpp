@@ -28,15 +28,15 @@ FixMessage TestBroker::report_of(const Order& order, char type) {
   return report;
 }
 
-void TestBroker::hear(const FixMessage& message) {
+void TestBroker::on_message(const FixMessage& message) {
   const std::lock_guard lock(mutex_);
-  heard_.push_back(message);
+  received_.push_back(message);
   if (message.type == "F") return cancel(message);
   if (message.type == "G") return change(message);
-  if (message.type == "AF") return tell_all(message);
-  if (message.type == "H") return tell_one(message);
+  if (message.type == "AF") return send_mass_status(message);
+  if (message.type == "H") return send_order_status(message);
   if (message.type == "AN" && reports_positions) return report_positions(message);
-  if (message.type == "AD" && tells_trades) return tell_trades(message);
+  if (message.type == "AD" && tells_trades) return send_trade_reports(message);
   if (message.type != "D" || !takes_orders) return;
   const std::string id = message.text(11);
   orders_[id] = {id, "V-" + id, message.text(54), message.text(55), read_fix_decimal<Quantity>(message.text(38)), {}, '0'};
@@ -59,7 +59,7 @@ void TestBroker::cancel(const FixMessage& message) {
   }
   found->second.status = '4';
   FixMessage report = report_of(found->second, '4');
-  report.fields[1].value = message.text(11);  // the cancel's id, and the order's beside it
+  report.fields[1].value = message.text(11);  // ClOrdID (11) is the cancel's id, and OrigClOrdID (41) is the order's
   report.fields.push_back({41, message.text(41)});
   line.send(report);
 }
@@ -73,7 +73,7 @@ void TestBroker::change(const FixMessage& message) {
   line.send(report);
 }
 
-void TestBroker::tell_all(const FixMessage& message) {
+void TestBroker::send_mass_status(const FixMessage& message) {
   if (!answers_statuses) return;
   std::vector<FixMessage> reports;
   for (const auto& [id, order] : orders_)
@@ -87,7 +87,7 @@ void TestBroker::tell_all(const FixMessage& message) {
   }
 }
 
-void TestBroker::tell_one(const FixMessage& message) {
+void TestBroker::send_order_status(const FixMessage& message) {
   if (!answers_statuses) return;
   const auto found = find(message.text(11));
   if (found != orders_.end()) return line.send(report_of(found->second, 'I'));
@@ -113,7 +113,7 @@ void TestBroker::report_positions(const FixMessage& message) {
             {{703, "TOT"}, {held > Quantity{} ? 704 : 705, abs(held).text()}});
 }
 
-void TestBroker::tell_trades(const FixMessage& message) {
+void TestBroker::send_trade_reports(const FixMessage& message) {
   for (const FixMessage& fill : fills_) {
     if (fill.text(37) != message.text(37)) continue;
     FixMessage captured{"AE", {}};

@@ -1,5 +1,5 @@
-// A broker with a book of its own, which does what a test says and counts what came. Its record is what positions are compared
-// with.
+// A mock FIX broker that tests control. It counts the received messages and keeps its own orders and position, against which
+// tests compare the adapter's reports.
 #pragma once
 
 #include <atomic>
@@ -15,7 +15,7 @@ namespace tally {
 class TestBroker {
  public:
   struct Order {
-    std::string name;  // newest 11
+    std::string name;  // the latest ClOrdID (11)
     std::string venue_order;
     std::string side;
     std::string symbol;
@@ -25,11 +25,11 @@ class TestBroker {
   };
 
   explicit TestBroker(int port, const std::string& name = "BROKER")
-      : name_(name), line(port, directory_.path().string(), name, [this](const FixMessage& one) { hear(one); }) {}
+      : name_(name), line(port, directory_.path().string(), name, [this](const FixMessage& one) { on_message(one); }) {}
 
-  // ---- what it does ----
-  // A trade of its record, told unless `told` is false.
-  FixMessage fill(const std::string& id, std::int64_t quantity, const char* price, bool told = true) {
+  // ---- Actions ----
+  // Books a fill, and sends its report if `send_report` is set.
+  FixMessage fill(const std::string& id, std::int64_t quantity, const char* price, bool send_report = true) {
     const std::lock_guard lock(mutex_);
     Order& order = orders_.at(id);
     order.filled += Quantity::whole(quantity);
@@ -38,7 +38,7 @@ class TestBroker {
     report.fields.push_back({32, std::to_string(quantity)});
     report.fields.push_back({31, price});
     fills_.push_back(report);
-    if (told) line.send(report);
+    if (send_report) line.send(report);
     return report;
   }
   void say(const std::string& id, char type, char status, std::vector<FixField> more = {}) {
@@ -63,17 +63,17 @@ class TestBroker {
     if (reported) line.send(report);
   }
 
-  // ---- what it knows ----
+  // ---- Queries ----
   int came(const std::string& type, const std::string& id = "") const {
     const std::lock_guard lock(mutex_);
     int count = 0;
-    for (const FixMessage& one : heard_) count += one.type == type && (id.empty() || one.text(11) == id) ? 1 : 0;
+    for (const FixMessage& one : received_) count += one.type == type && (id.empty() || one.text(11) == id) ? 1 : 0;
     return count;
   }
   FixMessage newest(const std::string& type) const {
     const std::lock_guard lock(mutex_);
     FixMessage found;
-    for (const FixMessage& one : heard_)
+    for (const FixMessage& one : received_)
       if (one.type == type) found = one;
     return found;
   }
@@ -89,21 +89,21 @@ class TestBroker {
   }
   std::string next_execution() { return "E" + std::to_string(++executions_); }
 
-  std::atomic<bool> answers_orders{true};  // with New
+  std::atomic<bool> answers_orders{true};  // acknowledges orders with ExecType New
   std::atomic<bool> answers_cancels{true};
   std::atomic<bool> answers_statuses{true};
   std::atomic<bool> reports_positions{true};
-  std::atomic<bool> tells_trades{false};  // on request (AD)
-  std::atomic<bool> takes_orders{true};   // false: it gets them and books nothing
+  std::atomic<bool> tells_trades{false};  // responds to a TradeCaptureReportRequest (AD)
+  std::atomic<bool> takes_orders{true};   // if false, orders are received but ignored
 
  private:
-  void hear(const FixMessage& message);
+  void on_message(const FixMessage& message);
   void cancel(const FixMessage& message);
   void change(const FixMessage& message);
-  void tell_all(const FixMessage& message);
-  void tell_one(const FixMessage& message);
+  void send_mass_status(const FixMessage& message);
+  void send_order_status(const FixMessage& message);
   void report_positions(const FixMessage& message);
-  void tell_trades(const FixMessage& message);
+  void send_trade_reports(const FixMessage& message);
   FixMessage report_of(const Order& order, char type);
   std::map<std::string, Order>::iterator find(const std::string& name);
 
@@ -111,12 +111,12 @@ class TestBroker {
   std::string name_;
   mutable std::recursive_mutex mutex_;
   std::map<std::string, Order> orders_;  // by their first id
-  std::vector<FixMessage> heard_;
+  std::vector<FixMessage> received_;
   std::vector<FixMessage> fills_;
   std::atomic<int> executions_{0};
 
  public:
-  Counterparty line;  // the last: it calls the others
+  Counterparty line;  // declared last, because its callbacks use the other members
 };
 
 }  // namespace tally

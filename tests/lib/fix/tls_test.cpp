@@ -1,4 +1,4 @@
-// The way to a broker as cfg/brokers/fix-stunnel.conf has it, on this machine and with certificates of its own.
+// Tests the TLS tunnel of cfg/brokers/fix-stunnel.conf locally, with generated certificates.
 #include <fstream>
 #include <iostream>
 #include <sstream>
@@ -20,7 +20,7 @@ std::string replaced(std::string text, const std::string& what, const std::strin
   return text.replace(at, what.size(), by);
 }
 
-// An authority, and a certificate of `name` that it has signed.
+// Creates a certificate authority, and a certificate for `name` that it has signed.
 void certify(const std::filesystem::path& folder, const std::string& name) {
   const std::string in_folder = "cd " + folder.string() + " && ";
   REQUIRE(run(in_folder + "openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=authority -keyout ca.key -out ca.pem") ==
@@ -47,7 +47,7 @@ std::string client_file(const std::filesystem::path& authority, int from, int to
 
 }  // namespace
 
-TEST_CASE("The way to the broker is encrypted, and leads to nobody else") {
+TEST_CASE("The tunnel is encrypted, and connects only to the configured broker") {
   if (run("command -v stunnel4 && command -v openssl") != 0) {
     skip_test("stunnel4 or openssl is not installed");
     return;
@@ -55,11 +55,11 @@ TEST_CASE("The way to the broker is encrypted, and leads to nobody else") {
   bool reached = true;
   std::string name = "fix.broker.example";
   SECTION("the broker") {}
-  SECTION("another with a certificate of a known authority") {
+  SECTION("another host with a certificate from a trusted authority") {
     reached = false;
     name = "other.example";
   }
-  SECTION("one whose certificate nobody knows") { reached = false; }
+  SECTION("a host with an untrusted certificate") { reached = false; }
 
   const TemporaryDirectory folder;
   const TemporaryDirectory other;

@@ -12,8 +12,8 @@
 namespace tally {
 
 struct Counterparty::Engine : FIX::Application {
-  Engine(Counterparty& whose, int port, const std::string& directory, const std::string& name, Heard what)
-      : owner(whose), heard(std::move(what)), id("FIX.4.4", name, "CLIENT"), stores(directory) {
+  Engine(Counterparty& whose, int port, const std::string& directory, const std::string& name, MessageHandler what)
+      : owner(whose), on_message(std::move(what)), id("FIX.4.4", name, "CLIENT"), stores(directory) {
     std::ofstream(directory + "/dictionary.xml") << fix_data_dictionary();
     FIX::Dictionary all;
     all.setString(FIX::CONNECTION_TYPE, "acceptor");
@@ -40,24 +40,24 @@ struct Counterparty::Engine : FIX::Application {
   }
   void fromAdmin(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
                                                                            FIX::IncorrectTagValue, FIX::RejectLogon) override {
-    heard(read_fix_text(message.toString()));
+    on_message(read_fix_text(message.toString()));
   }
   void fromApp(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
                                                                          FIX::IncorrectTagValue,
                                                                          FIX::UnsupportedMessageType) override {
-    heard(read_fix_text(message.toString()));
+    on_message(read_fix_text(message.toString()));
   }
 
   Counterparty& owner;
-  Heard heard;
+  MessageHandler on_message;
   FIX::SessionID id;
   FIX::FileStoreFactory stores;
   std::unique_ptr<FIX::SocketAcceptor> acceptor;
   FIX::Session* session = nullptr;
 };
 
-Counterparty::Counterparty(int port, const std::string& directory, const std::string& name, Heard heard)
-    : engine_(new Engine(*this, port, directory, name, std::move(heard))) {}
+Counterparty::Counterparty(int port, const std::string& directory, const std::string& name, MessageHandler on_message)
+    : engine_(new Engine(*this, port, directory, name, std::move(on_message))) {}
 Counterparty::~Counterparty() { stop(); }
 
 void Counterparty::start() { engine_->acceptor->start(); }
@@ -71,7 +71,7 @@ void Counterparty::send(const FixMessage& message, int count, const std::vector<
     if (FIX::Message::isHeaderField(field.tag))
       out.getHeader().setField(field.tag, field.value);
     else
-      out.setField(FIX::FieldBase(field.tag, field.value), false);  // what comes twice stands there twice
+      out.setField(FIX::FieldBase(field.tag, field.value), false);  // keep repeated tags
   }
   if (!entry.empty()) {
     FIX::Group group(count, entry.front().tag);

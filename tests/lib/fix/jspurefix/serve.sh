@@ -1,5 +1,6 @@
 #!/bin/sh
-# A broker on jspurefix: serve.sh BINARY_DIR PORT. Ends with 77 where Node.js or the package cannot be had.
+# Runs a mock FIX broker built on jspurefix. Usage: serve.sh BINARY_DIR PORT
+# Exits with 77 (skipped) if Node.js or the package is not available.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 skip() { echo "SKIPPED: $1"; exit 77; }
