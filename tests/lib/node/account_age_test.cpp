@@ -1,4 +1,4 @@
-// The entries and bars that everyday operations read in a young and in an old account, and their results without the caches.
+// Tests that everyday operations do not read much more data as an account ages, and that caches do not change their results.
 #include <boost/json/serialize.hpp>
 #include <fstream>
 
@@ -31,7 +31,7 @@ std::string json_of(const T& value) {
   return boost::json::serialize(json_codec::write(value));
 }
 
-// Nothing is committed, so nothing is cached or summarized.
+// A journal that reports nothing as committed, so that nothing is cached or summarized.
 struct UnsummarizedJournal : ObservedJournal {
   explicit UnsummarizedJournal(const Journal& journal) : ObservedJournal(journal, [](std::size_t) {}) {}
   Offset committed(Symbol) const override { return 0; }
@@ -44,7 +44,7 @@ class AgedAccount : public FactAccount {
   const std::array<SignalSourceId, 1> strategies{SignalSourceId("trend")};
   const std::shared_ptr<BarArchive> bars = std::make_shared<BarArchive>(directory.path(), Symbol());
   std::vector<EntryPtr> late_bars;
-  std::size_t read = 0;  // entries and bars
+  std::size_t read = 0;  // the number of entries and bars read
   const ObservedJournal journal{rig.journal(), [this](std::size_t entries) { read += entries; }};
 
   explicit AgedAccount(int age) {

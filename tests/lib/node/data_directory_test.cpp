@@ -1,4 +1,4 @@
-// Who may read a data directory, whose turn it is there, and what lies in accounts/.
+// Tests of a data directory's permissions, its lock, and the files in accounts/.
 #include "node/config/data_directory.hpp"
 
 #include <sys/stat.h>
@@ -35,7 +35,7 @@ void make_open(const fs::path& directory) {
 
 }  // namespace
 
-TEST_CASE("A data directory is its owner's alone, whoever made it, and one that holds something else is left as it was") {
+TEST_CASE("A data directory is made private to its owner, but a directory with other content is left unchanged") {
   TemporaryDirectory directory;
   make_directory({directory.path() / "new"});
   CHECK(mode_of(directory.path() / "new") == 0700);
@@ -53,7 +53,7 @@ TEST_CASE("A data directory is its owner's alone, whoever made it, and one that 
   CHECK(mode_of(directory.path() / "home") == 0755);
 }
 
-TEST_CASE("What root does in somebody's directory changes nobody's rights") {
+TEST_CASE("Running as root in another user's directory changes no ownership or permissions") {
   if (::geteuid() != 0) {
     skip_test("needs root");
     return;
@@ -77,14 +77,14 @@ TEST_CASE("What root does in somebody's directory changes nobody's rights") {
   CHECK(facts.st_uid == 0);
 }
 
-TEST_CASE("A node that starts has the turn until it gives it back") {
+TEST_CASE("A starting node holds the directory lock until it releases it") {
   TemporaryDirectory directory;
   const DataDirectory data{directory.path()};
   CHECK_FALSE(DirectoryLock::is_taken(data));
   {
     const DirectoryLock turn(data);
     CHECK(DirectoryLock::is_taken(data));
-    CHECK(DirectoryLock::is_taken(data));  // asking takes nothing
+    CHECK(DirectoryLock::is_taken(data));  // checking does not affect the lock
   }
   CHECK_FALSE(DirectoryLock::is_taken(data));
 }
@@ -112,14 +112,14 @@ TEST_CASE("Without --data and --profile, a node starts from the profile copy in 
   CHECK_FALSE(fs::exists("elsewhere"));
 }
 
-TEST_CASE("Copies of a profile, and what editors leave beside it, are no accounts") {
+TEST_CASE("Profile copies and editor backup files do not count as accounts") {
   TemporaryDirectory directory;
   const DataDirectory data{directory.path()};
   const std::string profile = read_file(TALLY_SOURCE_DIR "/cfg/default.yaml");
   keep_account_profile(data, profile);
   for (const char* copy : {"demo.old.yaml", "demo (copy).yaml", ".#demo.yaml", ".demo.yaml"})
     write_file_atomically(data.accounts() / copy, profile);
-  write_file_atomically(data.accounts() / "broken.yaml", "account: [");  // an account's, which somebody has to mend
+  write_file_atomically(data.accounts() / "broken.yaml", "account: [");  // an invalid profile still counts as an account
   std::size_t left_out = 0;
   const auto kept = accounts_kept(data, [&](const fs::path&) { ++left_out; });
   CHECK(kept == std::vector{Symbol("broken"), Symbol("demo")});

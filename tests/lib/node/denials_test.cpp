@@ -1,4 +1,4 @@
-// What an account's node tells people of what it does not do.
+// Tests of how a node counts, logs and reports denials.
 #include "node/account/denials.hpp"
 
 #include <spdlog/sinks/ostream_sink.h>
@@ -25,7 +25,7 @@ Entry denied(const char* rule, Offset offset) {
   return entry;
 }
 
-// What is logged meanwhile.
+// Captures the log output during its lifetime.
 class Log {
  public:
   Log() : before_(spdlog::default_logger()) {
@@ -45,7 +45,7 @@ class Log {
 
 }  // namespace
 
-TEST_CASE("Denials are counted by rule, the most frequent first; a halt lasts until it is re-armed") {
+TEST_CASE("Denials are counted by rule, most frequent first, and a halt lasts until trading is resumed") {
   Denials denials;
   denials.fold(denied("RARE", 1));
   for (Offset i = 2; i < 5; ++i) denials.fold(denied("OFTEN", i));
@@ -69,7 +69,7 @@ TEST_CASE("Denials are counted by rule, the most frequent first; a halt lasts un
   CHECK(text_of(rows[1]) == "RARE: 3 open of 3 allowed");
 }
 
-TEST_CASE("What a book does not order, since the venue would refuse it, is a denial; what the venue ended is none") {
+TEST_CASE("An intent that violates the venue's limits counts as a denial, but an order that the venue ended does not") {
   const auto counted = [](const char* rule) {
     Entry entry;
     IntentReleased released;
@@ -99,7 +99,7 @@ TEST_CASE("The log has each rule's first denial at once, and a flood of them as 
   CHECK(log.text().find("999 earlier denials were not logged") != std::string::npos);
 }
 
-TEST_CASE("A command that only a slip can explain is refused at the door, and a doubtful one says so") {
+TEST_CASE("An obviously mistaken command is refused at admission, and a doubtful one gets a warning") {
   AccountStory story;
   story.deposit("ada", "1000");
   AddSubscription add;

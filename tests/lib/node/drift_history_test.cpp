@@ -1,4 +1,4 @@
-// `drift resolve --pro-rata` by the holders at the time of each fact.
+// Tests that `drift resolve --pro-rata` divides each payment in a drift (reconciliation break) among the holders at its time.
 #include "node/account/admission/pro_rata.hpp"
 #include "tests/actors/account/pooled_account.hpp"
 
@@ -70,7 +70,7 @@ TEST_CASE("A liquidation's fee is shared by those who were liquidated, also afte
   CHECK(shares_of(account) == "ann=-3 ");
 }
 
-TEST_CASE("A trade's fee in another currency is shared by that trade, and a fact without holders by nobody") {
+TEST_CASE("A foreign currency fee is shared by the owners of its trade, and a payment without holders is not shared") {
   PooledAccount account;
   account.join("ann", 1'000);
   account.join("bob", 1'000);

@@ -1,4 +1,4 @@
-// What a node's refusals are to whoever asked, over the wire and from programs of before.
+// Tests of how a node's errors are serialized for clients, including the format of older releases.
 #include "node/core/failure.hpp"
 
 #include <boost/json.hpp>
@@ -12,43 +12,45 @@ namespace json = boost::json;
 namespace {
 
 template <class Type>
-void travels(const Type& failure, int code) {
-  const json::object said = failure_json(failure);
-  CAPTURE(json::serialize(said));
-  CHECK(said.at("code").as_int64() == code);
+void check_failure_round_trip(const Type& failure, int code) {
+  const json::object error_response = failure_json(failure);
+  CAPTURE(json::serialize(error_response));
+  CHECK(error_response.at("code").as_int64() == code);
   try {
-    throw_if_failed(said);
+    throw_if_failed(error_response);
     FAIL("nothing was thrown");
-  } catch (const Failure& heard) {
-    CHECK(typeid(heard) == typeid(Type));
-    CHECK(std::string(heard.what()) == failure.what());
+  } catch (const Failure& caught) {
+    CHECK(typeid(caught) == typeid(Type));
+    CHECK(std::string(caught.what()) == failure.what());
   }
 }
 
 }  // namespace
 
-TEST_CASE("A refusal is of the same type and words at the other end, and its number is the one that it always had") {
-  travels(Failure("it cannot be done"), 1);
-  travels(OutcomeUnknown("the node went away"), 1);
-  travels(BadRequest("what?"), 2);
-  travels(Denied("denied NO: because"), 3);
-  travels(Refused("BUSY is only a word here"), 4);
-  travels(TryAgain("BUSY: later"), 4);
-  travels(NotFound("no such thing"), 5);
-  travels(Damaged("it is damaged"), 6);
-  travels(Unreachable("nobody answers"), 7);
+TEST_CASE("An error keeps its type, message and stable numeric code over the wire") {
+  check_failure_round_trip(Failure("it cannot be done"), 1);
+  check_failure_round_trip(OutcomeUnknown("the node went away"), 1);
+  check_failure_round_trip(BadRequest("what?"), 2);
+  check_failure_round_trip(Denied("denied NO: because"), 3);
+  check_failure_round_trip(Refused("BUSY is only a word here"), 4);
+  check_failure_round_trip(TryAgain("BUSY: later"), 4);
+  check_failure_round_trip(NotFound("no such thing"), 5);
+  check_failure_round_trip(Damaged("it is damaged"), 6);
+  check_failure_round_trip(Unreachable("nobody answers"), 7);
 }
 
-TEST_CASE("Nodes of before said in the first word what is now said by type") {
-  const auto said = [](int code, const char* error) { return json::object{{"ok", false}, {"code", code}, {"error", error}}; };
-  CHECK_THROWS_AS(throw_if_failed(said(1, "UNKNOWN: the node went away")), OutcomeUnknown);
-  CHECK_THROWS_AS(throw_if_failed(said(4, "UNKNOWN")), OutcomeUnknown);  // which is no refusal
-  CHECK_THROWS_AS(throw_if_failed(said(4, "NO_LEADER: nobody leads")), TryAgain);
-  CHECK_THROWS_AS(throw_if_failed(said(4, "INLET_FULL")), Refused);
+TEST_CASE("For older nodes, the error type is derived from the first word of the message") {
+  const auto error_response = [](int code, const char* error) {
+    return json::object{{"ok", false}, {"code", code}, {"error", error}};
+  };
+  CHECK_THROWS_AS(throw_if_failed(error_response(1, "UNKNOWN: the node went away")), OutcomeUnknown);
+  CHECK_THROWS_AS(throw_if_failed(error_response(4, "UNKNOWN")), OutcomeUnknown);  // an unknown outcome is not a refusal
+  CHECK_THROWS_AS(throw_if_failed(error_response(4, "NO_LEADER: nobody leads")), TryAgain);
+  CHECK_THROWS_AS(throw_if_failed(error_response(4, "INLET_FULL")), Refused);
   CHECK_NOTHROW(throw_if_failed({{"ok", true}, {"error", "a word"}}));
 }
 
-TEST_CASE("An input of which nobody knows whether it was recorded is not called refused") {
+TEST_CASE("An input with an unknown outcome is not reported as refused") {
   CHECK_NOTHROW(throw_if_not_recorded({true, "", 7, {}}));
   CHECK_THROWS_AS(throw_if_not_recorded({false, "INLET_FULL", 0, {}}), Refused);
   CHECK_THROWS_AS(throw_if_not_recorded(not_now("STOPPING")), TryAgain);

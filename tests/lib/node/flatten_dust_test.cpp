@@ -10,7 +10,7 @@ namespace {
 
 const SubscriptionId ada_one("ada-one");
 
-// Whether the watch ends for this position in lots of 0.001, after `event`.
+// Whether a flatten of this position counts as complete after `event`. The lot size is 0.001.
 bool is_flat_after(const char* position, Message event) {
   const Symbol account("demo");
   auto journal = std::make_shared<MemoryJournal>();

@@ -1,5 +1,4 @@
-// What a profile may not change while something is held, or once money came in: an account that is started again with another
-// one.
+// Tests of restarts with a changed profile. Some settings must not change while a position is open, or after the first deposit.
 #include "node/account/profile_guard.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/lib/node/account_story.hpp"
@@ -14,7 +13,7 @@ ProductDefined& spy_of(Profile& profile) {
   return *std::ranges::find(profile.products, ProductId("SPY"), &ProductDefined::product);
 }
 
-// What a start with the changed profile says; empty: it starts.
+// Returns the error of a start with the edited profile, or an empty string if it starts.
 std::string refusal_of(const std::shared_ptr<Journal>& journal, const Edit& edit) {
   Profile profile = AccountStory::default_profile();
   edit(profile);
@@ -36,7 +35,7 @@ const Edit other_currency = [](Profile& profile) { profile.account.currency = "E
 
 }  // namespace
 
-TEST_CASE("A start is refused where the profile changes what is held, or which money it is, and says what to do first") {
+TEST_CASE("A start is refused, with a remedy, if the profile changes a held product or the currency of a funded account") {
   const auto journal = std::make_shared<MemoryJournal>();
   { AccountStory story(journal); }
   for (const Edit& edit : {other_currency, nothing}) CHECK(refusal_of(journal, edit) == "");  // there is no money yet
@@ -58,7 +57,7 @@ TEST_CASE("A start is refused where the profile changes what is held, or which m
   {
     AccountStory story(journal);
     story.signal("trend", "SPY", 0);
-    for (int i = 0; i < 10; ++i) story.minute("42000", "475");  // the first ones were there before
+    for (int i = 0; i < 10; ++i) story.minute("42000", "475");  // the first bars repeat those from before the restart
   }
   for (const Edit& edit : {other_multiplier, coarser_lot, left_out}) CHECK(refusal_of(journal, edit) == "");
   CHECK(refusal_of(journal, other_currency) != "");

@@ -1,4 +1,4 @@
-// The tables value with the price that a statement, risk and the metrics have.
+// Tests that the tables value positions at the same mark as statements, risk checks and metrics.
 #include "actors/tables/account_tables.hpp"
 #include "tests/support/catch.hpp"
 
@@ -32,14 +32,14 @@ FillSplit bought(const char* execution, const char* price, std::int64_t s) {
 
 }  // namespace
 
-TEST_CASE("What was paid is what a position cost, not what it is worth: the last price stays, as everywhere else") {
+TEST_CASE("A fill's price sets the cost of a position, but does not replace its mark") {
   tables::AccountTables tables;
   SubscriptionUpdated ada;
   ada.subscription = SubscriptionId("ada-spy");
   ada.source = SignalSourceId("trend");
   ada.product = spy;
   valued(tables, ada);
-  CHECK(valued(tables, bought("x-1", "90", 0)).currentPrice == Price::whole(90));  // no other is known
+  CHECK(valued(tables, bought("x-1", "90", 0)).currentPrice == Price::whole(90));  // there is no mark yet
   CHECK(valued(tables, MarkCaptured{spy, Price::whole(100), "bar", at(60), {}}).unrealizedPnl == Money::whole(10));
 
   const auto after_fill = valued(tables, bought("x-2", "60", 61));

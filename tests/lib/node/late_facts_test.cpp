@@ -1,4 +1,5 @@
-// Facts that are booked after their time, through admission.
+// Tests of "facts" (corporate actions, interest and fees) that are booked late. They pass through admission, where the node looks
+// up the holders at the time of the fact.
 #include "node/account/admission/admit.hpp"
 #include "node/views/compared_books.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
@@ -10,7 +11,7 @@ namespace {
 
 class AdmittedAccount : public FactAccount {
  public:
-  const Time start = rig.now + 3'600 * ns_per_s;  // of a period. Each day's trades come before this time of day
+  const Time start = rig.now + 3'600 * ns_per_s;  // the start of a posting period. Each day's trades come before this time of day
   std::uint16_t format = newest_format;
 
   AdmissionContext context() const {
@@ -23,7 +24,7 @@ class AdmittedAccount : public FactAccount {
   }
   std::string enter(const AccountFact& late) { return command(BookFact{key(), OperatorId("ada"), late}); }
 
-  // For the first `count` days, of which the first is the day of `start`.
+  // Builds the broker's posting for `count` days, beginning with the day of `start`.
   AccountFact posting(FactKind kind, const char* amount, std::int64_t count) const {
     return {.kind = kind,
             .effective_at = start + (count - 1) * ns_per_day,
@@ -41,7 +42,7 @@ TEST_CASE("A borrow fee is shared by each day's shorts, on the days on which the
   bool is_booked = false;
   a.trade("cy", "-1000");
   SECTION("after the period") {}
-  SECTION("for a node that knows no periods") { a.format = 6; }
+  SECTION("in an older journal format without periods") { a.format = 6; }
   SECTION("in advance") { is_booked = a.enter(fee).empty(); }
   a.days(3);
   a.hold({{"cy", "1000"}, {"dee", "-10"}});
@@ -55,7 +56,7 @@ TEST_CASE("A borrow fee is shared by each day's shorts, on the days on which the
   a.check_books();
 }
 
-TEST_CASE("A borrow fee for a period without shorts does not fall on today's") {
+TEST_CASE("A borrow fee for a period without shorts is not charged to the current shorts") {
   AdmittedAccount a;
   a.days(6);
   a.trade("dee", "-10");

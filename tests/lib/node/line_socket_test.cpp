@@ -1,4 +1,4 @@
-// Names, and the addresses that they stand for. This machine's own names are all that is asked for.
+// Tests of LineSocket's host name resolution and access restrictions. Only local names are resolved.
 #include "node/core/control/line_socket.hpp"
 
 #include <sys/socket.h>
@@ -20,15 +20,16 @@ std::string port_in(const LineSocket& listener) {
 
 }  // namespace
 
-TEST_CASE("Who listens on localhost is reached at 127.0.0.1, and who listens there by the name") {
+TEST_CASE("localhost and 127.0.0.1 are interchangeable for listening and connecting") {
   const LineSocket by_name = LineSocket::listen_tcp("localhost:0");
   CHECK(by_name.local_address().starts_with("127.0.0.1:"));
   CHECK(LineSocket::connect_tcp("127.0.0.1:" + port_in(by_name), 5));
-  const LineSocket by_address = LineSocket::listen_tcp("127.0.0.1:0");  // where ::1 stands first, nobody answers there
+  // If localhost resolves to ::1 first, the client must try the next address.
+  const LineSocket by_address = LineSocket::listen_tcp("127.0.0.1:0");
   CHECK(LineSocket::connect_tcp("localhost:" + port_in(by_address), 5));
 }
 
-TEST_CASE("An address is told from a name without asking anybody") {
+TEST_CASE("An IP address is distinguished from a host name without a DNS lookup") {
   CHECK_FALSE(is_name("127.0.0.1:80"));
   CHECK_FALSE(is_name("[::1]:80"));
   CHECK(is_name("venue.lan:80"));
@@ -36,11 +37,11 @@ TEST_CASE("An address is told from a name without asking anybody") {
   for (const char* text : {"nowhere", ":80", "a:", "a:99999", "a:b"}) CHECK_THROWS_AS(is_name(text), SocketError);
 }
 
-TEST_CASE("What is not encrypted does not leave this machine") {
+TEST_CASE("An unencrypted connection to a non-loopback address is refused") {
   CHECK_THROWS_WITH(LineSocket::connect_tcp("0.0.0.0:9", 1, true), ContainsSubstring("is not a loopback address"));
 }
 
-TEST_CASE("A socket is closed to others from the moment that it is there, whatever other threads make meanwhile") {
+TEST_CASE("A Unix socket is private from its creation, without affecting files that other threads create") {
   TemporaryDirectory directory;
   std::atomic<bool> over = false;
   std::atomic<int> closed = 0;

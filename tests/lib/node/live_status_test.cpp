@@ -570,7 +570,7 @@ TEST_CASE("Without market hours, the holidays and early closes of a strategy's c
   CHECK(DeclaredHours(*program).next_open({moment(12, 1), minute}, moment(14, 9)) == moment(15, 9));  // extended hours
 }
 
-TEST_CASE("A subscription is idle if its strategy lacks its product, or if another source could have been meant") {
+TEST_CASE("A subscription is idle if its strategy does not trade its product, or if its source name may be a mistake") {
   const WatchedAccount a;
   const HeardSources heard;
   const auto is_idle = [&](const char* source, const char* product, bool has_strategy, bool has_unheeded_signal = false) {

@@ -1,4 +1,4 @@
-// What an answer says of money: what is paid, what is missing, and what became of a command that was answered before.
+// Tests of the responses to deposits and withdrawals: the paid amount, the shortfall, and the current outcome on a retry.
 #include "node/operations/answers/command_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/command_intake.hpp"
@@ -11,7 +11,7 @@ namespace {
 
 const InvestorId ada("ada");
 
-// ada has 10,000, all of it in one subscription, which holds something.
+// Ada has 10,000, all in one subscription with an open position.
 struct Invested {
   AccountStory story{std::make_shared<MemoryJournal>(), at_once()};
   OfStory node{story};
@@ -44,7 +44,7 @@ std::string only_remark(const CommandResult& result) {
 
 }  // namespace
 
-TEST_CASE("A withdrawal that sells says that nothing is paid yet, and what was paid when it is asked again") {
+TEST_CASE("A withdrawal that needs a sale is reported as pending, and a retry reports the paid amount") {
   Invested invested;
   CHECK(only_remark(invested.withdraw("9000")).starts_with("payment is pending while cash is released "));
   const CommandResult waiting = invested.withdraw("9000");
@@ -56,15 +56,15 @@ TEST_CASE("A withdrawal that sells says that nothing is paid yet, and what was p
   CHECK(only_remark(paid) == "paid 9,000.00");
 }
 
-TEST_CASE("A withdrawal of more than there is says what was paid and what is missing") {
+TEST_CASE("A withdrawal above the equity reports the paid amount and the shortfall") {
   Invested invested;
   invested.withdraw("50000");
   invested.minutes();
-  const std::string said = only_remark(invested.withdraw("50000"));
-  CAPTURE(said);
-  CHECK(said.starts_with("paid 9,9"));
-  CHECK(said.find(" of 50,000.00 requested. The remaining 40,0") != std::string::npos);
-  CHECK(said.ends_with(" could not be released"));
+  const std::string remark_text = only_remark(invested.withdraw("50000"));
+  CAPTURE(remark_text);
+  CHECK(remark_text.starts_with("paid 9,9"));
+  CHECK(remark_text.find(" of 50,000.00 requested. The remaining 40,0") != std::string::npos);
+  CHECK(remark_text.ends_with(" could not be released"));
 }
 
 TEST_CASE("A cash denial states the available amount, or that the investor is unknown") {
@@ -78,7 +78,7 @@ TEST_CASE("A cash denial states the available amount, or that the investor is un
   CHECK(reason("adda").starts_with("the account holds no money for investor 'adda'. Check the name"));
 }
 
-TEST_CASE("A deposit that waited for a stopped investor is said to be booked once it is") {
+TEST_CASE("A deposit that was queued for a stopped investor entity is reported as booked after the resume") {
   Invested invested;
   const EntityRef investor{EntityKind::investor, ada.symbol()};
   const DepositFunds deposit{IdempotencyKey("d"), ada, Money::whole(5), one_cent};
@@ -92,7 +92,7 @@ TEST_CASE("A deposit that waited for a stopped investor is said to be booked onc
   CHECK_NOTHROW(require_booked(booked.answer, deposit));
 }
 
-TEST_CASE("A name that is nearly an investor's is remarked on, until there are too many for that to mean anything") {
+TEST_CASE("A name that resembles an existing investor's gets a hint, unless there are too many investors") {
   AccountStory story;
   const auto notes = [&](const std::string& name) {
     return story.say(DepositFunds{IdempotencyKey("d"), InvestorId(name), Money::whole(5), one_cent}).notes;

@@ -1,4 +1,4 @@
-// The account of a story as commands reach it.
+// A NodeAccess implementation that lets commands run against an AccountStory, the tests' scripted in-process account.
 #pragma once
 
 #include "node/account/access/node_access.hpp"

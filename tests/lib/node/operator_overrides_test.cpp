@@ -1,4 +1,4 @@
-// What a person set of limits and budgets, over starts with a changed profile.
+// Tests that an operator's overrides of limits and budgets survive restarts with a changed profile.
 #include "node/storage/operator_overrides.hpp"
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -17,8 +17,8 @@ class Starts {
  public:
   Profile profile = AccountStory::default_profile();
 
-  // A start, what a person says meanwhile, and the end. What is in force then.
-  RiskState live(const std::function<void(AccountStory&)>& meanwhile = {}) {
+  // Starts the node, runs `meanwhile`, and stops the node. Returns the resulting risk state.
+  RiskState run_node(const std::function<void(AccountStory&)>& meanwhile = {}) {
     AccountStory story(journal_, profile);
     if (meanwhile) meanwhile(story);
     return ShardReading(*journal_, story.account()).state<RiskAuthority>(story.account());
@@ -30,10 +30,10 @@ class Starts {
 
 }  // namespace
 
-TEST_CASE("A limit that was set by hand stays through changes of others in the profile, and goes with a change of its own") {
+TEST_CASE("A limit override survives profile changes to other limits, but not to that limit") {
   Starts starts;
-  const RiskLimits first = starts.live().limits;
-  const RiskState tight = starts.live([&](AccountStory& story) {
+  const RiskLimits first = starts.run_node().limits;
+  const RiskState tight = starts.run_node([&](AccountStory& story) {
     ChangeLimits by_hand{fresh_key(), OperatorId("ada"), first, PickerKey::account_and_source};
     by_hand.limits.order_notional_max = Money::whole(100);
     by_hand.limits.daily_loss_max.reset();
@@ -44,8 +44,8 @@ TEST_CASE("A limit that was set by hand stays through changes of others in the p
 
   starts.profile.limits.leverage_max = Ratio::whole(3);
   starts.profile.equity_limits.daily_loss_halt_ends = true;
-  for (int i = 0; i < 3; ++i) {  // and through what follows
-    const RiskState now = starts.live();
+  for (int i = 0; i < 3; ++i) {  // it also survives further restarts
+    const RiskState now = starts.run_node();
     CHECK(now.limits.leverage_max == Ratio::whole(3));
     CHECK(now.limits.order_notional_max == Money::whole(100));
     CHECK_FALSE(now.limits.daily_loss_max);
@@ -53,33 +53,33 @@ TEST_CASE("A limit that was set by hand stays through changes of others in the p
     CHECK(now.picker_key == PickerKey::account_and_source);
   }
   starts.profile.limits.order_notional_max = Money::whole(200);
-  const RiskState last = starts.live();
+  const RiskState last = starts.run_node();
   CHECK(last.limits.order_notional_max == Money::whole(200));
   CHECK_FALSE(last.limits.daily_loss_max);
 }
 
-TEST_CASE("So does a budget that was set by hand") {
+TEST_CASE("A budget override survives profile changes to other budgets, but not to that budget") {
   Starts starts;
   starts.profile.budgets.emplace();
   starts.profile.budgets->sources = {{trend, Ratio::parse("0.5")}, {turn, Ratio::parse("0.5")}};
-  starts.live([&](AccountStory& story) {
+  starts.run_node([&](AccountStory& story) {
     ChangeBudgets by_hand{fresh_key(), OperatorId("ada"), true};
     by_hand.budgets = {{trend, Ratio::parse("0.1")}, {SignalSourceId("third"), Ratio::parse("0.2")}};
     story.say(by_hand);
   });
   starts.profile.budgets->sources[1].weight = Ratio::parse("0.4");
   for (int i = 0; i < 2; ++i) {
-    const RiskState now = starts.live();
+    const RiskState now = starts.run_node();
     CHECK(now.budgets_on);
     CHECK(now.budgets.at(trend) == Ratio::parse("0.1"));
     CHECK(now.budgets.at(turn) == Ratio::parse("0.4"));
     CHECK(now.budgets.at(SignalSourceId("third")) == Ratio::parse("0.2"));
   }
   starts.profile.budgets->sources[0].weight.reset();
-  CHECK_FALSE(starts.live().budgets.contains(trend));
+  CHECK_FALSE(starts.run_node().budgets.contains(trend));
 }
 
-TEST_CASE("What changes of the limits is told, also where one is taken away") {
+TEST_CASE("Limit changes are reported, including the removal of a limit") {
   RiskState state;
   state.limits.leverage_max = Ratio::whole(5);
   state.limits.drawdown_max = Ratio::parse("0.5");

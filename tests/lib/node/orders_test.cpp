@@ -1,4 +1,4 @@
-// An order as people see it, by what the session recorded of it.
+// Tests of the order view that users see, which is built from the broker session's events.
 #include "node/views/orders.hpp"
 
 #include "tests/support/catch.hpp"
@@ -46,7 +46,7 @@ class Seen {
 
 }  // namespace
 
-TEST_CASE("A fill that is told after its order has ended counts, and the order stays as it ended") {
+TEST_CASE("A fill that is reported after its order has ended counts, but does not change the final status") {
   for (const bool expired : {false, true}) {
     Seen seen;
     CHECK(is_open(seen.fill(3)));

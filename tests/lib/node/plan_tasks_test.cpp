@@ -1,4 +1,4 @@
-// The status of purchases and sales that wait or are refused.
+// Tests of how the status shows an investment plan's delayed or refused purchases and sales.
 #include "node/operations/plan_tasks.hpp"
 
 #include "node/operations/position_gaps.hpp"
@@ -35,7 +35,7 @@ struct WatchedPlan : tally::account::PlanAccount {
 
 }  // namespace
 
-TEST_CASE("A purchase that waits is a delayed investment, and no missed or delayed entry") {
+TEST_CASE("A waiting purchase is reported as a delayed investment, not as a missed or delayed entry") {
   WatchedPlan account;
   account.set_market("A", false);
   account.deposit(90'000);
@@ -56,7 +56,7 @@ TEST_CASE("A purchase that waits for a halt is only noted") {
   CHECK(account.status(600).empty());
 }
 
-TEST_CASE("An amount below the broker's minimum is no missed entry") {
+TEST_CASE("An amount below the broker's minimum is not a missed entry") {
   WatchedPlan account;
   account.set_market("A", true, 1'000);
   account.deposit(500);
@@ -72,7 +72,7 @@ TEST_CASE("A rejected purchase is a missed entry, however small it is") {
   CHECK(account.status(0) == "warning ENTRY_MISSED, warning RESIZE_REFUSED");
 }
 
-TEST_CASE("An open sale of a rebalance is no overdue exit, until its source exits") {
+TEST_CASE("A rebalance's open sale is not an overdue exit, until its source exits") {
   WatchedPlan account;
   account.unfilled = {"A"};
   account.start_sale();

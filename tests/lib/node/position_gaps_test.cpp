@@ -1,4 +1,4 @@
-// The comparison of wanted and actual positions.
+// Tests of position gaps: the differences between target and actual positions that the status reports.
 #include "messages/codes.hpp"
 #include "node/operations/position_gaps.hpp"
 
@@ -27,7 +27,7 @@ struct LongFollower {
 
 }  // namespace
 
-TEST_CASE("A difference is a gap unless somebody chose it, and an exit always is") {
+TEST_CASE("A position mismatch is a gap unless it is intentional, and a missed exit is always a gap") {
   using enum GapKind;
   struct Case {
     const char* rule;

@@ -1,4 +1,4 @@
-// A drift that all carry who hold its product.
+// Tests of dividing a drift (reconciliation break) pro rata among the holders of its product.
 #include "node/account/admission/pro_rata.hpp"
 
 #include <random>
@@ -25,7 +25,7 @@ std::string shared(const char* drift, std::initializer_list<const char*> positio
 
 }  // namespace
 
-TEST_CASE("A position drift goes in whole lots to those on the account's side") {
+TEST_CASE("A position drift is divided in whole lots among the holders on the side of the net position") {
   CHECK(shared("-4", {"6", "2"}) == "a=-3 b=-1 ");
   CHECK(shared("-4.5", {"2", "6"}) == "a=-1 b=-3.5 ");
   CHECK(shared("-8.75", {"6.5", "2.25"}) == "a=-6.5 b=-2.25 ");
@@ -35,7 +35,7 @@ TEST_CASE("A position drift goes in whole lots to those on the account's side") 
   CHECK(shared("1", {}).empty());
 }
 
-TEST_CASE("Shares of any drift add up to it, and none is further than a unit from what is owed") {
+TEST_CASE("The shares of any drift add up to it, and each is within one unit of its exact share") {
   std::mt19937_64 random(13);
   for (int round = 0; round < 500; ++round) {
     std::vector<DriftHolder> holders;
@@ -59,7 +59,7 @@ TEST_CASE("Shares of any drift add up to it, and none is further than a unit fro
   }
 }
 
-TEST_CASE("After a liquidation that is shared pro rata each holder is flat, has paid for their own, and the books hold") {
+TEST_CASE("After a liquidation is shared pro rata, each holder is flat and bears their own loss, and the books balance") {
   AccountStory story;
   story.minute("42000", "475");
   story.deposit("ada", "30000");

@@ -1,11 +1,11 @@
-// How often the account is told of what the boundary refuses.
+// Tests of the rate limits on alerts and venue queries that follow from refused, implausible input.
 #include "node/account/refusal_log.hpp"
 
 #include "tests/support/catch.hpp"
 
 using namespace tally;
 
-TEST_CASE("The first of a rule is said at once, more of it at growing pauses with their number, and another rule by itself") {
+TEST_CASE("Each rule's first refusal is reported at once, and repeats are counted and reported at growing intervals") {
   RefusalLog log;
   const boundary::Refusal price{RuleId("IMPOSSIBLE_PRICE"), "x-1", "SPY does not trade at -1"};
   const boundary::Refusal time{RuleId("IMPOSSIBLE_TIME"), "SPY", "the bar closes 26000 days after this machine's own clock"};
@@ -18,23 +18,23 @@ TEST_CASE("The first of a rule is said at once, more of it at growing pauses wit
   CHECK(first->text == "refused: SPY does not trade at -1");
   CHECK(first->at == now);
   CHECK(log.take(time, second(0), now));
-  std::vector<std::int64_t> said;
+  std::vector<std::int64_t> reported_at;
   for (std::int64_t n = 1; n <= 100; ++n)
     if (const auto alert = log.take(price, second(n), now)) {
-      said.push_back(n);
+      reported_at.push_back(n);
       CHECK(alert->text.ends_with("(" + std::to_string(n + 1) + " refusals of this kind since the node started)"));
     }
-  CHECK(said == std::vector<std::int64_t>{10, 30, 70});
+  CHECK(reported_at == std::vector<std::int64_t>{10, 30, 70});
   CHECK(log.take(price, second(10'000), now));
-  CHECK(log.take(price, second(10'010), now));  // after a long silence it is soon said again
+  CHECK(log.take(price, second(10'010), now));  // a long quiet period resets the interval
 }
 
-TEST_CASE("The venue is asked for its records ten times at most, and once a minute after that") {
+TEST_CASE("Venue queries are limited to a burst of ten, and then one a minute") {
   RefusalLog log;
   const Time start{1'700'000'000 * ns_per_s};
-  int asked = 0;
-  for (int i = 0; i < 50; ++i) asked += log.may_ask(start);
-  CHECK(asked == 10);
+  int allowed_queries = 0;
+  for (int i = 0; i < 50; ++i) allowed_queries += log.may_ask(start);
+  CHECK(allowed_queries == 10);
   CHECK_FALSE(log.may_ask(start + 59 * ns_per_s));
   CHECK(log.may_ask(start + 60 * ns_per_s));
   CHECK_FALSE(log.may_ask(start + 61 * ns_per_s));

@@ -20,7 +20,7 @@ struct ReleasedDecision {
 
 }  // namespace
 
-TEST_CASE("A feed outlet shows a single bar, and records its place in the tape") {
+TEST_CASE("A feed outlet publishes a single bar, and records its position in the tape") {
   AccountStory story;
   FeedOutlet outlet(story.node(), "feed");
   const BarObserved bar = bar_of(0);
@@ -31,7 +31,7 @@ TEST_CASE("A feed outlet shows a single bar, and records its place in the tape")
   CHECK(outlet.show(bar_of(1, "-100"), 8).code == "IMPOSSIBLE_PRICE");
 }
 
-TEST_CASE_METHOD(ReleasedDecision, "The released emit_entry makes the entry the whole target, and releases a refused one") {
+TEST_CASE_METHOD(ReleasedDecision, "The legacy emit_entry makes the entry the whole target, and releases a refused one") {
   IntentCreated intent;
   intent.target = Quantity::whole(5);
   wishes::emit_entry(state, intent, {Quantity::whole(3), {}}, out);
@@ -41,7 +41,7 @@ TEST_CASE_METHOD(ReleasedDecision, "The released emit_entry makes the entry the 
   CHECK(std::get<IntentReleased>(events[2].body).rule == RuleId("MARK_MISSING"));
 }
 
-TEST_CASE_METHOD(ReleasedDecision, "The released after_intent closes a position that should be flat") {
+TEST_CASE_METHOD(ReleasedDecision, "The legacy after_intent closes a position that should be flat") {
   state.position = Quantity::whole(3);
   state.intent = Subscription::Intent{};
   state.intent->filled = state.position;

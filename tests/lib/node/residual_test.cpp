@@ -1,4 +1,5 @@
-// Which intents a trace flags for a residual, and what a statement and the ledger say of drift.
+// Tests of how traces flag an intent's residual (unfilled quantity), and how statements and the ledger show a drift
+// (reconciliation break).
 #include "node/views/account_books.hpp"
 #include "node/views/trace.hpp"
 #include "persistence/memory_journal.hpp"
@@ -14,21 +15,21 @@ const BatchId batch{spy, BatchKind::shared, 1};
 
 IntentId intent(const char* subscription) { return {SubscriptionId(subscription), 1}; }
 
-struct Told {
+struct ResidualJournal {
   MemoryJournal journal;
 
-  void say(std::vector<Message> messages) {
+  void append_entry(std::vector<Message> messages) {
     Entry entry;
     entry.offset = journal.end(account) + 1;
     for (Message& message : messages) entry.events.push_back({{EntityKind::netting_book, account}, 1, std::move(message)});
     journal.append(account, entry);
   }
-  void wish(const char* subscription, std::int64_t open) {
+  void add_intent(const char* subscription, std::int64_t open) {
     IntentCreated created;
     created.intent = intent(subscription);
     created.product = spy;
     created.open = created.target = Quantity::whole(open);
-    say({created});
+    append_entry({created});
   }
   std::string flag_of(const char* subscription) { return traces(journal, account, intent(subscription)).at(0).operator_flag; }
 };
@@ -53,35 +54,35 @@ FillSplit split(const std::vector<std::pair<const char*, std::int64_t>>& parts) 
 }  // namespace
 
 TEST_CASE("A residual is flagged at every intent that has one, and at no other") {
-  Told told;
-  for (const char* name : {"a", "b", "c"}) told.wish(name, 2);
+  ResidualJournal residual_journal;
+  for (const char* name : {"a", "b", "c"}) residual_journal.add_intent(name, 2);
   NettingBatchFormed formed;
   formed.batch = batch;
   for (const char* name : {"a", "b", "c"}) formed.rows.push_back({intent(name), {}, {}, {}, Quantity::whole(2)});
-  told.say({formed});
-  told.say({split({{"a", 2}, {"b", 1}})});
+  residual_journal.append_entry({formed});
+  residual_journal.append_entry({split({{"a", 2}, {"b", 1}})});
   IntentsReturned returned;
   returned.batch = batch;
   returned.rule = RuleId("ORDER_EXPIRED");
   returned.rows = {{intent("b"), Quantity::whole(1)}, {intent("c"), Quantity::whole(2)}};
-  told.say({returned, drift(1, DriftKind::target_residual, 3)});
-  CHECK(told.flag_of("a") == "done");
-  CHECK(told.flag_of("b") == "drift visible for review");
-  CHECK(told.flag_of("c") == "drift visible for review");
+  residual_journal.append_entry({returned, drift(1, DriftKind::target_residual, 3)});
+  CHECK(residual_journal.flag_of("a") == "done");
+  CHECK(residual_journal.flag_of("b") == "drift visible for review");
+  CHECK(residual_journal.flag_of("c") == "drift visible for review");
 
-  SECTION("a difference of positions is no intent's") {
-    told.wish("d", 1);
-    told.say({drift(2, DriftKind::position, 5)});
-    CHECK(told.flag_of("d") == "working");
+  SECTION("a position drift flags no intent") {
+    residual_journal.add_intent("d", 1);
+    residual_journal.append_entry({drift(2, DriftKind::position, 5)});
+    CHECK(residual_journal.flag_of("d") == "working");
   }
   SECTION("a late fill that completes one leaves the other flagged") {
-    told.say({split({{"b", 1}})});
-    CHECK(told.flag_of("b") == "done");
-    CHECK(told.flag_of("c") == "drift visible for review");
+    residual_journal.append_entry({split({{"b", 1}})});
+    CHECK(residual_journal.flag_of("b") == "done");
+    CHECK(residual_journal.flag_of("c") == "drift visible for review");
   }
 }
 
-TEST_CASE("A cash drift is money of the account once somebody has it, and says its currency until then") {
+TEST_CASE("A cash drift shows its currency while it is open, and counts as account cash once it is assigned") {
   AccountBooks books;
   DriftDetected detected = drift(1, DriftKind::cash, 0);
   detected.amount = Money::parse("-0.5");

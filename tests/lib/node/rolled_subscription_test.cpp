@@ -1,5 +1,5 @@
-// A subscription that moves from one contract to the next keeps each fact in its own contract. BTC-USD stands for the old
-// contract, and SPY for the new one.
+// Tests that after a roll, fills and corrections stay with the contract in which they occurred. BTC-USD represents the old
+// contract, and SPY the new one.
 #include "actors/netting_book/correction.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "node/core/fresh_key.hpp"

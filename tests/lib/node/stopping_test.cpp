@@ -1,4 +1,4 @@
-// Stop and close everything while a part of the account has stopped.
+// Tests of the stop and flatten commands while one of the account's entities is stopped after a failure.
 #include "node/operations/answers/stopping.hpp"
 
 #include "actors/broker_session/broker_session.hpp"
@@ -12,7 +12,7 @@ using namespace tally;
 namespace {
 
 // ada and bob follow one source each.
-void tell(AccountStory& story) {
+void set_up_two_followers(AccountStory& story) {
   story.minute("42000.01", "475.31");
   story.deposit("ada", "100000");
   story.deposit("bob", "100000");
@@ -30,7 +30,7 @@ Profile at_once() {
 
 }  // namespace
 
-TEST_CASE("Orders that nobody cancels since a part of the account has stopped are said to work, and who has stopped") {
+TEST_CASE("If a stopped entity prevents cancels, the result lists the open orders and that entity") {
   const TradingScope ada{ScopeKind::investor, Symbol("ada")};
   struct Row {
     EntityRef stopped;
@@ -46,7 +46,7 @@ TEST_CASE("Orders that nobody cancels since a part of the account has stopped ar
     CAPTURE(text_of(row.stopped), row.orders);
     AccountStory story(std::make_shared<MemoryJournal>(), at_once());
     OfStory node(story);
-    tell(story);
+    set_up_two_followers(story);
     story.signal("trend", "BTC-USD", 1);
     story.signal("turn", "SPY", 1);
     node.fail(row.stopped, 3, "drill");
@@ -61,10 +61,10 @@ TEST_CASE("Orders that nobody cancels since a part of the account has stopped ar
   }
 }
 
-TEST_CASE("Who closes everything hears which subscription has stopped and closes nothing") {
+TEST_CASE("A flatten reports a stopped subscription that cannot close its position") {
   AccountStory story(std::make_shared<MemoryJournal>(), at_once());
   OfStory node(story);
-  tell(story);
+  set_up_two_followers(story);
   story.signal("trend", "BTC-USD", 1);
   story.minute("42013.37", "475.90");
   node.fail({Subscription::kind, Symbol("ada-trend")}, 3, "drill");

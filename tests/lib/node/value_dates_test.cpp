@@ -114,7 +114,7 @@ TEST_CASE("A deposit with a value date earns its interest and pays its fees from
   check_same_outcome(late, control, "0.05");
 }
 
-TEST_CASE("A closing leaves less than a cent, and the last one empties the account") {
+TEST_CASE("Closing an investor leaves less than a cent, and closing the last one empties the account") {
   FactAccount a;
   const OperatorId ada("ada");
   a.hold({{"ann", "1"}, {"bob", "1"}, {"cy", "1"}});

@@ -1,4 +1,4 @@
-// Times and prices that cannot be, as a node meets them: from a feed, and in a journal that believed them once.
+// Tests of impossible times and prices, from a feed and in a journal that an older release wrote.
 #include <algorithm>
 #include <array>
 
@@ -42,7 +42,7 @@ Outcome show(AccountNode& node, const BarObserved& bar) {
 
 }  // namespace
 
-TEST_CASE("A bar that cannot be is refused with its cause, stands as an alert, and changes neither time nor price") {
+TEST_CASE("An impossible bar is refused with its cause, raises an alert, and changes neither time nor price") {
   AccountStory story;
   AccountNode& node = story.node();
   CHECK(show(node, minute(0)).accepted);
@@ -64,7 +64,7 @@ TEST_CASE("A bar that cannot be is refused with its cause, stands as an alert, a
   CHECK(alerts == std::vector<std::string>{"IMPOSSIBLE_TIME", "IMPOSSIBLE_PRICE", "IMPOSSIBLE_BAR"});
 }
 
-TEST_CASE("A tick at whose price what is held would be worth more than all money changes no price, and stands as an alert") {
+TEST_CASE("A tick that would overflow a position's value raises an alert and changes no price") {
   AccountStory story;
   AccountNode& node = story.node();
   const ProductId spy("SPY");
@@ -94,7 +94,7 @@ TEST_CASE("A tick at whose price what is held would be worth more than all money
   CHECK(node.market().mark(spy)->price == Price::parse("0.06"));
 }
 
-TEST_CASE("An account whose journal believed a bar of 2099 trades on, at the time at which it was") {
+TEST_CASE("An account whose journal has a bar from 2099 continues trading at its last valid time") {
   const auto journal = std::make_shared<MemoryJournal>();
   {
     AccountStory story(journal);
@@ -102,7 +102,7 @@ TEST_CASE("An account whose journal believed a bar of 2099 trades on, at the tim
     story.deposit("ada", "100000");
     story.subscribe("ada-spy", "ada", "trend", "SPY", "50000");
     show(node, minute(0));
-    BarObserved late = minute(1, "480");  // as a version before this one took it
+    BarObserved late = minute(1, "480");  // submitted without validation, as in an older release
     late.closed_at = year_2099;
     node.node().submit_for(story.account(), MarkCaptured{late.product, late.close, "test", late.closed_at, {}}, "test").get();
     node.time().set(year_2099);
