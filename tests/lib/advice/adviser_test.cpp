@@ -1,4 +1,4 @@
-// A model at work on a product: what it says, when it steps back, and that restarts change neither.
+// Tests of Adviser, which runs a model on one product: its predictions, its automatic demotion, and restarts from a checkpoint.
 #include "strategy/advice/adviser.hpp"
 
 #include <cmath>
@@ -17,7 +17,7 @@ constexpr std::int64_t begin = 1'704'067'200 * ns_per_s;
 
 indicators::Bar bar_of(double close) { return {close, close + 0.05, close - 0.05, close, 1}; }
 
-// Rises for `up` minutes, then falls for as many, and again: whoever says "it goes on" is right most of the time.
+// A triangle wave that rises for `up` minutes and then falls for as many. A trend-following prediction is mostly right.
 double wave(std::int64_t k, std::int64_t up) {
   const std::int64_t at = k % (2 * up);
   return 100 + 0.1 * static_cast<double>(at < up ? at : 2 * up - at);
@@ -25,17 +25,16 @@ double wave(std::int64_t k, std::int64_t up) {
 
 }  // namespace
 
-TEST_CASE("A model says nothing before its features have values, nor of bars that it has seen") {
+TEST_CASE("A model predicts nothing during warm-up, or for bars from its training period") {
   Adviser adviser(SmallModel{.seen_until = Time{begin + 10 * minute}}.model());
   for (std::int64_t k = 1; k <= 20; ++k) {
-    const auto said = adviser.take(begin + k * minute, bar_of(100 + static_cast<double>(k)), true);
-    CHECK(said.has_value() == (k > 10));
-    if (said) CHECK(*said == Ratio::parse("0.75"));
+    const auto prediction = adviser.take(begin + k * minute, bar_of(100 + static_cast<double>(k)), true);
+    CHECK(prediction.has_value() == (k > 10));
+    if (prediction) CHECK(*prediction == Ratio::parse("0.75"));
   }
 }
 
-TEST_CASE(
-    "Whoever is right more often than the base rate goes on; whoever is worse than it steps back, once 500 answers are there") {
+TEST_CASE("After 500 outcomes, a model is demoted if it is worse than the base rate, but not if it is better") {
   for (const bool right : {true, false}) {
     Adviser adviser(SmallModel{.above = right ? 75 : 25, .below = right ? 25 : 75}.model());
     std::optional<std::string> doubt;
@@ -54,10 +53,10 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("Features drift where their values leave the tenths of their training for five days, and not for one") {
-  const std::vector<std::array<float, 9>> tenths{{-4, -3, -2, -1, 0, 1, 2, 3, 4}};
+TEST_CASE("Feature drift is detected if values deviate from the training deciles for five days, but not for one day") {
+  const std::vector<std::array<float, 9>> deciles{{-4, -3, -2, -1, 0, 1, 2, 3, 4}};
   const auto of_days = [&](int usual, int strange) {
-    advice::Drift drift(tenths);
+    advice::Drift drift(deciles);
     for (std::int64_t k = 0; k < (usual + strange) * 1'440 + 1; ++k) {
       const double value = static_cast<double>(k * 7 % 10) - 4.5, row = k < usual * 1'440 ? value : value / 4;
       drift.take(begin + (k + 1) * minute, {&row, 1});
@@ -65,12 +64,12 @@ TEST_CASE("Features drift where their values leave the tenths of their training 
     return drift.drifted();
   };
   CHECK_FALSE(of_days(9, 0));
-  CHECK_FALSE(of_days(4, 0));  // too few to tell
+  CHECK_FALSE(of_days(4, 0));  // too few days
   CHECK_FALSE(of_days(8, 1));
   CHECK(of_days(3, 6) == std::size_t{0});
 }
 
-TEST_CASE("An adviser that goes on from its bytes says the same, bit for bit") {
+TEST_CASE("An adviser that resumes from a checkpoint gives bit-identical results") {
   const advice::ModelPtr model = SmallModel{}.model();
   Adviser straight(model), first(model);
   for (std::int64_t k = 1; k <= 3'000; ++k) straight.take(begin + k * minute, bar_of(wave(k, 7)), true);

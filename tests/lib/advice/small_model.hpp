@@ -1,5 +1,5 @@
-// Models of one feature and one tree, made by hand: above its mean of five closes the price will rise, says one, with as much
-// confidence as the test wants.
+// A minimal test model with one feature and one tree. Its confidence in a rise is `above` if the price is above the mean of the
+// last five closes, and `below` otherwise.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,7 @@
 namespace tally::test {
 
 struct SmallModel {
-  int above = 75, below = 25;  // its confidence in rising, in hundredths
+  int above = 75, below = 25;  // in percent
   advice::Verdict verdict = advice::Verdict::edge;
   std::string label = "barrier(60m,1.25)";
   Time seen_until{0};
@@ -30,14 +30,14 @@ struct SmallModel {
     definition.anchor = "1m";
     definition.values = {{"above_mean", "close / sma(close, 5) - 1"}};
     definition.columns = columns;
-    // A margin of k is a confidence of k hundredths.
+    // Calibration: a margin (raw tree output) of k gives a confidence of k percent.
     std::array<float, 100> steps;
     for (std::size_t k = 0; k < steps.size(); ++k) steps[k] = static_cast<float>(k + 1);
-    std::vector<std::array<float, 9>> tenths(1 + columns.size());
-    for (auto& of : tenths)
+    std::vector<std::array<float, 9>> deciles(1 + columns.size());
+    for (auto& of : deciles)
       for (std::size_t k = 0; k < of.size(); ++k) of[k] = (static_cast<float>(k) - 4) * 0.0002f;
     const advice::Tree tree{{0, -1, -1}, {0, static_cast<float>(below), static_cast<float>(above)}, {1, 0, 0}};
-    return advice::Model::write(facts, definition, 0, {tree}, steps, tenths);
+    return advice::Model::write(facts, definition, 0, {tree}, steps, deciles);
   }
   ModelHash kept_in(const std::filesystem::path& directory) const { return keep_model(directory, bytes()); }
   advice::ModelPtr model() const { return advice::Model::read(bytes(), ModelHash(std::string(64, 'a'))); }

@@ -1,4 +1,5 @@
-// Missing bars are told from nights, breaks, weekends, holidays and short days by the product's own rhythm.
+// Tests of SessionGaps, which infers a product's trading hours from its bars. It distinguishes missing bars from nights, breaks,
+// weekends, holidays and short days.
 #include "market/bars/session_gaps.hpp"
 
 #include <functional>
@@ -12,14 +13,14 @@ namespace {
 constexpr std::int64_t minute = 60'000'000'000, hour = 60 * minute, day = 24 * hour;
 constexpr std::int64_t monday = 19'786 * day;  // 2024-03-04, before summer time begins in New York
 
-// Of a moment whether there is a bar.
+// Returns whether there is a bar at the given time.
 using Trades = std::function<bool(std::int64_t at)>;
 
 std::int64_t day_of(std::int64_t at) { return (at - monday) / day; }
 std::int64_t minute_of(std::int64_t at) { return (at - monday) % day / minute; }
 bool between(std::int64_t at, std::int64_t from, std::int64_t until) { return minute_of(at) >= from && minute_of(at) < until; }
 
-// 9:30 to 16:00 in New York, in UTC; summer time from the first Sunday on.
+// 9:30 to 16:00 in New York, in UTC. Daylight saving time starts on the first Sunday.
 bool exchange(std::int64_t at) {
   const std::int64_t opens = day_of(at) < 6 ? 870 : 810;
   return day_of(at) % 7 < 5 && between(at, opens, opens + 390);
@@ -46,7 +47,7 @@ Trades without(std::int64_t on, std::int64_t from, std::int64_t until) {
 
 }  // namespace
 
-TEST_CASE("Nights, weekends, holidays, short days and the clocks' change are no gaps") {
+TEST_CASE("Nights, weekends, holidays, short days and daylight saving changes are not gaps") {
   for (const std::int64_t days : {1, 2, 3, 5, 8, 12, 40}) {
     CAPTURE(days);
     CHECK(gaps_of(days, exchange).places == 0);
@@ -58,7 +59,7 @@ TEST_CASE("Nights, weekends, holidays, short days and the clocks' change are no 
   CHECK(gaps_of(40, currencies, without(23, 0, 1'440)).places == 0);    // a holiday that begins and ends at midnight
 }
 
-TEST_CASE("At Christmas what rests at weekends may rest for an hour, and what never rests has lost one") {
+TEST_CASE("An hour without bars at Christmas is a gap only in a market that also trades at weekends") {
   constexpr std::int64_t from = monday + 280 * day;  // 9 December
   const auto gaps = [&](const Trades& trades) {
     SessionGaps found(minute);
@@ -70,13 +71,13 @@ TEST_CASE("At Christmas what rests at weekends may rest for an hour, and what ne
   CHECK(gaps(always) == 60);
 }
 
-TEST_CASE("A break at noon is no gap once it has come twice") {
+TEST_CASE("A lunch break is not a gap once it has occurred twice") {
   const Trades with_break = [](std::int64_t at) { return exchange(at) && !between(at, 960, 1'020); };
   CHECK(gaps_of(4, with_break).places == 0);
   CHECK(gaps_of(40, with_break).places == 0);
 }
 
-TEST_CASE("Bars that are missing within a session are counted, with where most of them are") {
+TEST_CASE("Missing bars within a session are counted, and the longest gaps are listed") {
   const Trades lost = [](std::int64_t at) { return without(15, 900, 930)(at) || without(22, 1'000, 1'001)(at); };
   const SessionGapsFound found = gaps_of(40, exchange, lost);
   CHECK(found.places == 2);
@@ -85,23 +86,23 @@ TEST_CASE("Bars that are missing within a session are counted, with where most o
   CHECK(found.longest[0].missing == 30);
   CHECK(found.longest[0].from_ns == monday + 15 * day + 900 * minute);
   CHECK(found.longest[0].until_ns == monday + 15 * day + 930 * minute);
-  CHECK(gaps_of(1, exchange, without(0, 900, 930)).missing == 30);  // a single day tells it, too
+  CHECK(gaps_of(1, exchange, without(0, 900, 930)).missing == 30);  // one day of data is enough
   CHECK(gaps_of(2, always, without(1, 900, 930)).missing == 30);
 }
 
-TEST_CASE("What trades always has no holidays") {
+TEST_CASE("A 24/7 market has no holidays") {
   CHECK(gaps_of(40, always, without(16, 0, 1'440)).missing == 1'440);
   CHECK(gaps_of(40, always, without(19, 0, 1'440)).missing == 1'440);  // a Saturday
 }
 
-TEST_CASE("What is longer than any holiday is a gap, and of it about as much is missing as is traded in such a time") {
+TEST_CASE("A pause longer than any holiday is a gap, whose missing bars are estimated from the usual trading hours") {
   const SessionGapsFound found = gaps_of(60, exchange, [](std::int64_t at) { return day_of(at) >= 14 && day_of(at) < 28; });
   REQUIRE(found.places == 1);
   CHECK(found.missing > 3'500);  // ten sessions of 390 minutes, and the weekend before them
   CHECK(found.missing < 5'500);
 }
 
-TEST_CASE("A product that does not trade in every minute has gaps only where it is silent for unusually long") {
+TEST_CASE("A thinly traded product has a gap only if a pause is unusually long") {
   const Trades thin = [](std::int64_t at) { return exchange(at) && (at / minute * 2'654'435'761 >> 7) % 10 != 0; };
   CHECK(gaps_of(40, thin).places == 0);
   const SessionGapsFound found = gaps_of(40, thin, without(15, 900, 960));

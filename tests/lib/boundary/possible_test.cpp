@@ -1,4 +1,4 @@
-// What can be and what cannot, as rows: each says what is wrong with a fact that is right but for it.
+// Tests of the plausibility checks on external input. Each table row changes a valid message and gives the expected rule code.
 #include "market/boundary/possible.hpp"
 
 #include <functional>
@@ -43,7 +43,7 @@ ExecutionReported trade(const char* of = "SPY") {
 
 template <class Fact>
 struct Row {
-  const char* rule;  // empty: it can be
+  const char* rule;  // empty if the message is valid
   std::function<void(Fact&)> change;
 };
 
@@ -51,7 +51,7 @@ std::string rule_of(const std::optional<boundary::Refusal>& refusal) { return re
 
 }  // namespace
 
-TEST_CASE("A bar that no market can have made is refused with its cause") {
+TEST_CASE("An impossible bar is refused with its cause") {
   const Row<BarObserved> rows[] = {
       {"", [](auto&) {}},
       {"", [](auto& b) { b.volume = {}; }},
@@ -77,7 +77,7 @@ TEST_CASE("A bar that no market can have made is refused with its cause") {
   }
 }
 
-TEST_CASE("Oil may cost nothing and less; of a product that is not known here only the shape is judged") {
+TEST_CASE("Oil may have zero or negative prices, and the bar of an unknown product is checked only for consistency") {
   for (const char* const of : {"OIL", "SOMETHING"}) {
     BarObserved below = bar(of);
     below.open = price("-5.1");
@@ -97,7 +97,7 @@ TEST_CASE("Oil may cost nothing and less; of a product that is not known here on
       ground));
 }
 
-TEST_CASE("A trade that cannot have been is refused; one that is real and fits nothing is not") {
+TEST_CASE("An impossible trade is refused, but a plausible trade that matches no order is accepted") {
   const Row<ExecutionReported> rows[] = {
       {"", [](auto&) {}},
       {"", [](auto& t) { t.last_quantity = Quantity::parse("0.5"); }},  // half a lot
@@ -129,24 +129,24 @@ TEST_CASE("A trade that cannot have been is refused; one that is real and fits n
   ExecutionReported unnamed = trade();
   unnamed.product = {};
   unnamed.last_price = price("-1");
-  CHECK_FALSE(boundary::refusal(unnamed, ground));  // it may be of the oil
+  CHECK_FALSE(boundary::refusal(unnamed, ground));  // the product could be OIL, which allows negative prices
   CHECK(boundary::refusal(unnamed, Context{{products.data(), 1}, machine}));
 }
 
-TEST_CASE("A trade of a time that has not come counts from now") {
+TEST_CASE("A trade with a future timestamp is given the current time") {
   ExecutionReported late = trade();
   late.at = machine + 73 * 365 * ns_per_day;
-  Message said = late;
+  Message incoming = late;
   const Time now{1'700'000'000 * ns_per_s};
-  const auto judged = boundary::validate(said, ground, now);
-  CHECK(judged.goes_on);
-  REQUIRE(judged.refused.size() == 1);
-  CHECK(judged.refused[0].rule == RuleId("IMPOSSIBLE_TIME"));
-  CHECK(judged.refused[0].subject == "x-1");
-  CHECK(std::get<ExecutionReported>(said).at == now);
+  const auto validated = boundary::validate(incoming, ground, now);
+  CHECK(validated.goes_on);
+  REQUIRE(validated.refused.size() == 1);
+  CHECK(validated.refused[0].rule == RuleId("IMPOSSIBLE_TIME"));
+  CHECK(validated.refused[0].subject == "x-1");
+  CHECK(std::get<ExecutionReported>(incoming).at == now);
 }
 
-TEST_CASE("A venue moves no money and speaks of no other account") {
+TEST_CASE("A venue cannot send deposits, or reports for another account") {
   const Context ours{products, machine, AccountId("demo")};
   Message deposit = DepositFunds{IdempotencyKey("k"), InvestorId("ann"), Money::whole(5)};
   CHECK_FALSE(boundary::validate(deposit, ours, machine).goes_on);
@@ -160,31 +160,31 @@ TEST_CASE("A venue moves no money and speaks of no other account") {
   CHECK(boundary::validate(own, ours, machine).goes_on);
 }
 
-TEST_CASE("Of a venue's records only what cannot be is taken out") {
+TEST_CASE("Only the impossible rows are removed from a venue's state report") {
   VenueStateReported state;
   state.complete = true;
   state.executions = {trade(), trade(), trade()};
   state.executions[1].last_price = price("-100");
   state.executions[1].execution = ExecutionId("x-2");
   state.positions = {{ProductId("SPY"), Quantity::whole(750)}};
-  Message said = state;
-  const auto judged = boundary::validate(said, ground, machine);
-  CHECK(judged.goes_on);
-  REQUIRE(judged.refused.size() == 1);
-  CHECK(judged.refused[0].subject == "x-2");
-  const auto& left = std::get<VenueStateReported>(said);
+  Message incoming = state;
+  const auto validated = boundary::validate(incoming, ground, machine);
+  CHECK(validated.goes_on);
+  REQUIRE(validated.refused.size() == 1);
+  CHECK(validated.refused[0].subject == "x-2");
+  const auto& left = std::get<VenueStateReported>(incoming);
   CHECK(left.complete);
   REQUIRE(left.executions.size() == 2);
   CHECK(left.executions[1].execution == ExecutionId("x-1"));
   CHECK(left.positions.size() == 1);
 
   state.positions[0].quantity = boundary::quantity_max + Quantity::whole(1);
-  said = state;
-  CHECK(boundary::validate(said, ground, machine).refused.size() == 2);
-  CHECK_FALSE(std::get<VenueStateReported>(said).complete);  // nobody knows what it holds
+  incoming = state;
+  CHECK(boundary::validate(incoming, ground, machine).refused.size() == 2);
+  CHECK_FALSE(std::get<VenueStateReported>(incoming).complete);  // the position is now unknown
 }
 
-TEST_CASE("A price that a person gives is judged as any other") {
+TEST_CASE("An operator's price is validated like any other") {
   CorrectFill correction;
   correction.fill.batch.product = ProductId("SPY");
   CHECK_FALSE(boundary::refusal(Message(correction), ground));  // a bust
@@ -192,7 +192,7 @@ TEST_CASE("A price that a person gives is judged as any other") {
   CHECK(rule_of(boundary::refusal(Message(correction), ground)) == "IMPOSSIBLE_PRICE");
   ResolveDrift drift;
   drift.price = price("-1");
-  CHECK_FALSE(boundary::refusal(Message(drift), ground));  // it may be of the oil
+  CHECK_FALSE(boundary::refusal(Message(drift), ground));  // the product could be OIL, which allows negative prices
   CHECK(boundary::refusal(Message(drift), Context{{products.data(), 1}, machine}));
   Context known = ground;
   known.drifted = [](std::uint64_t number) { return ProductId(number == 1 ? "SPY" : "OIL"); };
@@ -204,7 +204,7 @@ TEST_CASE("A price that a person gives is judged as any other") {
   CHECK_FALSE(boundary::refusal(Message(correction), ground));
 }
 
-TEST_CASE("A tick is judged as a bar is: its time, its price, and what would be held at it") {
+TEST_CASE("A tick is validated like a bar, by its time, its price and the resulting position value") {
   Context books = ground;
   books.held = [](ProductId) { return Quantity::whole(714'285'714'285'714); };
   books.last = [](ProductId) { return std::optional(price("0.000000007")); };
@@ -226,12 +226,12 @@ TEST_CASE("A tick is judged as a bar is: its time, its price, and what would be 
     top.mid = mark.price;
     top.at = mark.at;
     CHECK(rule_of(boundary::refusal(top, books)) == row.rule);
-    top.state = BookState::missing;  // nobody trades at its middle
+    top.state = BookState::missing;  // the mid of a missing book is never used
     CHECK(rule_of(boundary::refusal(top, books)) == (std::string_view(row.rule) == "IMPOSSIBLE_TIME" ? row.rule : ""));
   }
 }
 
-TEST_CASE("A price at which a fill, or what is held, would be worth more than all money is refused") {
+TEST_CASE("A price that would overflow the value of a fill or a position is refused") {
   CorrectFill correction;
   correction.fill.batch.product = ProductId("SPY");
   correction.fill.quantity = Quantity::whole(-714'285'714'285'714);
@@ -242,20 +242,20 @@ TEST_CASE("A price at which a fill, or what is held, would be worth more than al
 
   BarObserved wrong = bar();
   wrong.open = wrong.high = wrong.low = wrong.close = price("1704067200");
-  CHECK_FALSE(boundary::refusal(wrong, ground));  // nobody can say what is held
+  CHECK_FALSE(boundary::refusal(wrong, ground));  // this context has no positions
   Quantity held = Quantity::whole(714'285'714'285'714);
-  int asked = 0;
+  int position_lookups = 0;
   Context books = ground;
-  books.held = [&](ProductId) { return ++asked, held; };
+  books.held = [&](ProductId) { return ++position_lookups, held; };
   books.last = [](ProductId) { return std::optional(price("0.000000007")); };
   CHECK(rule_of(boundary::refusal(wrong, books)) == "IMPOSSIBLE_AMOUNT");
-  ExecutionReported one = trade();  // what it says of the price counts for all that is held
+  ExecutionReported one = trade();  // a small trade's price also revalues the whole position
   one.last_quantity = Quantity::whole(1);
   one.last_price = wrong.close;
   CHECK(rule_of(boundary::refusal(one, books)) == "IMPOSSIBLE_AMOUNT");
   held = Quantity::whole(100);
-  CHECK_FALSE(boundary::refusal(wrong, books));  // however far from the last one
+  CHECK_FALSE(boundary::refusal(wrong, books));  // a large price move alone is no reason to refuse
   wrong.open = wrong.high = wrong.low = wrong.close = price("0.000000008");
   CHECK_FALSE(boundary::refusal(wrong, books));
-  CHECK(asked == 4);  // not where the price is near the last one
+  CHECK(position_lookups == 4);  // a price near the last one needs no lookup
 }

@@ -1,3 +1,4 @@
+// Tests of how a node compares its local configuration files with the versions that the account is running.
 #include "node/account/bundle/file_state.hpp"
 
 #include <fstream>

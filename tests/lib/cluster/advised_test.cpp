@@ -1,4 +1,4 @@
-// A model advises while the leader is killed: three nodes as processes, as a person starts them.
+// Tests a failover while a model filters a strategy's entries, with three nodes as real processes.
 #include <boost/json.hpp>
 
 #include "strategy/advice/adviser.hpp"
@@ -26,16 +26,16 @@ rules:
 damper: {model: calm, least: 0.5}
 )";
 
-// What is said over some bars, a line each: when, and which way or how sure.
-struct Said {
+// The model's predictions and the strategy's intents. Each line has a time and a confidence or direction.
+struct AdvisedOutput {
   std::vector<std::string> advice, intents;
 };
 
 std::string line(std::int64_t closed_at, const std::string& what) { return std::to_string(closed_at) + ' ' + what; }
 
-// By nobody who ever falls.
-Said said_without_a_fall(const std::vector<BarObserved>& bars, const std::string& file) {
-  Said said;
+// The reference output of a run without a failover.
+AdvisedOutput output_without_failover(const std::vector<BarObserved>& bars, const std::string& file) {
+  AdvisedOutput output;
   const auto book = std::make_shared<strategy::AdviceBook>();
   advice::Adviser adviser(test::SmallModel{}.model());
   std::optional<Ratio> last;
@@ -43,12 +43,12 @@ Said said_without_a_fall(const std::vector<BarObserved>& bars, const std::string
     const auto confidence = adviser.take(bar.closed_at.ns, strategy::anchor_bar_of(bar, 0).bar, false);
     if (confidence == last) continue;
     last = confidence;
-    said.advice.push_back(line(bar.closed_at.ns, confidence->text()));
+    output.advice.push_back(line(bar.closed_at.ns, confidence->text()));
     book->write("calm", ProductId("BTC-USD"), {bar.closed_at.ns, confidence, true, true, {}});
   }
   for (const StrategyIntent& intent : alone(bars, file, book))
-    said.intents.push_back(line(intent.anchor_closed_at.ns, std::to_string(intent.direction.value)));
-  return said;
+    output.intents.push_back(line(intent.anchor_closed_at.ns, std::to_string(intent.direction.value)));
+  return output;
 }
 
 class Cluster {
@@ -103,24 +103,24 @@ class Cluster {
     for (const auto& [name, node] : nodes_) names.push_back(name);
     return names;
   }
-  bool judged(const BarObserved& bar) const {
+  bool has_evaluated(const BarObserved& bar) const {
     const Ended ended = ask("strategy list --json --data " + nodes_.begin()->first);
     const json::value strategies = ended.code == 0 ? ended.parsed() : json::array();  // a new leader has none for a moment
     return !strategies.as_array().empty() && strategies.at(0).at("moment").to_number<std::int64_t>() >= bar.closed_at.ns;
   }
-  Said said(const std::string& name) const {
-    Said said;
+  AdvisedOutput recorded_output(const std::string& name) const {
+    AdvisedOutput output;
     for (const json::object& row : ask("topic read ml.advice,strategy.intent --json --data " + name).parsed_lines()) {
       const json::object& body = row.at("body").as_object();
       const std::string_view message = body.at("message").as_string();
       if (message != "AdviceGiven" && message != "StrategyIntent") continue;
       const auto closed_at = body.at("anchor_closed_at").to_number<std::int64_t>();
       if (message == "AdviceGiven")
-        said.advice.push_back(line(closed_at, std::string(body.at("confidence").as_string())));
+        output.advice.push_back(line(closed_at, std::string(body.at("confidence").as_string())));
       else
-        said.intents.push_back(line(closed_at, std::to_string(body.at("direction").to_number<int>())));
+        output.intents.push_back(line(closed_at, std::to_string(body.at("direction").to_number<int>())));
     }
-    return said;
+    return output;
   }
 
  private:
@@ -143,38 +143,38 @@ class Cluster {
 
 }  // namespace
 
-TEST_CASE("When the leader is killed while a model advises, the next one goes on as if nobody had fallen, and replays equal") {
+TEST_CASE("After the leader is killed, the new leader continues the model's advice unchanged, and the journal replays") {
   const std::vector<BarObserved> bars = job::generate_bars(job::product_of("BTC-USD"), 7, 600).bars;
   Cluster cluster;
   const ModelHash hash = test::SmallModel{}.kept_in(cluster.models());
   const std::string adopt = "model adopt calm=" + std::string(hash.text().substr(0, 8)) + " --live --key once --data b";
   REQUIRE(eventually([&] { return cluster.ask(adopt).code == 0; }));
   cluster.show(std::span(bars).first(300));
-  const std::string fallen = cluster.leader();
-  REQUIRE_FALSE(fallen.empty());
+  const std::string old_leader = cluster.leader();
+  REQUIRE_FALSE(old_leader.empty());
   std::filesystem::remove_all(cluster.models());  // the next leader has the model from the journal
-  cluster.kill(fallen);
+  cluster.kill(old_leader);
   cluster.show(std::span(bars).subspan(300));
-  REQUIRE(eventually([&] { return cluster.judged(bars.back()); }));
-  CHECK(cluster.leader() != fallen);
+  REQUIRE(eventually([&] { return cluster.has_evaluated(bars.back()); }));
+  CHECK(cluster.leader() != old_leader);
 
-  const Said expected = said_without_a_fall(bars, cluster.file());
+  const AdvisedOutput expected = output_without_failover(bars, cluster.file());
   REQUIRE(expected.advice.size() > 100);
   REQUIRE(expected.intents.size() > 30);
   // The leader evaluates a bar before the records of that bar are committed, and a follower learns of a commit later still. A
   // stopped node reads only what it knew to be committed, so wait for each node first.
   for (const std::string& name : cluster.left())
     REQUIRE(eventually([&] {
-      const Said said = cluster.said(name);
-      return said.advice.size() >= expected.advice.size() && said.intents.size() >= expected.intents.size();
+      const AdvisedOutput output = cluster.recorded_output(name);
+      return output.advice.size() >= expected.advice.size() && output.intents.size() >= expected.intents.size();
     }));
   cluster.stop();
 
   for (const std::string& name : cluster.left()) {
     CAPTURE(name);
-    const Said said = cluster.said(name);
-    CHECK(said.advice == expected.advice);
-    CHECK(said.intents == expected.intents);
+    const AdvisedOutput output = cluster.recorded_output(name);
+    CHECK(output.advice == expected.advice);
+    CHECK(output.intents == expected.intents);
     CHECK(cluster.ask("replay --verify --data " + name).code == 0);
   }
 }

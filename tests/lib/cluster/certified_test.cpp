@@ -1,4 +1,5 @@
-// The certificates that `tally cluster` makes by itself: who may join, and what becomes of clusters that have none.
+// Tests of the certificates that `tally cluster` creates automatically: joining a cluster, and upgrading one without
+// certificates.
 #include <sys/stat.h>
 
 #include "node/config/cluster_settings.hpp"
@@ -13,7 +14,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// Directories that stand beside each other, as a person makes them.
+// One machine with several nodes in sibling data directories.
 struct Laptop {
   Laptop() {
     std::string profile = read_file(TALLY_SOURCE_DIR "/cfg/default.yaml");
@@ -34,7 +35,7 @@ struct Laptop {
   }
   fs::path certificates(const std::string& node) const { return read_cluster_settings({at / node})->certificates; }
   std::string authority_in(const std::string& node) const { return read_file(certificates(node) / "ca.pem"); }
-  // As an older program wrote it.
+  // Removes the certificates from a node's settings, to simulate an older release.
   void forget_certificates(const std::string& node) const {
     ClusterSettings settings = *read_cluster_settings({at / node});
     settings.certificates.clear();
@@ -49,7 +50,7 @@ struct Laptop {
 
 }  // namespace
 
-TEST_CASE("A cluster has certificates from the start, and nodes beside each other get theirs by themselves") {
+TEST_CASE("A new cluster has certificates, and nodes in sibling directories get theirs automatically") {
   const Laptop laptop;
   REQUIRE(laptop.init("a", 7'001).code == 0);
   REQUIRE(laptop.join("b", 7'001).code == 0);
@@ -57,12 +58,12 @@ TEST_CASE("A cluster has certificates from the start, and nodes beside each othe
   struct stat key {};
   REQUIRE(::stat((laptop.at / "b" / "authority" / "ca.key").c_str(), &key) == 0);
   CHECK((key.st_mode & 0777) == 0600);
-  fs::remove_all(laptop.at / "a");  // a laptop that is gone takes nothing with it
+  fs::remove_all(laptop.at / "a");  // losing the first node does not lose the certificate authority
   REQUIRE(laptop.join("c", 7'001).code == 0);
   CHECK(laptop.authority_in("c") == laptop.authority_in("b"));
 }
 
-TEST_CASE("Of several clusters beside each other the address says which one is joined") {
+TEST_CASE("If sibling directories belong to several clusters, the address selects the one to join") {
   const Laptop laptop;
   REQUIRE(laptop.init("a", 7'001).code == 0);
   REQUIRE(laptop.init("z", 7'002).code == 0);
@@ -73,10 +74,11 @@ TEST_CASE("Of several clusters beside each other the address says which one is j
   CHECK(unclear.err.find("--authority") != std::string::npos);
   REQUIRE(laptop.join("c", 7'003, "--authority a/authority").code == 0);
   CHECK(laptop.authority_in("c") == laptop.authority_in("a"));
-  CHECK_FALSE(fs::exists(laptop.at / "c" / "authority"));  // one that was named may be kept apart on purpose
+  // An explicitly named authority is not copied, as it may be kept separate on purpose.
+  CHECK_FALSE(fs::exists(laptop.at / "c" / "authority"));
 }
 
-TEST_CASE("Who has no certificate and finds no authority does not join, and is told what it takes") {
+TEST_CASE("A node without a certificate or an authority cannot join, and the error gives the remedy") {
   const Laptop laptop;
   const Ended refused = laptop.join("b", 7'001);
   CHECK(refused.code == 2);
@@ -84,7 +86,7 @@ TEST_CASE("Who has no certificate and finds no authority does not join, and is t
   CHECK_FALSE(fs::exists(laptop.at / "b" / "cluster.json"));
 }
 
-TEST_CASE("A cluster of before goes on without certificates, takes nodes, and can be given some") {
+TEST_CASE("An older cluster without certificates keeps running, accepts nodes, and can be given certificates") {
   const Laptop laptop;
   REQUIRE(laptop.init("a", 7'001).code == 0);
   laptop.forget_certificates("a");

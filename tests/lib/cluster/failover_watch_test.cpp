@@ -1,3 +1,4 @@
+// Tests of FailoverWatch, which reports conditions that would prevent trading or a failover.
 #include "node/cluster/failover_watch.hpp"
 
 #include "tests/support/catch.hpp"
@@ -6,7 +7,7 @@ using namespace tally;
 
 namespace {
 
-// As node a sees it, which leads b and c.
+// A cluster of the nodes a, b and c, as seen by its leader a.
 struct WatchedCluster {
   NodeAlerts::View view{1, {{1, "a", "a:1"}, {2, "b", "b:1"}, {3, "c", "c:1"}}, {2, 3}};
   replication::ReplicaStatus& replica = view.accounts.emplace_back();

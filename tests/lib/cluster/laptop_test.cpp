@@ -32,7 +32,7 @@ json::object peer_of(const FleetNode& node, const std::string& name) {
 
 bool reaches(const FleetNode& node, const std::string& name) { return peer_of(node, name).at("reachable").as_bool(); }
 
-// Every node has the same committed deposit and the addresses of all nodes.
+// Waits until every node has the same committed deposit and the addresses of all nodes.
 void settle(Fleet& fleet) {
   fleet[0].ask(Fleet::deposit("one", "d"));
   for (const auto& node : fleet.nodes()) {

@@ -1,4 +1,4 @@
-// Questions between nodes, over a transport that is a function call.
+// Tests of remote calls between nodes, over an in-process transport.
 #include "node/cluster/node_calls.hpp"
 
 #include <boost/json.hpp>
@@ -15,7 +15,7 @@ namespace json = boost::json;
 
 namespace {
 
-// Two nodes, 1 and 2: what one sends the other has received when it returns.
+// A synchronous transport between nodes 1 and 2. A frame has been delivered when the send returns.
 class Wire final : public replication::Transport {
  public:
   Wire(replication::NodeId self, std::function<void(replication::NodeId, const replication::Frame&)> other)
@@ -53,7 +53,7 @@ struct Two {
 
 }  // namespace
 
-TEST_CASE("An answer of megabytes arrives, and one that no link carries is told as such") {
+TEST_CASE("A response of several megabytes arrives, and one above the size limit gives an error") {
   Two nodes;
   CHECK(nodes.ask(10) == 10);
   CHECK(nodes.ask(std::size_t{5} << 20) == std::size_t{5} << 20);
@@ -62,7 +62,7 @@ TEST_CASE("An answer of megabytes arrives, and one that no link carries is told 
   CHECK_THROWS_AS(nodes.one.ask(2, {{"text", std::string(std::size_t{25} << 20, 'x')}}), Failure);
 }
 
-TEST_CASE("Who went away is not reached, and what it was asked ends as unknown") {
+TEST_CASE("A disconnected node is unreachable, and its pending calls end with an unknown outcome") {
   Two nodes;
   nodes.one.came(2);
   CHECK(nodes.one.reaches(2));

@@ -106,7 +106,7 @@ TEST_CASE("Thirty pairs catch up on five days through a rate limit, without a li
   CHECK((market.steps == market.backtest_steps()));
 }
 
-TEST_CASE("Lost events, sleeps, holidays and failed requests leave the steps of a backtest") {
+TEST_CASE("Despite lost events, sleeps, holidays and failed requests, the time steps equal those of a backtest") {
   for (unsigned seed = 1; seed <= 40; ++seed) {
     INFO("seed " << seed);
     std::mt19937 random(seed);
@@ -182,7 +182,7 @@ TEST_CASE("After an outage of all history, no product is left behind") {
   CHECK(market.steps == market.backtest_steps());
 }
 
-TEST_CASE("Missed bars wait for the facts of the gap, but not for ever") {
+TEST_CASE("Missed bars wait a bounded time for the corporate actions of the gap") {
   BarMarket market(1);
   market.run(1);
   market.has_facts = false;

@@ -83,7 +83,7 @@ TEST_CASE("A feed's step waits a bounded time, and only for products that can ha
   CHECK(step_text(steps.next(minute_at(5, 5)).value().bars) == "A5");
 }
 
-TEST_CASE("A feed restarts no later than the first record that it has not shown") {
+TEST_CASE("A feed restarts no later than the first record that it has not delivered") {
   FeedSteps steps = steps_of_feed("1m");
   steps.add(minute_bar("B", 2), 7, minute_at(9));
   steps.add(minute_bar("A", 1), 8, minute_at(9));

@@ -12,4 +12,4 @@ TEST_CASE("A cell of CSV that holds a comma, a quote or any line end is quoted")
   CHECK(csv_cell("a\rb") == "\"a\rb\"");
 }
 
-TEST_CASE("Text stays itself in HTML") { CHECK(escaped("<a href=\"x\">&") == "&lt;a href=&quot;x&quot;&gt;&amp;"); }
+TEST_CASE("HTML special characters are escaped") { CHECK(escaped("<a href=\"x\">&") == "&lt;a href=&quot;x&quot;&gt;&amp;"); }

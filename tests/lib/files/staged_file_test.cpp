@@ -1,4 +1,4 @@
-// A file that is written beside its name, and what stands under that name already.
+// Tests of staged files, which are written under a temporary name and then replace their target.
 #include "files/staged_file.hpp"
 
 #include <fcntl.h>
@@ -26,7 +26,7 @@ void write(const fs::path& file, const char* line) {
 
 }  // namespace
 
-TEST_CASE("A file is there once it is whole, and what was there stays until then") {
+TEST_CASE("A staged file appears only when it is complete, and the old file stays until then") {
   const TemporaryDirectory place;
   const fs::path file = place.path() / "rows.csv";
   write(file, "one");
@@ -39,7 +39,7 @@ TEST_CASE("A file is there once it is whole, and what was there stays until then
   CHECK_THROWS_AS(StagedFile(place.path() / "nowhere" / "rows.csv"), std::system_error);
 }
 
-TEST_CASE("What a link names is written, and a pipe stays one") {
+TEST_CASE("Writing follows a symbolic link, and does not replace a pipe") {
   const TemporaryDirectory place;
   const fs::path file = place.path() / "rows.csv", link = place.path() / "link", pipe = place.path() / "pipe";
   write(file, "one");

@@ -1,4 +1,4 @@
-// YAML as editors and web pages leave it.
+// Tests of loading YAML with the quirks that editors and pasted web text introduce.
 #include "files/yaml_document.hpp"
 #include "files/yaml_section.hpp"
 #include "tests/support/catch.hpp"

@@ -1,4 +1,4 @@
-// Bars that come as columns give what they give one by one, bit for bit.
+// Tests that indicators give bit-identical results for columnar batches and for single bars.
 #include <cmath>
 
 #include "strategy/indicators/spec.hpp"
@@ -11,11 +11,11 @@ using namespace tally::indicators;
 
 namespace {
 
-// The series of bars, each in its own memory.
-struct Apart {
+// Bars as one vector for each field.
+struct BarFieldVectors {
   std::vector<double> open, high, low, close, volume;
 
-  explicit Apart(std::span<const Bar> bars) {
+  explicit BarFieldVectors(std::span<const Bar> bars) {
     for (const Bar& bar : bars) {
       open.push_back(bar.open);
       high.push_back(bar.high);
@@ -33,17 +33,17 @@ std::string bytes_of(const Indicator& indicator) {
   return state.take();
 }
 
-// Both are new. `one_series`: everything but the closes may be missing.
+// Compares two fresh indicators. With `one_series`, all columns except the closes may be absent.
 void compare(Indicator& by_bar, Indicator& by_column, const std::vector<Bar>& bars, bool one_series) {
-  const Apart apart(bars);
-  BarColumns all = apart.columns();
+  const BarFieldVectors field_vectors(bars);
+  BarColumns all = field_vectors.columns();
   if (one_series) all.open = all.high = all.low = all.volume = nullptr;
   for (std::size_t from = 0; from < bars.size();) {
     const auto count = *rc::gen::inRange<std::size_t>(1, bars.size() - from + 1);
     std::array<std::vector<double>, Indicator::values_max> columns;
     Indicator::Outputs out;
     for (std::size_t c = 0; c < columns.size(); ++c) {
-      columns[c].assign(count + 1, -7);  // the last one is nobody's
+      columns[c].assign(count + 1, -7);  // the last element is a sentinel for overruns
       out[c] = columns[c].data();
     }
     by_column.update(all.from(from), count, out);
@@ -63,7 +63,7 @@ void compare(Indicator& by_bar, Indicator& by_column, const std::vector<Bar>& ba
 
 }  // namespace
 
-TEST_CASE("Columns of bars, however they are cut, give the same bits as one bar after the other") {
+TEST_CASE("Columnar batches of any size give the same bits as single bars") {
   CHECK(rc::check("by column as by bar", [] {
     const std::vector<Bar> bars = random_bars(80);
     for (const char* text : short_specs) {
@@ -77,7 +77,7 @@ TEST_CASE("Columns of bars, however they are cut, give the same bits as one bar 
 TEST_CASE("The exact mean over columns is the same for prices of every size, and below zero") {
   CHECK(rc::check("exact mean by column", [] {
     std::vector<Bar> bars = random_bars(400);
-    const double size = *rc::gen::element(0.0001, 1.0, 1e4, 3e7);  // of the largest not even a sum of a hundred fits in 64 bits
+    const double size = *rc::gen::element(0.0001, 1.0, 1e4, 3e7);  // at 3e7, a sum of 100 prices overflows 64 bits
     const bool turns = *rc::gen::arbitrary<bool>();
     for (Bar& bar : bars) bar.close = (bar.close - (turns ? 100 : 0)) * size;
     const auto period = *rc::gen::element<std::size_t>(1, 2, 7, 30, 255, 256, 300);
@@ -86,14 +86,14 @@ TEST_CASE("The exact mean over columns is the same for prices of every size, and
   }));
 }
 
-TEST_CASE("A value that nobody reads is left out") {
+TEST_CASE("An unused output column is skipped") {
   const Spec spec = Spec::parse("bb(4,2)");
   const auto by_bar = spec.make(), by_column = spec.make();
   std::vector<Bar> bars;
   for (int i = 0; i < 9; ++i) bars.push_back({1, 3, 1, 2.0 + i % 3, 1});
-  const Apart apart(bars);
+  const BarFieldVectors field_vectors(bars);
   std::vector<double> middle(bars.size());
-  by_column->update(apart.columns(), bars.size(), {nullptr, middle.data(), nullptr});
+  by_column->update(field_vectors.columns(), bars.size(), {nullptr, middle.data(), nullptr});
   for (const Bar& bar : bars) by_bar->update(bar);
   CHECK(middle.back() == by_bar->values()[1]);
   CHECK(std::isnan(middle[2]));

@@ -10,7 +10,7 @@
 
 using namespace tally::indicators;
 
-TEST_CASE("A number is written with the fewest digits that read back as the same, and as people write it") {
+TEST_CASE("A number is written in conventional notation, with the fewest digits that round-trip") {
   std::string text = "what stood there";
   write_number(0.1, text);
   CHECK(text == "0.1");
@@ -26,7 +26,7 @@ TEST_CASE("A number is written with the fewest digits that read back as the same
   CHECK(number_text(std::nan("")) == "nan");
 }
 
-TEST_CASE("Prices, means of them and any other numbers are the shortest text, however they are written") {
+TEST_CASE("Prices, their means and other numbers are always written as the shortest text") {
   std::mt19937_64 random(1);
   const auto shortest = [](double number) {
     std::array<char, 32> text;

@@ -1,4 +1,4 @@
-// A spec of every kind with short periods, so that a history of 60 bars goes round its windows several times.
+// A spec for every kind of indicator. The periods are short, so that 60 bars wrap around each window several times.
 #pragma once
 
 namespace tally::indicators {

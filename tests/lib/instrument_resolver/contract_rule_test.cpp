@@ -1,4 +1,4 @@
-// What a role means that is bound to an underlying: day by day for futures, at each opening for options.
+// Tests of contract selection for a strategy that trades an underlying. Futures are selected daily, and options at each entry.
 #include <rapidcheck.h>
 
 #include "market/instrument_resolver/contract_rule.hpp"
@@ -40,7 +40,7 @@ FutureContracts futures(const FutureRule& rule, std::vector<FutureChain> chains)
 
 }  // namespace
 
-TEST_CASE("By volume the next future is meant from the day on whose chain it leads, and never the one before again") {
+TEST_CASE("A roll by volume selects the next future from the day on which it has more volume, and never rolls back") {
   const FutureContracts rule =
       futures(roll("volume"), {on("2013-12-11", 9, 1), on("2013-12-12", 4, 5), on("2013-12-13", 7, 5), on("2013-12-16", 2, 5)});
   CHECK(name_of(rule.meant(at("2013-12-11"))) == december_name);
@@ -48,10 +48,10 @@ TEST_CASE("By volume the next future is meant from the day on whose chain it lea
   CHECK(name_of(rule.meant(at("2013-12-12", 0))) == march_name);
   CHECK_FALSE(rule.stays(december_name, at("2013-12-12", 0)));
   CHECK(name_of(rule.meant(at("2013-12-13"))) == march_name);
-  CHECK(rule.read_at(at("2013-12-15")) == march_name);  // a Sunday goes by the chain of Friday
+  CHECK(rule.read_at(at("2013-12-15")) == march_name);  // a Sunday uses Friday's chain
 }
 
-TEST_CASE("A chain that is too old names nothing, and what is held stays until its last day") {
+TEST_CASE("A stale chain selects no contract, and a held contract is kept until its last day") {
   const FutureContracts rule = futures(roll("volume"), {on("2013-12-10", 9, 1)});
   CHECK(rule.read_at(at("2013-12-14")) == december_name);
   CHECK(name_of(rule.meant(at("2013-12-15"))) == "CHAIN_INCOMPLETE");
@@ -61,13 +61,13 @@ TEST_CASE("A chain that is too old names nothing, and what is held stays until i
   CHECK(rule.ends(december_name, at("2013-12-20", 0)));
 }
 
-TEST_CASE("No future is meant on its last day of trading, whatever leads") {
+TEST_CASE("No future is selected on its last trading day, regardless of volume") {
   const FutureContracts rule = futures(roll("volume"), {on("2013-12-19", 9, 1), on("2013-12-20", 9, 1)});
   CHECK(name_of(rule.meant(at("2013-12-19"))) == december_name);
   CHECK(name_of(rule.meant(at("2013-12-20"))) == march_name);
 }
 
-TEST_CASE("The one behind the leading future stays one behind") {
+TEST_CASE("A rule for the second future stays one contract behind the front one") {
   FutureRule second = roll("days:2");
   second.behind = 1;
   const FutureContracts rule =
@@ -77,7 +77,7 @@ TEST_CASE("The one behind the leading future stays one behind") {
   CHECK(name_of(rule.meant(at("2013-12-18"))) == june_name);
 }
 
-TEST_CASE("An option that is held stays until so many days before its expiry, however long a new one must last") {
+TEST_CASE("A held option is kept until its roll day, regardless of the minimum days for a new one") {
   OptionRule call = rule("otm:1");
   call.expiry = expiry_rule_of("monthly,min-days:14,roll:5");
   const auto chains = [](Time moment) {
@@ -93,7 +93,7 @@ TEST_CASE("An option that is held stays until so many days before its expiry, ho
   CHECK(contracts.stays("ABC-2014-06-21-C-105", at("2014-06-15")));
   CHECK_FALSE(contracts.stays("ABC-2014-06-21-C-105", at("2014-06-16")));
   CHECK_FALSE(contracts.ends("ABC-2014-06-21-C-105", at("2014-06-19")));
-  CHECK(contracts.ends("ABC-2014-06-21-C-105", at("2014-06-20")));  // it names a Saturday, and trades until Friday
+  CHECK(contracts.ends("ABC-2014-06-21-C-105", at("2014-06-20")));  // the expiry is a Saturday, so Friday is the last trading day
 }
 
 TEST_CASE("An option is never bought on its last day of trading") {
@@ -109,7 +109,7 @@ TEST_CASE("An option is never bought on its last day of trading") {
   CHECK(name_of(contracts.meant(at("2014-06-20"))) == "ABC-2014-07-19-C-100");
 }
 
-TEST_CASE("Whatever the figures, what is meant never goes back, stays while it is meant, and never ends that day") {
+TEST_CASE("For any chains, the selection never rolls back, and a selected contract is neither rolled nor on its last day") {
   REQUIRE(rc::check([] {
     std::vector<FutureChain> chains;
     const Day first = day_of("2013-12-01");

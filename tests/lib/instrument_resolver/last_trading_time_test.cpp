@@ -7,11 +7,11 @@ using namespace tally::instruments::test;
 
 TEST_CASE("From the last trading time of its last day, an option is no longer selected") {
   OptionChain now = chain();
-  OptionRule asked = rule("atm");
-  asked.last_trading_time = now.at;
-  CHECK(answer(now, asked) == "ABC-2014-06-21-C-100");  // an earlier day
-  now.today = june - 1;                                 // the Friday before a Saturday expiry
-  CHECK(resolve(now, asked).evidence.expiry == july);
-  asked.last_trading_time = now.at + 1;
-  CHECK(resolve(now, asked).evidence.expiry == june);
+  OptionRule option_rule = rule("atm");
+  option_rule.last_trading_time = now.at;
+  CHECK(answer(now, option_rule) == "ABC-2014-06-21-C-100");  // an earlier day
+  now.today = june - 1;                                       // the Friday before a Saturday expiry
+  CHECK(resolve(now, option_rule).evidence.expiry == july);
+  option_rule.last_trading_time = now.at + 1;
+  CHECK(resolve(now, option_rule).evidence.expiry == june);
 }

@@ -1,4 +1,5 @@
-// What a model reads: the values that strategies' rules read, known or not, the same across restarts, and named by a hash.
+// Tests of model features. They have the same values and warm-up as in strategy rules, survive restarts, and are identified by a
+// hash.
 #include <cmath>
 
 #include "strategy/advice/feature_set.hpp"
@@ -39,11 +40,11 @@ indicators::Bar flat(double price) { return {price, price, price, price, 1}; }
 
 }  // namespace
 
-TEST_CASE("A row is there once every feature has a value, and holds what rules would read") {
+TEST_CASE("A row exists once every feature has a value, and has the values that rules would read") {
   Features features(FeatureSet::compile(sample()));
   for (int minute = 1; minute < 5; ++minute) {
     REQUIRE(features.take(at(minute), flat(minute)));
-    CHECK(features.row().empty());  // no bar of five minutes is over
+    CHECK(features.row().empty());  // no five-minute bar has closed yet
   }
   REQUIRE(features.take(at(5), flat(5)));
   REQUIRE(features.row().size() == 3);
@@ -54,7 +55,7 @@ TEST_CASE("A row is there once every feature has a value, and holds what rules w
   CHECK(features.row()[2] == 5);
 }
 
-TEST_CASE("Late bars and bars without a price are not taken, and change nothing") {
+TEST_CASE("Late bars and bars without a price are ignored") {
   Features features(FeatureSet::compile(sample()));
   for (int minute = 1; minute <= 5; ++minute) features.take(at(minute), flat(minute));
   const std::string before = features.checkpoint();
@@ -93,7 +94,7 @@ TEST_CASE("A checkpoint of other features is refused") {
   CHECK_THROWS_AS(features.resume(Features(FeatureSet::compile(other)).checkpoint()), indicators::StateError);
 }
 
-TEST_CASE("The hash names what the rows depend on, and not what people call it") {
+TEST_CASE("The hash covers everything that affects the rows, but not the feature set's name") {
   const auto hash = [](const FeatureDefinition& definition) {
     return std::string(FeatureSet::compile(definition)->hash().text());
   };
@@ -108,11 +109,11 @@ TEST_CASE("The hash names what the rows depend on, and not what people call it")
   FeatureDefinition turned = sample();
   std::swap(turned.values[0], turned.values[1]);
   CHECK(hash(turned) != own);
-  // Written down once: another hash here means that models in use do not fit their features any more.
+  // A golden value. If this hash changes, existing models no longer match their features.
   CHECK(own == "2e8403e8731797b6");
 }
 
-TEST_CASE("Every mistake is told with its place") {
+TEST_CASE("Each error in a feature definition is reported with its location") {
   FeatureDefinition definition = sample();
   definition.values = {
       {"a", "emma(close, 3)"}, {"a", "close"}, {"b", "close > 1"}, {"c", "advice(\"calm\", 1)"}, {"2d", "close"}};

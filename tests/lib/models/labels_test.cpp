@@ -1,4 +1,4 @@
-// What a model is asked: barriers by hand, the purge between training and test, and what overlapping answers weigh.
+// Tests of training labels: triple-barrier examples, purging between training and test sets, and weights of overlapping labels.
 #include <algorithm>
 #include <cmath>
 
@@ -15,9 +15,9 @@ namespace {
 
 constexpr std::int64_t minute = 60 * ns_per_s;
 
-// Bars one high and one low around the price, so that the average range is 2; then one question, and what follows it.
-struct Asked {
-  explicit Asked(const std::string& label) : watch(Label::parse(label)) {
+// Feeds bars with a range of 2 around a price of 100, then starts one label. Tests feed the bars that resolve it.
+struct OpenBarrierLabel {
+  explicit OpenBarrierLabel(const std::string& label) : watch(Label::parse(label)) {
     for (int i = 0; i < 20; ++i) take({100, 101, 99, 100, 1});
     REQUIRE(watch.ask());
   }
@@ -41,7 +41,7 @@ std::vector<Answer> random_answers(std::uint64_t seed) {
 
 }  // namespace
 
-TEST_CASE("A label is read as it is written, and anything else is refused with the form that is meant") {
+TEST_CASE("A label round-trips through its text, and invalid text is refused with the expected syntax") {
   CHECK(Label::parse("barrier( 60m , 1.25 )").text() == "barrier(1h,1.25)");
   CHECK(Label::parse("trade").text() == "trade");
   CHECK(Label::parse("barrier(90s,2)").text() == "barrier(90s,2)");
@@ -50,8 +50,8 @@ TEST_CASE("A label is read as it is written, and anything else is refused with t
     CHECK_THROWS_WITH(Label::parse(wrong), ContainsSubstring("barrier(60m,1.25)"));
 }
 
-TEST_CASE("A barrier is answered by what is touched first") {
-  Asked up("barrier(10m,1.5)");  // at 103 and at 97
+TEST_CASE("A barrier label is decided by the barrier that is touched first") {
+  OpenBarrierLabel up("barrier(10m,1.5)");  // at 103 and at 97
   up.take({100, 102.9, 97.1, 101, 1});
   CHECK(up.answers.empty());
   up.take({101, 103, 100, 102, 1});
@@ -62,14 +62,14 @@ TEST_CASE("A barrier is answered by what is touched first") {
   up.take({101, 90, 90, 90, 1});
   CHECK(up.answers.size() == 1);
 
-  Asked down("barrier(10m,1.5)");
+  OpenBarrierLabel down("barrier(10m,1.5)");
   down.take({100, 101, 97, 100, 1});
   REQUIRE(down.answers.size() == 1);
   CHECK_FALSE(down.answers[0].yes);
 }
 
-TEST_CASE("A barrier that nobody touches is answered by the close when its time is over, and so is one of both sides") {
-  Asked late("barrier(3m,1.5)");
+TEST_CASE("The close decides a barrier label at its timeout, or if one bar touches both barriers") {
+  OpenBarrierLabel late("barrier(3m,1.5)");
   late.take({100, 101, 99, 100, 1});
   late.take({100, 101, 99, 100, 1});
   CHECK(late.answers.empty());
@@ -77,20 +77,20 @@ TEST_CASE("A barrier that nobody touches is answered by the close when its time 
   REQUIRE(late.answers.size() == 1);
   CHECK(late.answers[0].yes);
 
-  Asked both("barrier(10m,1.5)");
+  OpenBarrierLabel both("barrier(10m,1.5)");
   both.take({100, 104, 96, 99, 1});
   REQUIRE(both.answers.size() == 1);
   CHECK_FALSE(both.answers[0].yes);
 }
 
-TEST_CASE("Without a range there is nothing to ask") {
+TEST_CASE("No label is started while the average range is zero") {
   BarrierWatch watch(Label::parse("barrier(10m,1)"));
   std::vector<Answer> answers;
   for (int i = 1; i <= 30; ++i) watch.take(i * minute, {100, 100, 100, 100, 1}, answers);
   CHECK_FALSE(watch.ask());
 }
 
-TEST_CASE("No answer of training reaches into a test or the embargo before it, whatever the spans") {
+TEST_CASE("No training label overlaps a test set or the embargo before it") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const auto answers = random_answers(seed);
     const std::int64_t embargo = static_cast<std::int64_t>(seed % 7) * 10 * minute;
@@ -100,14 +100,14 @@ TEST_CASE("No answer of training reaches into a test or the embargo before it, w
     for (const auto& fold : folds) {
       CHECK(fold.test_begin == tested);  // each row is tested once, in order
       tested = fold.test_end;
-      CHECK(fold.train.size() > fold.test_begin * 3 / 5);  // what could stay has stayed
+      CHECK(fold.train.size() > fold.test_begin * 3 / 5);  // purging does not remove too much
       for (const std::uint32_t row : fold.train) REQUIRE(answers[row].answered_at + embargo < answers[fold.test_begin].asked_at);
     }
     CHECK(tested == answers.size());
   }
 }
 
-TEST_CASE("Answers that overlap share their weight") {
+TEST_CASE("Overlapping labels share their weight") {
   const std::vector<Answer> apart = {{0, 10, true}, {10, 20, true}, {20, 30, true}};
   CHECK(advice::weights_of(apart) == std::vector<float>{1, 1, 1});
   const std::vector<Answer> together = {{0, 30, true}, {10, 30, true}, {20, 30, true}, {40, 50, true}};

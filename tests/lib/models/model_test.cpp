@@ -1,4 +1,4 @@
-// A model's file: read as it was written, refused where it is anything else; and what it says of a row.
+// Tests of the model file format, its validation, and predictions.
 #include <boost/json.hpp>
 #include <limits>
 
@@ -32,10 +32,10 @@ advice::ModelFacts some_facts() {
   return facts;
 }
 
-// last < 10: -1; else range < 0.1: 2, else 3. And half of one whatever is there.
+// The first tree gives -1 if last < 10, otherwise 2 if range < 0.1, otherwise 3. The second tree always adds 0.5.
 const std::vector<Tree> trees = {{{0, -1, 1, -1, -1}, {10, -1, 0.1f, 2, 3}, {1, 0, 3, 0, 0}}, {{-1}, {0.5f}, {0}}};
 
-std::array<float, 100> even_steps() {  // a margin of 1 is 0.01
+std::array<float, 100> even_steps() {  // a margin (raw tree output) of 1 gives a confidence of 0.01
   std::array<float, 100> steps;
   for (std::size_t i = 0; i < steps.size(); ++i) steps[i] = static_cast<float>(i + 1);
   return steps;
@@ -73,26 +73,26 @@ TEST_CASE("A model is read as it was written") {
   CHECK(model->margin(std::vector<double>{10, 0.2}) == 3.75f);
 }
 
-TEST_CASE("A row goes by its value as a float, as XGBoost compares") {
+TEST_CASE("Feature values are compared as floats, as in XGBoost") {
   const auto model = Model::read(file(), {});
   CHECK(model->margin(std::vector<double>{11, 0.1}) == 3.75f);          // 0.1f is not below 0.1f
-  CHECK(model->margin(std::vector<double>{11, 0.1 - 1e-12}) == 3.75f);  // nor is what rounds to it
+  CHECK(model->margin(std::vector<double>{11, 0.1 - 1e-12}) == 3.75f);  // this value rounds to 0.1f
   CHECK(model->margin(std::vector<double>{11, 0.1f * (1.0 - 1e-6)}) == 2.75f);
 }
 
-TEST_CASE("Confidence is said in hundredths, 0 to 1") {
-  const auto said = [](float begin) {
+TEST_CASE("Confidence ranges from 0 to 1 in steps of 0.01") {
+  const auto confidence_at = [](float begin) {
     const auto model = Model::read(Model::write(some_facts(), two_features(), begin, {}, even_steps(), {{}, {}}), {});
     return model->confidence(std::vector<double>{1, 1}).text();
   };
-  CHECK(said(-5) == "0");
-  CHECK(said(0.99f) == "0");
-  CHECK(said(1) == "0.01");
-  CHECK(said(62.5f) == "0.62");
-  CHECK(said(1'000) == "1");
+  CHECK(confidence_at(-5) == "0");
+  CHECK(confidence_at(0.99f) == "0");
+  CHECK(confidence_at(1) == "0.01");
+  CHECK(confidence_at(62.5f) == "0.62");
+  CHECK(confidence_at(1'000) == "1");
 }
 
-TEST_CASE("What is no whole model is refused, and says why") {
+TEST_CASE("An invalid model file is refused with the reason") {
   CHECK(refused("") == "invalid model file: the file is not valid JSON (incomplete JSON)");
   CHECK(refused("{\"learner\": {}}") == "invalid model file: the file is not a Tallystick model");
   CHECK(refused(with("\"tallystick_model\":1", "\"tallystick_model\":2")) ==
@@ -100,7 +100,7 @@ TEST_CASE("What is no whole model is refused, and says why") {
   CHECK(refused(with("high - low", "high - lwo"))
             .starts_with("invalid model file: invalid features: values.range:8: 'lwo' is not defined"));
   const char* bad_node = "the model file is invalid: a tree node refers to a missing node or feature";
-  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[0,0,3,0,0]")).starts_with(bad_node));  // round in circles
+  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[0,0,3,0,0]")).starts_with(bad_node));  // a cycle
   CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[1,0,4,0,0]")).starts_with(bad_node));
   CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0,-1,2,-1,-1]")).starts_with(bad_node));
   CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0]"))
@@ -109,7 +109,7 @@ TEST_CASE("What is no whole model is refused, and says why") {
         "invalid model file: $.verdict: must be one of edge, nothing_here, too_few_bars");
 }
 
-TEST_CASE("A model whose features give other rows by now is refused") {
+TEST_CASE("A model is refused if its features are now computed differently") {
   const std::string hash(advice::FeatureSet::compile(two_features())->hash().text());
   CHECK(refused(with(hash.c_str(), "0123456789abcdef")) ==
         "this version computes the model's features differently from the version that trained it. Retrain the model");

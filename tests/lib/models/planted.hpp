@@ -1,7 +1,7 @@
-// Minute bars with a rule in them that a model may find, or with none.
+// Synthetic minute bars with an optional planted pattern for a model to find.
 //
-// A random walk whose next return drifts by `strength` x its deviation x tanh(z), z the z-score of the last 60 closes; whether up
-// or down is told by a second, slow series, which is seen in the volume: above 1,000 or below.
+// The price is a random walk whose next return drifts by `strength` x its standard deviation x tanh(z). Here z is the z-score of
+// the last 60 closes. A second, slow series sets the sign of the drift. It is visible as a volume above or below 1,000.
 #pragma once
 
 #include <array>
@@ -18,9 +18,9 @@ namespace tally::test {
 inline std::vector<AnchorBar> planted_bars(std::uint64_t seed, std::size_t count, double strength) {
   constexpr std::int64_t minute = 60 * ns_per_s, begin = 19'724 * ns_per_day;
   constexpr int steps = 4;
-  constexpr double deviation = 0.0005;  // of a minute's return
+  constexpr double deviation = 0.0005;  // standard deviation of a one-minute return
   advice::Draws draws(seed);
-  const auto normal = [&] {  // the sum of twelve even draws
+  const auto normal = [&] {  // approximated by the sum of twelve uniform draws
     double sum = -6;
     for (int i = 0; i < 12; ++i) sum += static_cast<double>(draws() >> 11) * 0x1p-53;
     return sum;
@@ -47,7 +47,7 @@ inline std::vector<AnchorBar> planted_bars(std::uint64_t seed, std::size_t count
   return bars;
 }
 
-// Twelve features, as somebody would choose who does not know the rule.
+// Twelve generic features, chosen without knowledge of the planted pattern.
 inline advice::FeatureSetPtr usual_features() {
   advice::FeatureDefinition definition;
   definition.features = "usual";

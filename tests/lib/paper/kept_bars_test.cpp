@@ -1,4 +1,4 @@
-// Tables of the newest values of a venue's bars: who asks later reads what is new alone, and has the same answer.
+// Tests of the cache for tables that are derived from bars. A later query reads only new entries, and gives the same result.
 #include <fstream>
 
 #include "actors/tables/row_text.hpp"
@@ -15,7 +15,7 @@ namespace {
 
 const Symbol account("demo"), venue("venue/paper");
 
-// Entries of before that time, behind those that are there.
+// Appends the entries that `to` lacks and that are older than `before`.
 void copy(const Journal& from, Journal& to, Time before) {
   for (const Symbol shard : {account, venue})
     for_each_entry(from, shard, to.end(shard) + 1, from.end(shard), [&](const Entry& entry) {
@@ -23,32 +23,33 @@ void copy(const Journal& from, Journal& to, Time before) {
     });
 }
 
-struct Asked {
+struct BarTableResult {
   std::map<std::string, std::string> rows;  // by key
   std::vector<std::string> history;         // in order
-  std::uint64_t read = 0;                   // entries
+  std::uint64_t read = 0;                   // the number of journal entries read
 };
 
-Asked ask(const std::shared_ptr<Journal>& journal, const Where& where, std::string_view table, std::size_t last = 0) {
+BarTableResult query_bar_table(const std::shared_ptr<Journal>& journal, const Where& where, std::string_view table,
+                               std::size_t last = 0) {
   std::size_t index = 0;
   while (tables::all_tables()[index].about.name != table) ++index;
   const auto counted = std::make_shared<CountedReads>(journal);
-  Asked asked;
+  BarTableResult queried;
   table_source(index, where, {.count = last})->catch_up({counted, account, venue, false}, [&](const tables::Change& change) {
     if (change.row.index() != index) return;
     const auto cells = tables::cells_of(change.row, exact_iso_time);
     std::string key, row;
     for (std::size_t i = 0; i < cells.size(); ++i) (i < tables::all_tables()[index].about.keys ? key : row) += cells[i] + ' ';
-    asked.rows[key] = row;
-    asked.history.push_back(row);
+    queried.rows[key] = row;
+    queried.history.push_back(row);
   });
-  asked.read = counted->entries();
-  return asked;
+  queried.read = counted->entries();
+  return queried;
 }
 
 }  // namespace
 
-TEST_CASE("The newest values of bars are the same from the first bar, from what was kept, and from there on") {
+TEST_CASE("The latest values are the same from a full read, from the cache, and from the cache plus new bars") {
   const PaperStory story(3);
   const TemporaryDirectory directory;
   const std::string profile = read_file(TALLY_SOURCE_DIR "/cfg/default.yaml");
@@ -61,32 +62,32 @@ TEST_CASE("The newest values of bars are the same from the first bar, from what 
     CAPTURE(table);
     const auto journal = std::make_shared<MemoryJournal>();
     copy(*story.journal, *journal, first);
-    const Asked early = ask(journal, where, table);
-    const Asked again = ask(journal, where, table);
+    const BarTableResult early = query_bar_table(journal, where, table);
+    const BarTableResult again = query_bar_table(journal, where, table);
     REQUIRE_FALSE(early.rows.empty());
     CHECK(again.rows == early.rows);
     CHECK(early.read > 2'000);
-    CHECK(again.read < early.read / 4);  // since the last whole day, or nothing
+    CHECK(again.read < early.read / 4);  // reads at most the entries since the last full day
 
     copy(*story.journal, *journal, Time{INT64_MAX});
-    const Asked later = ask(journal, where, table);
+    const BarTableResult later = query_bar_table(journal, where, table);
     const auto fresh = std::make_shared<MemoryJournal>();
     copy(*story.journal, *fresh, Time{INT64_MAX});
     std::filesystem::remove_all(directory.path() / "journal");
-    const Asked whole = ask(fresh, where, table);
+    const BarTableResult whole = query_bar_table(fresh, where, table);
     CHECK(later.rows == whole.rows);
     CHECK(later.rows != early.rows);
     CHECK(later.read < whole.read);
   }
 }
 
-TEST_CASE("What was kept of other bars, or by other settings, is not believed") {
+TEST_CASE("A cache from other bars or other settings is not used") {
   const PaperStory one(3), other(0);
   const TemporaryDirectory directory;
   const Where where{directory.path(), TALLY_SOURCE_DIR "/cfg/default.yaml"};
   const auto journal = std::make_shared<MemoryJournal>();
   copy(*one.journal, *journal, Time{INT64_MAX});
-  const Asked right = ask(journal, where, "strategy_perf_latest");
+  const BarTableResult right = query_bar_table(journal, where, "strategy_perf_latest");
 
   std::string text = read_file(TALLY_SOURCE_DIR "/cfg/default.yaml");
   std::ofstream(directory.path() / "profile.yaml")
@@ -94,17 +95,17 @@ TEST_CASE("What was kept of other bars, or by other settings, is not believed") 
       << "\npaper: {capital: 5000, riskFraction: 0.02, leverageMax: 1, zone: Europe/Oslo, periodsPerYear: 365, priorDays: 60, "
          "weightFloor: 0.02, weightCap: 0.4, weightChange: 0.1}\n";
   const Where with_less{directory.path(), directory.path() / "profile.yaml"};
-  const Asked less = ask(journal, with_less, "strategy_perf_latest");
+  const BarTableResult less = query_bar_table(journal, with_less, "strategy_perf_latest");
   CHECK(less.rows != right.rows);
   CHECK(less.read > right.read / 2);
-  CHECK(ask(journal, where, "strategy_perf_latest").rows == right.rows);
+  CHECK(query_bar_table(journal, where, "strategy_perf_latest").rows == right.rows);
 
   const auto elsewhere = std::make_shared<MemoryJournal>(), alone = std::make_shared<MemoryJournal>();
   copy(*other.journal, *elsewhere, Time{INT64_MAX});
   copy(*other.journal, *alone, Time{INT64_MAX});
-  const Asked beside_other_cache = ask(elsewhere, where, "strategy_perf_latest");
+  const BarTableResult beside_other_cache = query_bar_table(elsewhere, where, "strategy_perf_latest");
   REQUIRE(std::filesystem::remove_all(directory.path() / "journal") > 0);
-  CHECK(beside_other_cache.rows == ask(alone, where, "strategy_perf_latest").rows);
+  CHECK(beside_other_cache.rows == query_bar_table(alone, where, "strategy_perf_latest").rows);
 }
 
 TEST_CASE("A history of bars continues from its cache, also within a merged bar") {
@@ -120,12 +121,12 @@ TEST_CASE("A history of bars continues from its cache, also within a merged bar"
     CAPTURE(table);
     const auto journal = std::make_shared<MemoryJournal>();
     copy(*story.journal, *journal, middle);
-    const Asked early = ask(journal, where, table);
+    const BarTableResult early = query_bar_table(journal, where, table);
     copy(*story.journal, *journal, Time{INT64_MAX});
-    const Asked later = ask(journal, where, table);
-    const Asked newest = ask(journal, where, table, 2);
+    const BarTableResult later = query_bar_table(journal, where, table);
+    const BarTableResult newest = query_bar_table(journal, where, table, 2);
     std::filesystem::remove_all(directory.path() / "journal");
-    const Asked whole = ask(journal, where, table);
+    const BarTableResult whole = query_bar_table(journal, where, table);
     REQUIRE_FALSE(early.history.empty());
     REQUIRE(whole.history.size() > early.history.size());
     CHECK(later.history == whole.history);

@@ -1,4 +1,4 @@
-// Three days of a node on which two strategies trade, for what is said of them on paper.
+// Test fixture for the paper performance tables: three days of a node with two strategies.
 #pragma once
 
 #include "files/bars/bar_generator.hpp"
@@ -7,7 +7,7 @@
 
 namespace tally {
 
-// Two strategies that want the opposite, on two products, and limits that let nobody open.
+// Two strategies with opposite signals on two products. An `open_positions_max` of 0 denies every entry.
 struct PaperStory {
   explicit PaperStory(std::int64_t open_positions_max) {
     Profile profile = AccountStory::default_profile();
@@ -38,7 +38,7 @@ struct PaperStory {
     REQUIRE(node->command(signal, "test").accepted);
   }
 
-  // All rows of a catch-up from nothing, up to the journal's end.
+  // The number of one-minute bars per product.
   static constexpr std::size_t count = 3 * 1'440;
   std::shared_ptr<MemoryJournal> journal = std::make_shared<MemoryJournal>();
   std::unique_ptr<AccountNode> node;

@@ -1,4 +1,4 @@
-// Files of bars and of fills that say what no market can have done: each is refused with its line, and nothing is written.
+// Tests of bar and fill files with impossible values. Each is refused with its line number, and no output is written.
 #include "tests/lib/recorded_bars/program.hpp"
 
 using namespace tally;
@@ -12,7 +12,7 @@ struct Row {
 
 }  // namespace
 
-TEST_CASE("A bar of a time that has not come or of an impossible volume is refused, whatever is made of it") {
+TEST_CASE("A bar with a future time or an impossible volume is refused by every command that reads it") {
   const Workplace here;
   const std::string remedy = ". To continue past such rows, pass --bad-bars skip or --bad-bars repair";
   const Row rows[] = {
@@ -33,7 +33,7 @@ TEST_CASE("A bar of a time that has not come or of an impossible volume is refus
   }
 }
 
-TEST_CASE("A fill that cannot have been is refused; one at zero can, as where an option expires") {
+TEST_CASE("An impossible fill is refused, but a price of zero is valid, as at an option's expiry") {
   const Workplace here;
   const Row rows[] = {
       {"2099-01-02T00:00:00Z,S,USD,sell,1,100,0,b",

@@ -1,4 +1,4 @@
-// A journal that nobody writes: read as it is by whoever may read it, checked once, and watched by the node that runs.
+// Tests of journal data at rest: read-only access, verification on the first open, and a running node's background check.
 #include <grp.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -36,7 +36,7 @@ RocksDbOptions small() {
   return options;
 }
 
-// So many entries that an opening need not read them twice, all in tables.
+// Writes a journal whose entries are all in RocksDB table files. By default it is so long that reopening skips the verified part.
 void make(const fs::path& directory, Offset entries = many) {
   {
     RocksDbJournal journal(directory, small());
@@ -66,14 +66,14 @@ fs::path oldest_table(const fs::path& directory) {
   return oldest;
 }
 
-// Behind the first entry, which tells whose they are, and before the newest, which are read at each opening.
+// Corrupts the middle of a file. The first entry, which identifies the journal, and the newest entries are read on every open.
 void flip_a_bit(const fs::path& file) {
   std::string bytes = read_file(file);
   bytes[bytes.size() / 2] ^= 4;
   std::ofstream(file, std::ios::binary) << bytes;
 }
 
-// Every file and folder with who owns it and who may do what.
+// Returns the owner and permissions of every file and folder.
 std::map<std::string, std::string> rights_in(const fs::path& directory) {
   std::map<std::string, std::string> rights;
   for (const auto& entry : fs::recursive_directory_iterator(directory)) {
@@ -95,7 +95,7 @@ void give_to(const fs::path& directory, uid_t user, fs::perms of_folders) {
 
 }  // namespace
 
-TEST_CASE("A journal at rest is what was written, for any number of readers, and for nobody while it is being written") {
+TEST_CASE("A closed journal allows any number of readers, but none while a writer has it open") {
   const TemporaryDirectory directory;
   make(directory.path());
   {
@@ -111,10 +111,10 @@ TEST_CASE("A journal at rest is what was written, for any number of readers, and
   }
   RocksDbJournal writing(directory.path(), small());
   CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalLocked);
-  CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalLocked);  // the first refusal took nothing from the writer
+  CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalLocked);  // the first refusal did not release the writer's lock
 }
 
-TEST_CASE("What is damaged in an old part is found by verify, by a running node and by whoever reads it") {
+TEST_CASE("Damage to old entries is detected by verify, by a running node and by any read of them") {
   const samples::QuietLog quiet;
   const TemporaryDirectory directory;
   make(directory.path());
@@ -127,11 +127,11 @@ TEST_CASE("What is damaged in an old part is found by verify, by a running node 
   CHECK(bad < many);
 
   {
-    const auto journal = std::make_shared<RocksDbJournal>(directory.path(), small());  // it was checked before
+    const auto journal = std::make_shared<RocksDbJournal>(directory.path(), small());  // opens, because it was verified earlier
     CHECK(journal->end(shard) == many);
     CHECK_THROWS_AS(all_there(*journal), JournalDamaged);
 
-    std::promise<Offset> told;
+    std::promise<Offset> reported;
     int times = 0;
     JournalScrubber::Pace pace;
     pace.before_first = pace.between = std::chrono::milliseconds(1);
@@ -139,10 +139,10 @@ TEST_CASE("What is damaged in an old part is found by verify, by a running node 
     const JournalScrubber check(
         journal,
         [&](const JournalDamaged& damage) {
-          if (++times == 1) told.set_value(damage.offset);
+          if (++times == 1) reported.set_value(damage.offset);
         },
         pace);
-    auto found = told.get_future();
+    auto found = reported.get_future();
     REQUIRE(found.wait_for(std::chrono::seconds(60)) == std::future_status::ready);
     CHECK(found.get() == bad);
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
@@ -151,12 +151,12 @@ TEST_CASE("What is damaged in an old part is found by verify, by a running node 
     CHECK(metrics.at(1).name == "tally_log_damaged");
     CHECK(metrics.at(1).samples.at(0).value == 1);
   }
-  fs::remove_all(directory.path() / "cache");  // nobody knows any more that it was whole once
+  fs::remove_all(directory.path() / "cache");  // removes the record of the earlier verification
   CHECK_THROWS_AS(RocksDbJournal(directory.path(), small()), JournalDamaged);
   CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalDamaged);
 }
 
-TEST_CASE("A check of a log that is whole gets to its end, and begins again") {
+TEST_CASE("The background check of an intact log reaches the end and starts again") {
   const TemporaryDirectory directory;
   make(directory.path(), 5'000);
   const auto journal = std::make_shared<RocksDbJournal>(directory.path(), small());
@@ -174,7 +174,7 @@ TEST_CASE("A check of a log that is whole gets to its end, and begins again") {
   CHECK(check.metrics().at(1).samples.at(0).value == 0);
 }
 
-TEST_CASE("The end of a log is read at each opening: what it lacks is never overlooked") {
+TEST_CASE("Every open reads the end of the log, so missing entries are always detected") {
   const samples::QuietLog quiet;
   const TemporaryDirectory older, directory;
   make(older.path());
@@ -183,22 +183,22 @@ TEST_CASE("The end of a log is read at each opening: what it lacks is never over
     RocksDbJournal journal(directory.path(), small());
     samples::append_up_to(journal, shard, many + 10);
   }
-  fs::remove_all(directory.path() / "data");  // a log from before, beside marks and a cache of now
+  fs::remove_all(directory.path() / "data");  // an older log, with the current marks and cache
   fs::copy(older.path() / "data", directory.path() / "data", fs::copy_options::recursive);
   CHECK_THROWS_AS(RocksDbJournal(directory.path(), small()), JournalDamaged);
   CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalDamaged);
 }
 
-TEST_CASE("Who may only read a journal reads it, and root who reads one changes nobody's rights") {
+TEST_CASE("Read permission is enough to read a journal, and a read by root changes no ownership or permissions") {
   if (::geteuid() != 0) {
     skip_test("needs root");
     return;
   }
-  constexpr uid_t owner = 54'321, stranger = 12'345;
+  constexpr uid_t owner = 54'321, other_user = 12'345;
   const TemporaryDirectory directory;
   const fs::path journal = directory.path() / "journal";
   make(journal);
-  fs::remove_all(journal / "cache");  // so that a reader has something to leave
+  fs::remove_all(journal / "cache");  // so that a reader writes new cache files
   fs::create_directory(journal / "cache");
   fs::permissions(directory.path(), fs::perms(0755));
   give_to(journal, owner, fs::perms(0755));
@@ -207,7 +207,7 @@ TEST_CASE("Who may only read a journal reads it, and root who reads one changes 
   const pid_t somebody_else = ::fork();
   if (somebody_else == 0) {
     int code = 1;
-    if (::setgroups(0, nullptr) == 0 && ::setgid(stranger) == 0 && ::setuid(stranger) == 0) try {
+    if (::setgroups(0, nullptr) == 0 && ::setgid(other_user) == 0 && ::setuid(other_user) == 0) try {
         code = all_there(ReadOnlyJournal(journal)) ? 0 : 2;
       } catch (...) {
         code = 3;
@@ -223,6 +223,6 @@ TEST_CASE("Who may only read a journal reads it, and root who reads one changes 
   CHECK(all_there(ReadOnlyJournal(journal)));
   const auto after = rights_in(journal);
   for (const auto& [path, rights] : before) CHECK(after.at(path) == rights);
-  CHECK(after.size() > before.size());  // what was left in the cache
+  CHECK(after.size() > before.size());  // the new cache files
   for (const auto& [path, rights] : after) CHECK(rights.starts_with(std::to_string(owner) + ' '));
 }
