@@ -5,18 +5,10 @@
 #include <utility>
 
 #include "actors/epoch.hpp"
+#include "market/lots/position_reversal.hpp"
 #include "strategy/engine/prefetch.hpp"
 
 namespace tally::backtest {
-namespace {
-
-// fee x part / whole, towards zero. What is divided last is below whole x part, so that it fits whatever the fee.
-Money part_of(Money fee, Quantity part, Quantity whole) {
-  const Int128 units = fee.units(), of = whole.units();
-  return Money::from_units(units / of * part.units() + units % of * part.units() / of);
-}
-
-}  // namespace
 
 RoundTrips::Held& RoundTrips::of(const BookKey& key, Multiplier multiplier, std::size_t series, const std::string& currency) {
   const auto [it, first] = held_.try_emplace(key);
@@ -105,16 +97,15 @@ std::vector<OpenTrip> RoundTrips::open_trips() const {
 
 void RoundTrips::book(const Pending& trade, const OnClosed& closed) {
   Held& held = *trade.held;
-  const bool turns = held.position != Quantity{} && (held.position > Quantity{}) != (trade.quantity > Quantity{}) &&
-                     abs(trade.quantity) > abs(held.position);
-  if (!turns) {
+  const auto exit = exit_of_reversal(held.position, trade.quantity, trade.fee);
+  if (!exit) {
     change(held, trade);
     if (held.position == Quantity{}) end(held, trade, closed);
     return;
   }
   Pending ending = trade, beginning = trade;
-  ending.quantity = -held.position;
-  ending.fee = part_of(trade.fee, abs(ending.quantity), abs(trade.quantity));
+  ending.quantity = exit->quantity;
+  ending.fee = exit->fee;
   beginning.quantity = trade.quantity - ending.quantity;
   beginning.fee = trade.fee - ending.fee;
   change(held, ending);

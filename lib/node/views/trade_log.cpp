@@ -6,6 +6,7 @@
 #include "actors/capital.hpp"
 #include "actors/tables/exit_reason.hpp"
 #include "actors/treasury/fee_register.hpp"
+#include "market/lots/position_reversal.hpp"
 #include "messages/shape.hpp"
 #include "strategy/statistics/ratio.hpp"
 
@@ -108,12 +109,10 @@ void TradeLog::take(const LedgerChange& change, const AccountBooks& books) {
   const Quantity after = abs(holding.position) < product->second.lot ? Quantity{} : holding.position;
   rest.quantity = after - before;
   rest.cash -= notional(rest.price, rest.quantity - change.quantity, rest.multiplier);
-  if (before != Quantity{} && after != Quantity{} && (before > Quantity{}) != (after > Quantity{})) {
-    const Int128 fee = change.fee.units(), whole = abs(rest.quantity).units(), part = abs(before).units();
+  if (const auto reversed = exit_of_reversal(before, rest.quantity, change.fee)) {
     LedgerChange exit = rest;
-    exit.quantity = -before;
-    exit.cash =
-        notional(rest.price, before, rest.multiplier) - Money::from_units(fee / whole * part + fee % whole * part / whole);
+    exit.quantity = reversed->quantity;
+    exit.cash = notional(rest.price, before, rest.multiplier) - reversed->fee;
     trade(holding.open, exit, books);
     rest.quantity = after;
     rest.cash -= exit.cash;
