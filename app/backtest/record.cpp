@@ -9,12 +9,6 @@
 #include "app/backtest/price_costs.hpp"
 
 namespace tally::backtest {
-namespace {
-
-// A quantity of a currency pair is an amount of its base currency.
-Money cash_of(Quantity quantity) { return notional(Price::whole(1), quantity, 1); }
-
-}  // namespace
 
 Recorder::Recorder(const Config& config, Listeners listeners, BarOf bar_of, QuotesOf quotes_of, RateOf rate_of)
     : config_(config), listeners_(std::move(listeners)), bar_of_(std::move(bar_of)), quotes_of_(std::move(quotes_of)),
@@ -45,19 +39,15 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
     visit_message(
         [&]<class M>(const M& body) {
           denies |= Denials::concerns<M>;
-          if constexpr (std::same_as<M, FillSplit>)
+          constexpr bool is_fact =
+              std::same_as<M, CashAttributed> || std::same_as<M, PositionsConverted> || std::same_as<M, PositionsSettled>;
+          if (is_fact && !liquidations_.empty()) return;  // the account's books still have the liquidated positions
+          if constexpr (requires { requires M::about.layer == Layer::ledger; }) post_changes(event.body);
+          if constexpr (is_fact || std::same_as<M, FillSplit> || std::same_as<M, VenueFactReported>)
             take(body);
           else if constexpr (std::same_as<M, InternalNettingSettled>)
             take(body, entry.at);
-          else if constexpr (std::same_as<M, VenueFactReported>)
-            take(body);
-          else if constexpr (std::same_as<M, CashAttributed> || std::same_as<M, PositionsConverted> ||
-                             std::same_as<M, PositionsSettled>) {
-            if (liquidations_.empty()) take(body);  // the account's books still have the liquidated positions
-          } else if constexpr (std::same_as<M, InvestorLedgerUpdated>) {
-            investors_[body.investor].cash += body.amount;
-            cash_ += body.amount;
-          } else if constexpr (std::same_as<M, SignalReceived>)
+          else if constexpr (std::same_as<M, SignalReceived>)
             ++happened_.signals;
           else if constexpr (std::same_as<M, IntentCreated>)
             exit_reasons_.take(body);
@@ -101,17 +91,13 @@ void Recorder::expect_signal(const SendSignal& signal) {
 void Recorder::take(const FillSplit& split) {
   ++happened_.fills;
   const ProductId product = split.batch.product;
-  Held& its_held = held(product);
-  const ProductDefined& defined = *its_held.product;
-  add_rows(defined, split.rows);
   const Money paid = notional(split.price, split.quantity, multiplier_of(split));
-  (defined.currency.empty() ? cash_ : other_.cash[defined.currency]) -= paid + split.fee;
-  fees_ += in_account(split.fee, defined.currency);
+  post_to_account({.product = product, .currency = split.currency, .quantity = split.quantity, .cash = -paid - split.fee,
+                   .fee = split.fee, .base_currency = split.base_currency});
   last_fill_ = split.at;
   add_costs(split);
-  if (!defined.base_currency.empty()) return void(other_.cash[defined.base_currency] += cash_of(split.quantity));
-  turnover_ += in_account(abs(paid), defined.currency);
-  its_held.position += split.quantity;
+  if (!split.base_currency.empty()) return;
+  turnover_ += in_account(abs(paid), split.currency);
   for (const SourceQuantity& part : split.sources) {
     Money fee;
     for (const SplitRow& row : split.rows)
@@ -165,10 +151,10 @@ std::optional<PriceCosts> Recorder::costs_of(const FillSplit& split, Quantity qu
 }
 
 void Recorder::add_costs(const FillSplit& split) {
+  const std::string& currency = held(split.batch.product).product->currency;
   const auto costs = costs_of(split, split.quantity);
   costs_known_ = costs_known_ && costs;
   if (!costs) return;
-  const std::string& currency = held(split.batch.product).product->currency;
   spread_ += in_account(costs->spread, currency);
   slippage_ += in_account(costs->slippage, currency);
 }
@@ -176,37 +162,10 @@ void Recorder::add_costs(const FillSplit& split) {
 void Recorder::take(const InternalNettingSettled& cross, Time at) {
   ++happened_.crosses;
   const ProductId product = cross.batch.product;
-  const ProductDefined& defined = *held(product).product;
-  add_rows(defined, cross.rows);
-  if (!defined.base_currency.empty()) return;
+  if (!cross.base_currency.empty()) return;
   for (const SourceQuantity& part : cross.sources)
     if (part.quantity != Quantity{})  // a strategy whose subscriptions crossed each other alone has traded nothing
       book(traded(part.source, product, {part.quantity, cross.mid, multiplier_of(cross), cross.execution, at}, exit_reason_in(cross.batch, cross.rows, part.source)));
-}
-
-void Recorder::add_foreign_rows(const ProductDefined& product, const std::vector<SplitRow>& rows) {
-  for (const SplitRow& row : rows) {
-    InvestorResult& investor = investors_[row.investor];
-    (product.currency.empty() ? investor.cash : investor.other.cash[product.currency]) += row.cash + row.residual;
-    investor.fees += in_account(row.fee, product.currency);
-    if (product.base_currency.empty()) investor.position[product.product] += row.quantity;
-    else investor.other.cash[product.base_currency] += cash_of(row.quantity);
-  }
-}
-
-void Recorder::add_rows(const ProductDefined& defined, const std::vector<SplitRow>& rows) {
-  if (!defined.currency.empty() || !defined.base_currency.empty()) return add_foreign_rows(defined, rows);
-  const ProductId product = defined.product;
-  for (const SplitRow& row : rows) {
-    Share& share = shares_[pair_of(row.investor, product)];
-    if (!share.investor) {
-      share.investor = &investors_[row.investor];
-      share.position = &share.investor->position[product];
-    }
-    share.investor->cash += row.cash + row.residual;
-    share.investor->fees += row.fee;
-    *share.position += row.quantity;
-  }
 }
 
 Recorder::Held& Recorder::held(ProductId id) {

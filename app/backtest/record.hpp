@@ -20,6 +20,7 @@
 #include "app/backtest/round_trips.hpp"
 #include "app/backtest/stop_breaches.hpp"
 #include "app/backtest/thinned.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "node/account/denials.hpp"
 
 namespace tally::backtest {
@@ -145,7 +146,7 @@ class Recorder {
   const std::map<FactKind, Money>& income() const { return income_; }
   Benchmark& benchmark() { return benchmark_; }
   const Benchmark& benchmark() const { return benchmark_; }
-  Money in_account(Money amount, const std::string& currency) const;  // at the newest rate
+  Money in_account(Money amount, std::string_view currency) const;  // at the newest rate
   // Excludes the fees that a manager or a signal provider has earned.
   Money equity(const Mark& mark) const;
   Money worth(const InvestorResult& investor, const Mark& mark) const;
@@ -206,10 +207,11 @@ class Recorder {
   void take(const PositionsConverted& fact);
   void take(const PositionsSettled& fact);
   void convert_book(SignalSourceId source, const PositionsConverted& fact, const ConvertedRow& sum);
-  void add_income(InvestorResult& investor, FactKind kind, Money amount, const std::string& currency);
-  void pay(InvestorResult& investor, Money amount, const std::string& currency);
-  void add_fee(InvestorResult& investor, Money fee, const std::string& currency);
-  void add_foreign_rows(const ProductDefined& product, const std::vector<SplitRow>& rows);
+  void post_changes(const Message& event);
+  void post_to_account(const LedgerChange& change);
+  void post_to_investor(const LedgerChange& change);
+  void post_income(const LedgerChange& change);
+  bool counts(const CashRow& row) const;
   double rate_of(const std::string& currency) const;
   Money value_of(Money cash, const OtherBalances& other, std::map<std::string, Money> positions) const;
   Book& book_of(SignalSourceId source, ProductId product, Multiplier multiplier);
@@ -227,7 +229,6 @@ class Recorder {
   void note_opening(const Entry& of_venue);
   std::optional<PriceCosts> costs_of(const FillSplit& split, Quantity quantity) const;
   void weigh(const RoundTrip& trip);
-  void add_rows(const ProductDefined& product, const std::vector<SplitRow>& rows);
   SignalSourceId source_of(SubscriptionId subscription) const;
   Held& held(ProductId id);
   const ProductDefined& product(ProductId id) const;

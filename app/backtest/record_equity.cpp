@@ -42,8 +42,8 @@ Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
   }
 }
 
-Money Recorder::in_account(Money amount, const std::string& currency) const {
-  return currency.empty() ? amount : in_account_currency(amount, rate_of_(currency));
+Money Recorder::in_account(Money amount, std::string_view currency) const {
+  return currency.empty() ? amount : in_account_currency(amount, rate_of_(std::string(currency)));
 }
 
 double Recorder::rate_of(const std::string& currency) const { return currency.empty() ? 1 : number_of(rate_of_(currency)); }

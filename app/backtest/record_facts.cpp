@@ -1,4 +1,4 @@
-// The Recorder's folds of dividends, fees, splits, deliveries and settlements.
+// The effects of dividends, fees, splits, deliveries and settlements on the lots and round trips of each strategy.
 #include <algorithm>
 
 #include "app/backtest/record.hpp"
@@ -16,35 +16,10 @@ Row& row_of_source(std::vector<std::pair<SignalSourceId, Row>>& sums, SignalSour
 
 }  // namespace
 
-void Recorder::pay(InvestorResult& investor, Money amount, const std::string& currency) {
-  (currency.empty() ? investor.cash : investor.other.cash[currency]) += amount;
-  (currency.empty() ? cash_ : other_.cash[currency]) += amount;
-}
-
-void Recorder::add_fee(InvestorResult& investor, Money fee, const std::string& currency) {
-  investor.fees += in_account(fee, currency);
-  fees_ += in_account(fee, currency);
-}
-
-void Recorder::add_income(InvestorResult& investor, FactKind kind, Money amount, const std::string& currency) {
-  if (amount == Money{}) return;
-  investor.income += in_account(amount, currency);
-  income_[kind] += in_account(amount, currency);
-}
-
-// A manager's or a provider's side of a fee is left out, so that all results are net of fees.
 void Recorder::take(const CashAttributed& fact) {
   std::vector<std::pair<SignalSourceId, CashRow>> sums;
   for (const CashRow& row : fact.rows) {
-    const auto found = investors_.find(row.investor);
-    if (row.earned || found == investors_.end()) continue;
-    InvestorResult& investor = found->second;
-    pay(investor, row.cash + row.residual, fact.currency);
-    investor.other.owed[fact.currency] += row.receivable - row.payable;
-    other_.owed[fact.currency] += row.receivable - row.payable;
-    add_income(investor, fact.kind, row.amount() - row.tax, fact.currency);
-    add_income(investor, FactKind::withholding_tax, row.tax, fact.currency);
-    if (fact.product.empty() || row.subscription.empty()) continue;
+    if (!counts(row) || fact.product.empty() || row.subscription.empty()) continue;
     CashRow& sum = row_of_source(sums, source_of(row.subscription));
     sum.cash += row.amount();
     sum.position += row.position;
@@ -65,17 +40,8 @@ void Recorder::take(const PositionsConverted& fact) {
   std::vector<std::pair<SignalSourceId, ConvertedRow>> sums;
   for (const ConvertedRow& row : fact.rows) {
     if (row.before == Quantity{} && row.after == Quantity{}) continue;
-    InvestorResult& investor = investors_[row.investor];
-    pay(investor, row.cash + row.residual, fact.currency);
-    add_fee(investor, row.fee, fact.currency);
-    investor.position[fact.product] += row.after - row.before;
-    held(fact.product).position += row.after - row.before;
     const SignalSourceId source = source_of(row.subscription);
-    if (!row.receiver.empty()) {
-      source_of_[row.receiver] = source;  // delivered shares count for the strategy that held the original position
-      investor.position[fact.into] += row.delivered;
-      held(fact.into).position += row.delivered;
-    }
+    if (!row.receiver.empty()) source_of_[row.receiver] = source;  // delivered shares count for the original position's strategy
     ConvertedRow& sum = row_of_source(sums, source);
     sum.before += row.before;
     sum.after += row.after;
@@ -122,11 +88,6 @@ void Recorder::take(const PositionsSettled& fact) {
   std::vector<std::pair<SignalSourceId, SettledRow>> sums;
   for (const SettledRow& row : fact.rows) {
     if (row.quantity == Quantity{}) continue;
-    InvestorResult& investor = investors_[row.investor];
-    pay(investor, row.cash + row.residual, fact.currency);
-    add_fee(investor, row.fee, fact.currency);
-    investor.position[fact.product] += row.quantity;
-    held(fact.product).position += row.quantity;
     SettledRow& sum = row_of_source(sums, source_of(row.subscription));
     sum.quantity += row.quantity;
     sum.fee += row.fee;

@@ -43,12 +43,11 @@ void Recorder::take(const VenueFactReported& closed) {
   what += (what.empty() ? "" : ", ") + std::string(closed.quantity > Quantity{} ? "bought " : "sold ") +
           abs(closed.quantity).text() + ' ' + std::string(closed.product.text()) + " at " + closed.price.text();
   const Money paid = notional(closed.price, closed.quantity, multiplier);
-  (defined.currency.empty() ? cash_ : other_.cash[defined.currency]) -= paid + fee;
-  fees_ += in_account(fee, defined.currency);
+  post_to_account(
+      {.product = closed.product, .currency = defined.currency, .quantity = closed.quantity, .cash = -paid - fee, .fee = fee});
   turnover_ += in_account(abs(paid), defined.currency);
-  held(closed.product).position += closed.quantity;
   last_fill_ = closed.at;
-  liquidations_.back().left = value_of(cash_, other_, {});  // the last of them leaves nothing but cash
+  liquidations_.back().left = value_of(cash_, other_, {});  // only cash remains after the last product is liquidated
 
   std::vector<Quantity> parts;
   for (const auto& [name, investor] : investors_)
@@ -58,10 +57,13 @@ void Recorder::take(const VenueFactReported& closed) {
     const auto held = investor.position.find(closed.product);
     if (held == investor.position.end()) continue;
     const Money part = of_investors.next(held->second);
-    (defined.currency.empty() ? investor.cash : investor.other.cash[defined.currency]) +=
-        notional(closed.price, held->second, multiplier) - part;
-    investor.fees += in_account(part, defined.currency);
-    held->second = {};
+    const Money proceeds = notional(closed.price, held->second, multiplier) - part;
+    post_to_investor({.investor = name,
+                      .product = closed.product,
+                      .currency = defined.currency,
+                      .quantity = -held->second,
+                      .cash = proceeds,
+                      .fee = part});
   }
 
   std::map<std::string, Book*> open;  // by strategy
@@ -82,7 +84,7 @@ void Recorder::take(const VenueFactReported& closed) {
 
 std::vector<TradingStop> Recorder::stops() const {
   std::vector<TradingStop> stops = denials_.stops();
-  if (!liquidations_.empty())  // the account's books still value the liquidated positions, so later loss halts mean nothing
+  if (!liquidations_.empty())  // the account's books still value the liquidated positions, so later loss halts are false
     std::erase_if(stops, [&](const TradingStop& stop) { return stop.at > liquidations_.front().at && stop.by.empty(); });
   for (const Liquidation& one : liquidations_)
     stops.push_back({one.at,

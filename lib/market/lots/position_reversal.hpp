@@ -18,7 +18,8 @@ struct ReversalExit {
 
 // Returns none unless the signed quantity `filled` reverses `position`.
 inline std::optional<ReversalExit> exit_of_reversal(Quantity position, Quantity filled, Money fee) {
-  if (position == Quantity{} || (position > Quantity{}) == (filled > Quantity{}) || abs(filled) <= abs(position)) return std::nullopt;
+  if (position == Quantity{} || (position > Quantity{}) == (filled > Quantity{}) || abs(filled) <= abs(position))
+    return std::nullopt;
   const Int128 units = fee.units(), whole = abs(filled).units(), part = abs(position).units();
   return ReversalExit{-position, Money::from_units(units / whole * part + units % whole * part / whole)};  // cannot overflow
 }
