@@ -1,22 +1,17 @@
 #include "app/backtest/default_config.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
-#include <map>
-#include <set>
 
-#include "app/backtest/bars_argument.hpp"
+#include "app/backtest/bars_argument_list.hpp"
 #include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
-#include "app/backtest/price_files.hpp"
 #include "app/backtest/python_strategy.hpp"
 #include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/strategy_argument.hpp"
 #include "app/exit_code.hpp"
 #include "files/signals/signal_file.hpp"
 #include "files/time_text.hpp"
-#include "market/bars/timeframe.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "strategy/engine/default_sizing.hpp"
 #include "strategy/statistics/periods_per_year.hpp"
@@ -30,14 +25,6 @@ constexpr std::int64_t ns_per_minute = 60 * ns_per_s;
 
 [[noreturn]] void refuse(const std::string& why) { throw CommandFailed(exit_usage, why); }
 
-std::string length_text(std::int64_t ns) {
-  for (const char* calendar : {"1d", "1w", "1mo"})
-    if (ns == bars::bar_length_of(calendar)) return calendar;
-  for (const auto& [unit, name] : {std::pair{60 * ns_per_minute, 'h'}, {ns_per_minute, 'm'}, {ns_per_s, 's'}})
-    if (ns % unit == 0) return std::to_string(ns / unit) + name;
-  refuse("bars shorter than one second are not supported. Use `tally bars` to build bars from ticks.");
-}
-
 std::string step(int decimals) {
   return decimals == 0 ? "1" : "0." + std::string(static_cast<std::size_t>(decimals - 1), '0') + '1';
 }
@@ -48,7 +35,7 @@ std::string quoted(const std::string& text) {
   return out + '\'';
 }
 
-std::string seen_from(const fs::path& folder, const fs::path& file) {
+std::string quoted_path_from(const fs::path& folder, const fs::path& file) {
   const fs::path whole = fs::absolute(file).lexically_normal();
   const fs::path near = whole.lexically_relative(fs::absolute(folder.empty() ? "." : folder).lexically_normal());
   return quoted(near.empty() || *near.begin() == ".." ? whole.string() : near.string());
@@ -69,37 +56,6 @@ strategy::ProgramPtr program_of(const fs::path& file, const std::vector<BarsArgu
   }
 }
 
-// An option's value as a YAML scalar. Checked here, so that an error names the option instead of a line of the configuration.
-std::string number_option(const char* option, const std::string& text) try {
-  if (Ratio::parse(text) < Ratio{}) refuse(std::string(option) + ": " + text + " must not be negative");
-  return text;
-} catch (const DecimalError& error) {
-  refuse(std::string(option) + ": " + error.what());
-}
-
-std::int64_t whole_option(const char* option, const std::string& text, std::int64_t usual, std::int64_t largest) {
-  if (text.empty()) return usual;
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size() || number < 1 || number > largest)
-    refuse(std::string(option) + ": '" + text + "' must be a whole number from 1 to " + std::to_string(largest) + ", such as " +
-           std::to_string(usual));
-  return number;
-}
-
-std::string risk_option(const std::string& text) {
-  if (const Ratio risk = Ratio::parse(number_option("--risk", text)); risk == Ratio{} || risk > Ratio::whole(1))
-    refuse("--risk: " + text + " must be above 0 and at most 1. Write 2 % as 0.02");
-  return text;
-}
-
-std::string slippage_option(const std::string& text) {
-  if (text.empty()) return "0";
-  if (Ratio::parse(number_option("--slippage", text)) > Ratio::parse("0.1"))
-    refuse("--slippage: " + text + " must be a fraction of the price, at most 0.1. Write 5 basis points as 0.0005");
-  return text;
-}
-
 std::string python_keys_text(const DefaultSettings& settings) {
   std::string values;
   for (const auto& [name, value] : settings.parameters)
@@ -111,7 +67,7 @@ std::string python_keys_text(const DefaultSettings& settings) {
 std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSettings& settings) {
   std::string text;
   for (const BarsArgument& one : bars) {
-    if (one.file.empty()) continue;  // the profile knows it
+    if (one.file.empty()) continue;  // the profile defines a product with synthetic bars
     text += "  - {product: " + quoted(one.product) +
             ", tick: " + (settings.tick.empty() ? step(one.price_decimals) : number_option("--tick", settings.tick)) +
             ", lot: " + (settings.lot.empty() ? step(one.volume_decimals) : number_option("--lot", settings.lot)) +
@@ -121,28 +77,29 @@ std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSe
   return text.empty() ? text : "products:                     # tick and lot are inferred from the decimals in the file\n" + text;
 }
 
-// What was said of the files, as the configuration says it.
-std::string words_text(const TableOptions& words) {
+// The options for reading the files, as keys of the configuration.
+std::string table_options_text(const TableOptions& table_options) {
   std::string text;
-  for (const auto& [key, word] : {std::pair{"columns", &words.columns},
-                                  {"time", &words.time},
-                                  {"fileZone", &words.file_zone},
-                                  {"symbol", &words.symbol},
-                                  {"badBars", &words.bad_bars}})
+  for (const auto& [key, word] : {std::pair{"columns", &table_options.columns},
+                                  {"time", &table_options.time},
+                                  {"fileZone", &table_options.file_zone},
+                                  {"symbol", &table_options.symbol},
+                                  {"badBars", &table_options.bad_bars}})
     if (!word->empty()) text += std::string(", ") + key + ": " + quoted(*word);
   return text;
 }
 
-std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& folder, const TableOptions& words,
+std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& folder, const TableOptions& table_options,
                       const std::string& adjusted) {
   std::string text = "bars:\n";
   for (const BarsArgument& one : bars) {
     text += "  - {product: " + quoted(one.product) + ", ";
     if (one.tape)
-      text += "tape: " + seen_from(folder, one.file) + (words.symbol.empty() ? "" : ", symbol: " + quoted(words.symbol)) + "}\n";
+      text += "tape: " + quoted_path_from(folder, one.file) +
+              (table_options.symbol.empty() ? "" : ", symbol: " + quoted(table_options.symbol)) + "}\n";
     else if (!one.file.empty())
-      text += "file: " + seen_from(folder, one.file) + words_text(words) + (adjusted.empty() ? "" : ", adjusted: " + adjusted) +
-              "}\n";
+      text += "file: " + quoted_path_from(folder, one.file) + table_options_text(table_options) +
+              (adjusted.empty() ? "" : ", adjusted: " + adjusted) + "}\n";
     else
       text += "generate: {count: " + one.count + (one.seed.empty() ? "" : ", seed: " + one.seed) + "}}\n";
   }
@@ -163,9 +120,9 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
   return text;
 }
 
-std::string terms_text(const SubscriptionTerms& usual, const std::string& risk, const std::optional<EntryTerms>& entry) {
-  const bool stops = usual.stop_required;
-  return "    riskFraction: " + (risk.empty() ? usual.risk_fraction.text() : risk_option(risk)) +
+std::string terms_text(const SubscriptionTerms& defaults, const std::string& risk, const std::optional<EntryTerms>& entry) {
+  const bool stops = defaults.stop_required;
+  return "    riskFraction: " + (risk.empty() ? defaults.risk_fraction.text() : risk_option(risk)) +
          (!risk.empty() ? "          # notional = capital x riskFraction / stop ratio, which defaults to 1\n"
           : stops       ? "          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
                   : "             # each position uses all of its capital; 0.01 would size it by the signal's stop ratio\n") +
@@ -222,20 +179,20 @@ std::string fees_text(const DefaultSettings& settings) {
 }
 
 // Only the keys that also apply to a file of facts or signals.
-std::string file_entry_text(const fs::path& folder, const std::string& file, const TableOptions& words) {
+std::string file_entry_text(const fs::path& folder, const std::string& file, const TableOptions& table_options) {
   TableOptions shared;
-  shared.columns = shared_columns_of(words.columns);
-  shared.time = words.time;
-  shared.file_zone = words.file_zone;
-  return "file: " + seen_from(folder, file) + words_text(shared) + "}\n";
+  shared.columns = shared_columns_of(table_options.columns);
+  shared.time = table_options.time;
+  shared.file_zone = table_options.file_zone;
+  return "file: " + quoted_path_from(folder, file) + table_options_text(shared) + "}\n";
 }
 
-std::string facts_text(const std::vector<std::string>& files, const fs::path& folder, const TableOptions& words) {
+std::string facts_text(const std::vector<std::string>& files, const fs::path& folder, const TableOptions& table_options) {
   std::string text = files.empty() ? "" : "facts:\n";
   for (const std::string& argument : files) {
     const FactFileSource source = fact_source_of(argument);
     text += source.options.product.empty() ? "  - {" : "  - {product: " + quoted(source.options.product) + ", ";
-    text += file_entry_text(folder, source.file, words);
+    text += file_entry_text(folder, source.file, table_options);
   }
   return text;
 }
@@ -262,7 +219,7 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
   for (const BarsArgument& one : bars) products.push_back(one.product);
   const std::vector<Assignment> runs = assignments_of(definition, products, !settings.slots.empty(), "--bars");
   return {std::string(definition.strategy.text()),
-          strategies_text(runs, seen_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : "") +
+          strategies_text(runs, quoted_path_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : "") +
               (is_python_file(file) ? python_keys_text(settings) : ""),
           runs, strategy::rules_have_stops(definition).value_or(settings.program_has_stops)};
 }
@@ -274,18 +231,18 @@ std::string missing_bars_text(const std::string& file, std::size_t line, const s
 
 // `argument` is FILE or SOURCE=FILE.
 DefaultSource file_source(const std::string& argument, const std::vector<BarsArgument>& bars, const fs::path& folder,
-                          const TableOptions& words, const std::string& stamp) {
+                          const TableOptions& table_options, const std::string& stamp) {
   std::error_code unreadable;
   const std::size_t equals = fs::exists(argument, unreadable) ? std::string::npos : argument.find('=');
   const std::string name = equals == std::string::npos ? "signals" : argument.substr(0, equals);
   const std::string file = equals == std::string::npos ? argument : argument.substr(equals + 1);
   DefaultSource source{name,
                        "signals:\n  - {source: " + quoted(name) + (stamp.empty() ? ", " : ", stamp: " + stamp + ", ") +
-                           file_entry_text(folder, file, words),
+                           file_entry_text(folder, file, table_options),
                        {},
                        true};
   source.runs.push_back({name, false, {}});
-  const TableOptions options{shared_columns_of(words.columns), words.time, words.file_zone, "", {}};
+  const TableOptions options{shared_columns_of(table_options.columns), table_options.time, table_options.file_zone, "", {}};
   for (const SignalFileRow& row :
        read_signal_file(file, options, bars.size() == 1 ? ProductId(bars.front().product) : ProductId())) {
     const std::string product(row.product.text());
@@ -320,118 +277,36 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
   return "days: observed, periodsPerYear: " + std::to_string(periods);
 }
 
-// A configuration that suffices to check the rows and corporate actions of one file.
-Config config_to_check(const BarsArgument& bars, const TableOptions& words, const DefaultSettings& settings) {
-  Config config;
-  config.timeframe_ns = bars.distance_ns;
-  BarSource& source = config.bars.emplace_back();
-  source.product = ProductId(bars.product);
-  source.file = bars.file;
-  source.words = words;
-  source.words.say = {};
-  if (PriceAdjustment stated{}; boost::describe::enum_from_string(settings.adjusted.c_str(), stated)) source.adjusted = stated;
-  if (!settings.facts.empty()) source.adjusted = PriceAdjustment::all;  // its own actions may be incomplete
-  return config;
-}
-
-// Also lists the problems that the run would have found in the other files. The first invalid file decides the exit code.
-[[noreturn]] void refuse_price_files(const std::vector<BarsArgument>& bars, const std::map<std::size_t, CommandFailed>& failures,
-                                     const TableOptions& words, const DefaultSettings& settings, PriceFiles* files) {
-  std::string lines;
-  ExitCode code = failures.begin()->second.code;
-  for (std::size_t i = 0; i < bars.size(); ++i) {
-    if (failures.contains(i)) lines.append("\n").append(failures.at(i).what());
-    if (std::error_code unreadable; !files || !fs::is_regular_file(bars[i].file, unreadable)) continue;
-    try {
-      Config config = config_to_check(bars[i], words, settings);
-      files->attach_to(config);
-      if (i <= failures.begin()->first && !config.bars.front().problems.empty()) code = exit_failed;
-      load_facts(config);
-    } catch (const std::exception& error) {
-      lines.append("\n").append(error.what());
-    }
-  }
-  throw CommandFailed(code, lines.substr(1));
-}
-
-std::vector<BarsArgument> measured_arguments(const std::vector<std::string>& asked, const TableOptions& words,
-                                             std::int64_t anchor_ns, const DefaultSettings& settings, PriceFiles* files) {
-  const std::vector<std::string> texts = with_directories_listed(asked);
-  std::vector<BarsArgument> bars(texts.size());
-  std::map<std::size_t, CommandFailed> failures;
-  const BarsArgument* first = nullptr;
-  std::set<std::int64_t> timeframes;
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    try {
-      bars[i] = measured_bars(texts[i], words, anchor_ns, files);
-      if (!first) first = &bars[i];
-      if (timeframes.insert(bars[i].distance_ns).second && timeframes.size() > 1)
-        refuse("--bars: the timeframes differ. " + first->product + " has " + length_text(first->distance_ns) + " bars and " +
-               bars[i].product + " has " + length_text(bars[i].distance_ns) +
-               " bars. Use `tally resample` to convert the shorter ones.");
-    } catch (const CommandFailed& failure) {
-      failures.emplace(i, failure);
-    } catch (const TextFileError& error) {
-      if (texts.size() == 1) throw;
-      failures.try_emplace(i, exit_failed, error.what());
-    }
-  }
-  if (!failures.empty()) refuse_price_files(bars, failures, words, settings, files);
-  return bars;
-}
-
 }  // namespace
 
-const char* DefaultSettings::first_option_of_defaults() const {
-  for (const auto& [option, value] : {std::pair{"--signals", &signals},
-                                      {"--slots", &slots},
-                                      {"--capital", &capital},
-                                      {"--risk", &risk},
-                                      {"--slippage", &slippage},
-                                      {"--signal-stamp", &signal_stamp},
-                                      {"--lookback", &lookback},
-                                      {"--fee-rate", &fee_rate},
-                                      {"--commission", &commission},
-                                      {"--commission-min", &commission_min},
-                                      {"--commission-max", &commission_max},
-                                      {"--management-fee", &management_fee},
-                                      {"--performance-fee", &performance_fee},
-                                      {"--tick", &tick},
-                                      {"--lot", &lot},
-                                      {"--multiplier", &multiplier},
-                                      {"--margin", &margin}})
-    if (!value->empty()) return option;
-  return same_open ? "--same-open" : nullptr;
-}
-
-std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
-                           const std::optional<EntryTerms>& entry, const fs::path& folder, const DefaultSettings& settings,
-                           PriceFiles* files) {
+std::string made_up_config(const std::vector<std::string>& arguments, const std::string& strategy,
+                           const TableOptions& table_options, const std::optional<EntryTerms>& entry, const fs::path& folder,
+                           const DefaultSettings& settings, PriceFiles* files) {
   const fs::path file = settings.signals.empty() ? strategy_file(strategy) : fs::path();
   if (!settings.lookback.empty() && !is_python_file(file))
     refuse("--lookback applies to --strategy FILE.py. A strategy file has the key program.lookback.");
   if (!settings.signal_stamp.empty() && settings.signals.empty()) refuse("--signal-stamp applies to a file. Add --signals.");
   strategy::ProgramPtr program = settings.signals.empty() && !is_python_file(file) ? program_of(file, {}) : nullptr;
   const std::vector<BarsArgument> bars =
-      measured_arguments(asked, words, program ? program->anchor_ns : ns_per_minute, settings, files);
+      measured_arguments(arguments, table_options, program ? program->anchor_ns : ns_per_minute, settings, files);
   const std::string timeframe = length_text(bars.front().distance_ns);
   if (is_python_file(file)) program = program_of(file, bars);
   const DefaultSource source = program ? strategy_source(file, *program, bars, folder, settings)
-                                       : file_source(settings.signals, bars, folder, words, settings.signal_stamp);
+                                       : file_source(settings.signals, bars, folder, table_options, settings.signal_stamp);
   const SubscriptionTerms sizing = strategy::default_sizing(source.stops, !settings.slots.empty());
   return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
          "backtest: " +
          quoted(source.name) + "\ntimeframe: " + timeframe +
          "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
-         bars_text(bars, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) + source.text +
-         subscriptions_text(source.runs, terms_text(sizing, settings.risk, entry), settings) + costs_text(settings) +
-         fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
+         bars_text(bars, folder, table_options, settings.adjusted) + facts_text(settings.facts, folder, table_options) +
+         source.text + subscriptions_text(source.runs, terms_text(sizing, settings.risk, entry), settings) +
+         costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();
 }
 
 std::string account_config_text(const fs::path& data, const std::optional<std::string>& account,
-                                const std::vector<std::string>& bars, const TableOptions& words, const fs::path& folder,
+                                const std::vector<std::string>& bars, const TableOptions& table_options, const fs::path& folder,
                                 const DefaultSettings& settings, PriceFiles* files) {
   DefaultSettings others = settings;
   for (std::string* allowed : {&others.signals, &others.signal_stamp, &others.slippage, &others.fee_rate, &others.commission,
@@ -440,12 +315,13 @@ std::string account_config_text(const fs::path& data, const std::optional<std::s
   if (const char* option = others.first_option_of_defaults())
     refuse(std::string(option) + " cannot be combined with --data, which takes sizes and products from the account. To change " +
            "them, save the configuration with --write-config and edit it.");
-  const std::vector<BarsArgument> measured = measured_arguments(bars, words, ns_per_minute, settings, files);
+  const std::vector<BarsArgument> measured = measured_arguments(bars, table_options, ns_per_minute, settings, files);
   return "# The account supplies every setting that this file omits. See docs/backtesting.md.\nbacktest: account\ndata: " +
          quoted(fs::absolute(data).lexically_normal().string()) + (account ? "\ndataAccount: " + quoted(*account) : "") +
          "\ntimeframe: " + length_text(measured.front().distance_ns) + '\n' +
-         bars_text(measured, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) +
-         (settings.signals.empty() ? "" : file_source(settings.signals, measured, folder, words, settings.signal_stamp).text) +
+         bars_text(measured, folder, table_options, settings.adjusted) + facts_text(settings.facts, folder, table_options) +
+         (settings.signals.empty() ? ""
+                                   : file_source(settings.signals, measured, folder, table_options, settings.signal_stamp).text) +
          costs_text(settings, false) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(measured) +
          ", riskFree: 0}\n";
 }
