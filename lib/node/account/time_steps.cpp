@@ -52,8 +52,6 @@ std::optional<Time> TimeSteps::approach(std::span<const BarObserved> bars) {
   return opening;
 }
 
-void TimeSteps::approach(Time close_time) { take_deadlines(close_time, {}); }
-
 // Stops early, and returns the time, if these bars are to be opened next.
 std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const BarObserved> to_open) {
   TimeAuthority& time = node_.time();

@@ -34,8 +34,6 @@ class TimeSteps {
 
   // `bars` close together. Returns a time if the venue is to open them then; call it again afterwards.
   std::optional<Time> approach(std::span<const BarObserved> bars);
-  // The same without an opening.
-  void approach(Time close_time);
   void hold(std::span<const BarObserved> bars);
   void close();  // does nothing if no step is under way
 
