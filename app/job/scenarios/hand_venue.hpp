@@ -72,25 +72,12 @@ class HandVenue {
     return trade;
   }
 
-  // An order that is not ours was filled in the account: a liquidation, or somebody by hand. The venue tells of it.
-  ExecutionReported trade_of_stranger(AccountId account, ProductId product, Quantity signed_quantity, Price price, Money fee,
-                                      Time now) {
-    move(product, signed_quantity);
-    ExecutionReported trade;
-    trade.order = ClientOrderId("STRANGER-" + std::to_string(++strangers_));
-    trade.venue_order = VenueOrderId(trade.order.text());
-    trade.execution = ExecutionId(std::string(trade.order.text()) + ".1");
-    trade.type = ExecutionType::trade;
-    trade.product = product;
-    trade.side = signed_quantity > Quantity{} ? Side::buy : Side::sell;
-    trade.last_quantity = trade.cumulative_quantity = abs(signed_quantity);
-    trade.last_price = price;
-    trade.fee = fee;
-    trade.at = now;
-    trade.account = account;
+  // Records the fill of an order that is not ours, so that state() lists it.
+  void add_execution(const ExecutionReported& trade) {
+    move(trade.product, trade.side == Side::buy ? trade.last_quantity : -trade.last_quantity);
     executions_.push_back(trade);
-    return trade;
   }
+  std::size_t execution_count() const { return executions_.size(); }
 
   // Somebody traded in the account without us: the venue's positions change, no order of ours explains it.
   void trade_behind_our_back(ProductId product, Quantity quantity) { move(product, quantity); }
@@ -136,7 +123,6 @@ class HandVenue {
   void move(ProductId product, Quantity quantity) { positions_[product] += quantity; }
 
   std::int64_t fee_millionths_;
-  std::uint64_t strangers_ = 0;
   std::map<ClientOrderId, Order> orders_;
   std::vector<ExecutionReported> executions_;
   std::map<ProductId, Quantity> positions_;

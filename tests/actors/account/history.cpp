@@ -5,6 +5,7 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/topology.hpp"
 #include "messages/formats.hpp"
+#include "tests/actors/account/outside_trade.hpp"
 
 namespace tally::account {
 namespace {
@@ -358,7 +359,7 @@ void History::do_something_odd() {
   const auto open = rig.venue.open_orders();
   switch (random_.below(4)) {
     case 0:
-      return reports_.push_back(rig.venue.trade_of_stranger(account, in.product, either, price, some_money(3), rig.now));
+      return reports_.push_back(outside_trade(rig.venue, account, in.product, either, price, some_money(3), rig.now));
     case 1: {
       VenueFactReported fact{
           ExecutionId("fact-" + std::to_string(++facts_)), account, in.product, {}, price, some_money(5), "", "funding", rig.now};

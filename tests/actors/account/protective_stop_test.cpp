@@ -1,5 +1,6 @@
 // The rules of protective stops, one case each. stop_history_test.cpp combines them at random.
 #include "actors/stop_level.hpp"
+#include "tests/actors/account/outside_trade.hpp"
 #include "tests/actors/account/protected_account.hpp"
 
 using namespace tally;
@@ -415,6 +416,52 @@ TEST_CASE_METHOD(LongWithStop, "A stop that does not rest causes no sale until i
   CHECK(at_broker().text() == "0");
 }
 
+TEST_CASE_METHOD(ProtectedAccount, "A stop that is too far from the price is watched quietly until it can rest") {
+  const bool is_long = GENERATE(true, false);
+  join("a1", 100);
+  protect("a");
+  rejects_stops = "STOPS_UNSUPPORTED: the level is too far from the price";
+  signal("a", is_long ? 1 : -1);
+  wait(3'000);
+  price(is_long ? "99.01" : "100.99");
+  CHECK(rig.all<StopOrderPlanned>().size() == 4);
+  CHECK(pool.alerts("STOP_REFUSED") == 0);
+  CHECK_FALSE(rows().at(0).unrested_since);
+  CHECK(rows().at(0).note.starts_with("the level is too far"));
+  SECTION("its level is crossed") {
+    price(is_long ? "95" : "105");
+    CHECK(at_broker().text() == "0");
+  }
+  SECTION("the price moves towards it") {
+    price(is_long ? "99" : "101");
+    CHECK(rig.all<StopOrderPlanned>().size() == 5);
+    rejects_stops.clear();
+    price(is_long ? "97" : "103");
+    CHECK(stops().size() == 1);
+  }
+  SECTION("the band reaches it after a restart") {
+    restart();
+    rejects_stops.clear();
+    wait(900);
+    CHECK(stops().size() == 1);
+  }
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop that has become too distant warns once, and does not hold back a nearer one") {
+  join("b1", 10);
+  protect("b");
+  signal("b", 1, "0.02");
+  rejects_stops = "STOPS_UNSUPPORTED: the level is too far from the price";
+  submit(rig.venue.expire(stops().at(0).order, rig.now));
+  wait(1'000);
+  CHECK(pool.alerts("STOP_REFUSED") == 1);
+  CHECK(rig.all<AlertTriggered>().back().severity == Severity::warning);
+  rejects_stops.clear();
+  submit(rig.venue.expire(stops().at(0).order, rig.now));
+  wait(20);
+  CHECK(resting() == "sell 10 at 98");
+}
+
 TEST_CASE_METHOD(LongWithStop, "The node exits if a crossed stop does not fill, unless the price is an unconfirmed jump") {
   submit(ShardStarted{"node", "test", rig.now, 0, newest_rules, true});
   price("10", 0);
@@ -472,7 +519,7 @@ TEST_CASE_METHOD(LongWithStop, "An expired stop is renewed in a closed market") 
 TEST_CASE_METHOD(LongWithStop, "A stop shrinks by a withdrawal, and by an unassigned trade") {
   submit(WithdrawFunds{pool.key(), InvestorId("a1"), Money::whole(1'950), true});
   CHECK(resting() == "sell 80 at 95");
-  submit(rig.venue.trade_of_stranger(AccountId(rig.shard()), product, Quantity::whole(-30), Price::whole(100), {}, rig.now));
+  submit(outside_trade(rig.venue, AccountId(rig.shard()), product, Quantity::whole(-30), Price::whole(100), {}, rig.now));
   CHECK(resting() == "sell 50 at 95");
 }
 
