@@ -340,23 +340,6 @@ class Reader {
 
 }  // namespace
 
-const ProductDefined* Config::product(ProductId id) const {
-  for (const auto* products : {&profile.products, &contracts})
-    for (const ProductDefined& known : *products)
-      if (known.product == id) return &known;
-  return nullptr;
-}
-
-const BarSource* Config::bars_of(ProductId id) const {
-  const auto found = std::ranges::find(bars, id, &BarSource::product);
-  return found == bars.end() ? nullptr : &*found;
-}
-
-bool Config::is_traded(ProductId id) const {
-  return std::ranges::count(subscriptions, id, &AddSubscription::product) != 0 ||
-         std::ranges::any_of(groups, [&](const AddGroup& group) { return std::ranges::count(group.products, id) != 0; });
-}
-
 strategy::ProgramPtr with_parameters(const strategy::Program& program, const ParameterChoices& instead) {
   return strategy::recompile(program, strategy::bind(program.definition, instead));
 }

@@ -205,6 +205,8 @@ struct Config {
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
   const BarSource* bars_of(ProductId id) const;       // null if it has none
   bool is_traded(ProductId id) const;                 // by a subscription or a group
+  bool is_investable(const BarSource& source) const;  // false for contracts, currency pairs and exchange rates
+  bool has_signals(SignalSourceId source, ProductId id) const;
 };
 
 // Throws ProfileError with file:line:column and a remedy. Pass `files_below` for an untrusted configuration: the files that it

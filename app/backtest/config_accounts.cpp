@@ -48,7 +48,8 @@ class AccountsReader {
     if (add.slots < 1) section.refuse("slots", "must be at least 1");
     check_investor(section, add.investor);
     for (const BarSource& bars : config_.bars)
-      if (!listed && signals(add.source, bars.product) && is_investable(bars)) add.products.push_back(bars.product);
+      if (!listed && config_.has_signals(add.source, bars.product) && config_.is_investable(bars))
+        add.products.push_back(bars.product);
     if (add.products.empty())
       section.refuse("source", "no strategy or signal file is named '" + std::string(add.source.text()) + "'");
     for (const ProductId product : add.products) check_product(section, "products", add.source, product);
@@ -67,7 +68,7 @@ class AccountsReader {
   void adopt_copies() {
     std::set<SignalSourceId> silent;
     const auto is_silent = [&](SignalSourceId source, ProductId product) {
-      const bool left_out = !signals(source, product);
+      const bool left_out = !config_.has_signals(source, product);
       if (left_out) silent.insert(source);
       return left_out;
     };
@@ -105,19 +106,6 @@ class AccountsReader {
 
   bool has_book(ProductId product) const { return std::ranges::count(config_.books, product, &BookSource::product) > 0; }
 
-  bool is_investable(const BarSource& bars) const {
-    const bool supplies_rate = std::ranges::count(config_.profile.products, bars.product, &ProductDefined::rate_product) != 0;
-    return bars.of == BarsOf::product && config_.product(bars.product)->base_currency.empty() && !supplies_rate;
-  }
-
-  bool signals(SignalSourceId source, ProductId product) const {
-    for (const StrategyChoice& choice : config_.strategies)
-      if (choice.source() == source && std::ranges::count(choice.bind, product, &StrategyBinding::product) != 0) return true;
-    return std::ranges::any_of(config_.signal_files, [&](const SignalFileSource& file) {
-      return file.source == source && (file.product.empty() ? config_.bars_of(product) != nullptr : file.product == product);
-    });
-  }
-
   void check_investor(const YamlSection& section, InvestorId investor) const {
     if (!free_cash_.contains(investor))
       section.refuse("investor", "the 'investors' section does not list '" + std::string(investor.text()) + "'");
@@ -126,7 +114,7 @@ class AccountsReader {
   void check_product(const YamlSection& section, const char* key, SignalSourceId source, ProductId product) const {
     if (std::ranges::count(config_.profile.products, product, &ProductDefined::product) == 0)
       section.refuse(key, "the profile does not define product '" + std::string(product.text()) + "'");
-    if (!signals(source, product))
+    if (!config_.has_signals(source, product))
       section.refuse("source", std::string(config_.signal_files.empty() ? "no strategy" : "no strategy or signal file") +
                                    " named '" + std::string(source.text()) + "' trades " + std::string(product.text()));
   }

@@ -178,8 +178,12 @@ class Recorder {
   };
   struct Held {
     const ProductDefined* product = nullptr;
-    Quantity position;     // of the whole account
     bool in_book = false;  // trades in a recorded one
+  };
+  struct OpenPosition {
+    const ProductDefined* product;
+    Multiplier multiplier;
+    Quantity quantity;
   };
   // A bar that the venue opened before its close.
   struct Opening {
@@ -258,6 +262,7 @@ class Recorder {
   std::map<InvestorId, InvestorResult> investors_;
   boost::unordered_flat_map<std::uint64_t, Share> shares_;  // by investor and product
   ByName<ProductId, Held> held_;
+  std::vector<OpenPosition> open_;  // of the whole account; every equity sample values them
   Money initial_, cash_, fees_, turnover_;
   OtherBalances other_;
   std::map<FactKind, Money> income_;

@@ -1,4 +1,6 @@
 // The Recorder's balances of the account and of each investor: cash, positions, fees and income. They follow the ledger changes.
+#include <algorithm>
+
 #include "app/backtest/record.hpp"
 
 namespace tally::backtest {
@@ -30,7 +32,12 @@ void Recorder::post_changes(const Message& event) {
 void Recorder::post_to_account(const LedgerChange& change) {
   post_cash(cash_, other_, change);
   fees_ += in_account(change.fee, change.currency);
-  if (change.moves_position()) held(change.product).position += change.quantity;
+  if (!change.moves_position()) return;
+  const ProductDefined* defined = held(change.product).product;
+  const auto open = std::ranges::find(open_, defined, &OpenPosition::product);
+  if (open == open_.end()) return open_.push_back({defined, multiplier_of(*defined), change.quantity});
+  open->quantity += change.quantity;
+  if (open->quantity == Quantity{}) open_.erase(open);
 }
 
 void Recorder::post_to_investor(const LedgerChange& change) {

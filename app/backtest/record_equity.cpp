@@ -66,12 +66,9 @@ Money Recorder::worth(const InvestorResult& investor, const Mark& mark) const {
 Money Recorder::equity(const Mark& mark) const {
   if (!other_.cash.empty() || !other_.owed.empty()) return equity_in_currencies(mark);
   Money equity = cash_;
-  auto next = held_.begin();
-  for (std::size_t i = 0; i < held_.size(); ++i) {  // finding the end of the table takes longer than valuing one product
-    const auto& [id, held] = i == 0 ? *next : *++next;
-    if (held.position == Quantity{}) continue;
-    if (!held.product->currency.empty()) return equity_in_currencies(mark);
-    equity += notional(mark(id), held.position, multiplier_of(*held.product));
+  for (const OpenPosition& open : open_) {
+    if (!open.product->currency.empty()) return equity_in_currencies(mark);
+    equity += notional(mark(open.product->product), open.quantity, open.multiplier);
   }
   return equity;
 }
@@ -79,16 +76,13 @@ Money Recorder::equity(const Mark& mark) const {
 Money Recorder::equity_in_currencies(const Mark& mark) const {
   Money equity = cash_;
   std::map<std::string, Money> foreign;
-  for (const auto& [id, held] : held_) {
-    if (held.position == Quantity{}) continue;
-    const ProductDefined& product = *held.product;
-    (product.currency.empty() ? equity : foreign[product.currency]) += notional(mark(id), held.position, multiplier_of(product));
-  }
+  for (const auto& [product, multiplier, quantity] : open_)
+    (product->currency.empty() ? equity : foreign[product->currency]) += notional(mark(product->product), quantity, multiplier);
   return value_of(equity, other_, std::move(foreign));
 }
 
-// Samples that are a day or more apart are taken at UTC boundaries, which may lie on a later day than the bars that they follow.
-void Recorder::advance_sample_day() {
+// Samples that are a day or more apart are taken at UTC boundaries, which may be on a later day than the bars that they follow.
+[[gnu::flatten]] void Recorder::advance_sample_day() {
   if (config_.equity_every_ns < ns_per_day || !bar_of_) return;
   const BarSource* previous = nullptr;
   Time previous_close;
@@ -105,9 +99,8 @@ void Recorder::advance_sample_day() {
 
 Money Recorder::gross_exposure(const Mark& mark) const {
   Money gross;
-  for (const auto& [id, held] : held_)
-    if (held.position != Quantity{})
-      gross += in_account(abs(notional(mark(id), held.position, multiplier_of(*held.product))), held.product->currency);
+  for (const auto& [product, multiplier, quantity] : open_)
+    gross += in_account(abs(notional(mark(product->product), quantity, multiplier)), product->currency);
   return gross;
 }
 
