@@ -25,23 +25,23 @@ double value_if(bool condition, double value) {
   return std::bit_cast<double>(std::bit_cast<std::uint64_t>(value) & -std::uint64_t{condition});
 }
 
-double downside_of(const std::vector<double>& returns) {
-  Sum squares;
-  for (const double r : returns) squares.add(value_if(r < 0, r * r));
-  return std::sqrt(squares.value() / static_cast<double>(returns.size()));
-}
-
-void count_days(Performance& all, const std::vector<double>& returns) {
-  Sum gains, losses;
+// Everything that one pass over the returns yields.
+void sum_days(Performance& all, const std::vector<double>& returns) {
+  CompensatedSum<DoublePair> gains_and_losses, total_and_downside;
+  std::uint64_t positive = 0, negative = 0;
   for (const double r : returns) {
-    all.positive_days += r > 0;
-    all.negative_days += r < 0;
-    gains.add(value_if(r > 0, r));
-    losses.add(value_if(!(r > 0), std::abs(r)));
+    positive += r > 0;
+    negative += r < 0;
+    gains_and_losses.add(DoublePair{value_if(r > 0, r), value_if(!(r > 0), std::abs(r))});
+    total_and_downside.add(DoublePair{r, value_if(r < 0, r * r)});
   }
+  all.positive_days = positive;
+  all.negative_days = negative;
+  all.mean = total_and_downside.value()[0] / static_cast<double>(returns.size());
+  all.downside = std::sqrt(total_and_downside.value()[1] / static_cast<double>(returns.size()));
   all.zero_days = returns.size() - all.positive_days - all.negative_days;
   all.win_rate = ratio(static_cast<double>(all.positive_days), static_cast<double>(all.positive_days + all.negative_days));
-  all.profit_factor = ratio(gains.value(), losses.value());
+  all.profit_factor = ratio(gains_and_losses.value()[0], gains_and_losses.value()[1]);
 }
 
 }  // namespace
@@ -64,19 +64,16 @@ void count_days(Performance& all, const std::vector<double>& returns) {
   all.days = closes.size();
   all.total_return = ratio_of(last - terms.starting_equity, terms.starting_equity);
   all.drawdown = meter.deepest();
-  count_days(all, returns);
-  all.mean = mean_of(returns);
-  all.deviation = deviation_of(returns);
-  all.downside = downside_of(returns);
-  double excess_mean = all.mean, excess_downside = all.downside;
+  sum_days(all, returns);
+  all.deviation = deviation_of(returns, all.mean);
+  Performance excess = all;
   if (risk_free_day != 0) {
     for (double& r : returns) r -= risk_free_day;
-    excess_mean = mean_of(returns);
-    excess_downside = downside_of(returns);
+    sum_days(excess, returns);
   }
   // A record that never moves has no Sharpe ratio, whatever the risk-free rate.
-  all.sharpe = all.deviation > 0 ? excess_mean / all.deviation * std::sqrt(periods) : nothing;
-  all.sortino = ratio(excess_mean, excess_downside) * std::sqrt(periods);
+  all.sharpe = all.deviation > 0 ? excess.mean / all.deviation * std::sqrt(periods) : nothing;
+  all.sortino = ratio(excess.mean, excess.downside) * std::sqrt(periods);
   all.annual_return = std::pow(ratio_of(last, terms.starting_equity), periods / days) - 1;
   all.annual_volatility = all.deviation * std::sqrt(periods);
   all.calmar = all.drawdown.depth < 0 ? all.annual_return / -all.drawdown.depth : nothing;

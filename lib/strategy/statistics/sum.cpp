@@ -10,9 +10,10 @@ double mean_of(std::span<const double> values) {
   return sum.value() / static_cast<double>(values.size());
 }
 
-double deviation_of(std::span<const double> values) {
+double deviation_of(std::span<const double> values) { return deviation_of(values, mean_of(values)); }
+
+double deviation_of(std::span<const double> values, double mean) {
   if (values.size() < 2) return std::numeric_limits<double>::quiet_NaN();
-  const double mean = mean_of(values);
   Sum squares;
   for (const double value : values) squares.add((value - mean) * (value - mean));
   return std::sqrt(squares.value() / static_cast<double>(values.size() - 1));

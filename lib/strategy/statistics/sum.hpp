@@ -7,23 +7,30 @@
 
 namespace tally::statistics {
 
-class Sum {
+template <class Number>
+class CompensatedSum {
  public:
-  void add(double value) {
-    const double next = sum_ + value, added = next - sum_;
+  void add(Number value) {
+    const Number next = sum_ + value, added = next - sum_;
     lost_ += (sum_ - (next - added)) + (value - added);  // the exact rounding error, without a branch (Knuth's TwoSum)
     sum_ = next;
   }
-  double value() const { return sum_ + lost_; }
+  Number value() const { return sum_ + lost_; }
 
  private:
-  double sum_ = 0;
-  double lost_ = 0;
+  Number sum_{};
+  Number lost_{};
 };
+
+class Sum : public CompensatedSum<double> {};
+
+// A CompensatedSum of pairs computes two sums in the time of one, with the same results.
+using DoublePair = double __attribute__((vector_size(16)));
 
 // NaN of nothing.
 double mean_of(std::span<const double> values);
 // Of a sample: divides by n - 1. NaN of fewer than two.
 double deviation_of(std::span<const double> values);
+double deviation_of(std::span<const double> values, double mean);
 
 }  // namespace tally::statistics

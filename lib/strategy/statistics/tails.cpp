@@ -27,16 +27,16 @@ Tails moments_of(std::span<const double> returns) {
   Tails tails;
   if (std::ranges::all_of(returns, [&](double r) { return r == returns.front(); })) return tails;
   const double mean = mean_of(returns), days = static_cast<double>(returns.size());
-  Sum second, third, fourth;
+  Sum second;
+  CompensatedSum<DoublePair> third_and_fourth;
   for (const double r : returns) {
     const double square = (r - mean) * (r - mean);
     second.add(square);
-    third.add(square * (r - mean));
-    fourth.add(square * square);
+    third_and_fourth.add(square * DoublePair{r - mean, square});
   }
   const double variance = second.value() / days;
-  tails.skewness = third.value() / days / std::pow(variance, 1.5);
-  tails.excess_kurtosis = fourth.value() / days / (variance * variance) - 3;
+  tails.skewness = third_and_fourth.value()[0] / days / std::pow(variance, 1.5);
+  tails.excess_kurtosis = third_and_fourth.value()[1] / days / (variance * variance) - 3;
   return tails;
 }
 
