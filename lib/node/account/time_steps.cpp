@@ -54,8 +54,6 @@ std::optional<Time> TimeSteps::approach(std::span<const BarObserved> bars) {
   return opening;
 }
 
-void TimeSteps::approach(Time close_time) { take_deadlines(close_time, {}); }
-
 // Advances the clock through the deadlines before `close_time`. If the venue must first trade at the open of `to_open`, stops
 // early and returns that time.
 std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const BarObserved> to_open) {

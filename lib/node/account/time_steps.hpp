@@ -35,8 +35,6 @@ class TimeSteps {
   // All `bars` have the same close time. If a time is returned, the venue must first trade at their open at that time. Then call
   // approach() again.
   std::optional<Time> approach(std::span<const BarObserved> bars);
-  // Like the overload above, but never stops at the open.
-  void approach(Time close_time);
   void hold(std::span<const BarObserved> bars);
   void close();  // does nothing if no step is under way
 
