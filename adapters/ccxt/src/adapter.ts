@@ -103,7 +103,7 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(send, { urgent: true, order });
   }
 
-  /** Regular orders are cancelled by order id. Binance overwrites the client id on a cancel, so it could not find the order. */
+  /** Never cancel a regular order by client id. Binance overwrites that id on a cancel, so a later lookup would fail. */
   async cancel(reference: OrderReference): Promise<void> {
     const { symbol, order_id } = reference;
     const stops = this.dialect.separateStops;

@@ -35,7 +35,8 @@ export async function request<Result>(
   if (!answer) throw method === 'GET' ? no_read_response : no_response;
   const parsed: unknown = await answer.json().catch(() => undefined);
   if (answer.ok) return parsed as Result;
-  if (parsed === undefined && (answer.status === 502 || answer.status === 504)) throw method === 'GET' ? no_read_response : no_response; // from a proxy
+  if (parsed === undefined && (answer.status === 502 || answer.status === 504))
+    throw method === 'GET' ? no_read_response : no_response; // from a proxy
   throw parsed && typeof parsed === 'object' && 'detail' in parsed
     ? parsed
     : {

@@ -106,8 +106,7 @@ OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
   const ProductId product = order.batch.product;
   Quantity left = order.side == Side::sell ? expected_position(product) : -expected_position(product);
   Quantity unfilled = order.quantity;
-  if (const auto set_defaults = orders_.find(order.order); set_defaults != orders_.end())
-    unfilled -= set_defaults->second.order.filled;
+  if (const auto own = orders_.find(order.order); own != orders_.end()) unfilled -= own->second.order.filled;
   for (const ClientOrderId& id : open_) {
     const DeskOrder& other = orders_.at(id).order;
     if (id != order.order && other.command.batch.product == product && other.command.side == order.side) left -= other.leaves();

@@ -61,7 +61,7 @@ CacheKeeper::CacheKeeper(std::shared_ptr<const Journal> journal, Update update)
 }
 
 void CacheKeeper::start(std::chrono::seconds interval) {
-  // Verified when it was opened.
+  // The existing entries were verified when the journal was opened.
   for (const Symbol shard : journal_->shards()) progress_[shard].checked = journal_->committed(shard);
   worker_.start({.name = "caches",
                  .step = [this] { step(); },

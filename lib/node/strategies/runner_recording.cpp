@@ -60,7 +60,7 @@ bool StrategyWorker::record_intents(Slot& slot) {
 
 // A live entry is sent even if it has expired, because the account then exits the other side and lists the missed entry.
 bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
-  lock_switches(slot).unlock();  // if the strategy is switched off after this, the account denies the entry
+  lock_switches(slot).unlock();  // if a later switch-off reaches the account first, the account denies the entry
   StrategyMember& member = slot.member;
   const auto& [intent, bar_end, close] = slot.intents.front();
   const bool of_contract = roller_ && roller_->takes(intent), is_entry = intent.direction.value != 0;

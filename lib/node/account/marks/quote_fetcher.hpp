@@ -26,7 +26,7 @@ enum class PriceNeed : std::uint8_t {
   display,    // same age as `entry`. Like `valuation`, it triggers no loss limit, because viewing must not cause a trade
   watch,      // renewed before it becomes stale, for a product without bars
   now,        // always fetch a new quote
-  cap,        // like `now`, but only sets an entry's price cap and does not become a mark
+  cap,        // like `now`, but only caps an entry's size and does not become a mark
 };
 
 class QuoteFetcher {
