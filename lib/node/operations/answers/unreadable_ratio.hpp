@@ -14,7 +14,7 @@ inline constexpr Ratio unreadable_stop_ratio{};
 
 struct CommandAnswer;
 
-// Whether the command was a flat signal with an invalid ratio (command_result.cpp), and the remark for its sender.
+// Whether the command was a flat signal with an invalid ratio (command_remarks.cpp), and the remark for its sender.
 bool ignored_stop_ratio(const CommandAnswer& answer);
 inline constexpr const char* stop_ratio_ignored = "the stop ratio is invalid, and was ignored because the signal is an exit";
 
