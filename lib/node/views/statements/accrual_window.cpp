@@ -1,0 +1,32 @@
+// The rules by which an accrual window recognizes corrections and the day's last fills.
+#include "node/views/statements/accrual_window.hpp"
+
+#include "market/lots/ledger_changes.hpp"
+#include "node/views/statements/period_ledger.hpp"
+
+namespace tally {
+
+bool AccrualWindow::is_correction(const Entry& entry) const {
+  bool corrects = false;
+  for (const Event& event : entry.events) {
+    const Message& body = event.body;
+    if (std::holds_alternative<DayAccrued>(body)) return false;
+    const auto* fees = std::get_if<FeesAssessed>(&body);
+    if (fees && fees->occasion == FeeOccasion::day_end) return false;
+    corrects = corrects || (fees && fees->occasion == FeeOccasion::reversal) ||
+               (is_recorded_ && std::holds_alternative<AccrualsRecorded>(body)) ||
+               std::holds_alternative<ShortfallWrittenOff>(body);
+  }
+  return corrects;
+}
+
+// A fill must not overtake another change of a position, because lots are matched in order.
+bool AccrualWindow::take_fill(const Message& event) {
+  if (const auto* fill = std::get_if<FillSplit>(&event); fill && fill->at < day_end_) return true;
+  for_each_ledger_change(event, [this](const LedgerChange& change) {
+    if (!change.row || changes_trading_pnl(line_of_row(change.kind, *change.row))) takes_fills_ = false;
+  });
+  return false;
+}
+
+}  // namespace tally
