@@ -1,4 +1,5 @@
 // A period statement as one rectangular CSV table. Closed statements are sealed with these bytes: see statement_layout.
+#include "files/csv_text.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/statements/fee_steps.hpp"
 #include "node/views/statements/period.hpp"
@@ -148,6 +149,15 @@ class StatementCsv {
 };
 
 }  // namespace
+
+// A leading apostrophe makes the cell text. Some spreadsheets also split at semicolons, so those are quoted too.
+std::string inert_csv_cell(std::string_view text) {
+  const std::size_t first = text.find_first_not_of(' ');
+  const bool formula =
+      first != std::string_view::npos && std::string_view("=+-@\t\r").find(text[first]) != std::string_view::npos;
+  const std::string cell = csv_cell((formula ? "'" : "") + std::string(text));
+  return cell.find(';') == std::string::npos || cell.starts_with('"') ? cell : '"' + cell + '"';
+}
 
 std::string statement_csv(const PeriodStatement& statement) { return StatementCsv(statement).text(); }
 

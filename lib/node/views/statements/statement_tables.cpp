@@ -1,8 +1,6 @@
+// The tables and footnotes of a period statement. Each file format has a source file of its own.
 #include "node/views/statements/statement_tables.hpp"
 
-#include <sstream>
-
-#include "files/csv_text.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/statements/fee_steps.hpp"
 #include "node/views/statements/period.hpp"
@@ -172,36 +170,6 @@ std::vector<std::string> statement_footnotes(const PeriodStatement& statement, c
   return notes;
 }
 
-void print_statement_table(std::ostream& out, const StatementTable& source, bool indented) {
-  out << '\n' << source.title << '\n';
-  if (source.rows.empty()) return void(out << "None\n");
-  Table table(source.columns);
-  for (StatementRow row : source.rows) {
-    if (indented && row.style == StatementRowStyle::plain) row.cells.front().insert(0, "  ");
-    table.row(std::move(row.cells));
-  }
-  table.print(out, false);
-}
-
-std::string statement_plain_text(const PeriodStatement& statement) {
-  const StatementTables tables = statement_tables(statement);
-  std::ostringstream out;
-  out << "Statement " << statement.period << " (" << statement_status(statement) << ")\n";
-  if (statement.paper) out << paper_statement_notice << '\n';
-  out << "Investor  " << statement.investor.text() << (statement.name.empty() ? "" : ", " + statement.name) << '\n'
-      << "Account   " << statement.account.text() << '\n'
-      << "Period    " << tables.dates << '\n';
-  if (!statement.manager.empty()) out << "Manager   " << statement.manager << '\n';
-  if (!statement.note.empty()) out << "Note      " << statement.note << '\n';
-  print_statement_table(out, tables.summary, true);
-  print_statement_table(out, tables.holdings, true);
-  print_statement_table(out, tables.returns, false);
-  for (const StatementTable& table : tables.details) print_statement_table(out, table, false);
-  out << '\n';
-  for (const std::string& note : tables.footnotes) out << note << '\n';
-  return std::move(out).str();
-}
-
 }  // namespace
 
 StatementTables statement_tables(const PeriodStatement& statement) {
@@ -240,15 +208,6 @@ Money rounded_to_unit(Money amount, Money unit) {
 
 Money display_unit(const PeriodStatement& statement, const std::string& currency) {
   return currency == statement.currency ? statement.minimum_unit : std::min(statement.minimum_unit, one_cent);
-}
-
-// A leading apostrophe makes the cell text. Some spreadsheets also split at semicolons, so those are quoted too.
-std::string inert_csv_cell(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(' ');
-  const bool formula =
-      first != std::string_view::npos && std::string_view("=+-@\t\r").find(text[first]) != std::string_view::npos;
-  const std::string cell = csv_cell((formula ? "'" : "") + std::string(text));
-  return cell.find(';') == std::string::npos || cell.starts_with('"') ? cell : '"' + cell + '"';
 }
 
 std::string statement_file(const PeriodStatement& statement, StatementFormat format) {

@@ -51,6 +51,7 @@ Money display_unit(const PeriodStatement& statement, const std::string& currency
 // A CSV cell that a spreadsheet does not evaluate as a formula.
 std::string inert_csv_cell(std::string_view text);
 
+std::string statement_plain_text(const PeriodStatement& statement);
 std::string statement_csv(const PeriodStatement& statement);
 std::string statement_html(const PeriodStatement& statement);
 
