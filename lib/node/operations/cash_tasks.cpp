@@ -1,3 +1,4 @@
+// Operator tasks for open transfers, and for the cash differences that they may explain.
 #include "node/operations/cash_tasks.hpp"
 
 #include <algorithm>
@@ -12,8 +13,7 @@
 #include "actors/treasury/legacy_cash_holds.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "messages/money_text.hpp"
-#include "actors/small_balance.hpp"
-#include "node/operations/plan_tasks.hpp"
+#include "node/operations/task_text.hpp"
 
 namespace tally {
 namespace {
@@ -29,8 +29,8 @@ struct CashView {
   const CashRange& range;
   Time now;
 
-  std::string shown(Money amount) const { return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency; }
-  std::string typed(Money amount) const { return whole_units(abs(amount), treasury.minimum_unit).whole.text(); }
+  std::string shown(Money amount) const { return task_amount(treasury, amount); }
+  std::string typed(Money amount) const { return task_argument(treasury, amount); }
   bool is_outdated() const { return books.request && awaited_cash_check(treasury, 0); }
 };
 
@@ -295,70 +295,7 @@ void add_difference_tasks(const CashView& cash, TaskList& tasks) {
   add_missing_cash_task(cash, std::move(missing_remedy), tasks);
 }
 
-// A reversal may overdraw the free cash. The subscriptions then trade with the other investors' money.
-void add_overdraft_tasks(const CashView& cash, TaskList& tasks) {
-  const TreasuryState& treasury = cash.treasury;
-  std::set<InvestorId> reversed;
-  for (const auto& [number, transfer] : cash.transfers.closed)
-    if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed) reversed.insert(transfer.investor);
-  for (const InvestorId investor : reversed) {
-    const auto index = treasury.account_index.find(investor);
-    if (index == treasury.account_index.end()) continue;
-    const InvestorAccount& account = treasury.accounts[index->second];
-    const Money overdraft = -(unallotted_cash(treasury, account) + account.payable);
-    if (account.subscriptions.empty() || !is_large_overdraft(treasury, index->second, overdraft)) continue;
-    const SubscriptionId richest =
-        std::ranges::max(account.subscriptions, {}, [&](SubscriptionId id) { return treasury.book_of(id).cash; });
-    const SubscriptionBook& book = treasury.book_of(richest);
-    const Money free =
-        free_cash(stake_of(treasury, book), abs(stake_of(treasury, book).position), mark_of(treasury, book), book.leverage_max);
-    const bool can_release =
-        std::min(free, overdraft) >= treasury.minimum_unit && (free >= overdraft || account.positions.empty());
-    if (!can_release && account.positions.empty()) continue;
-    const std::string name(investor.text());
-    tasks.add(Code::CASH_OVERDRAWN, name,
-              "The subscriptions of " + name + " use " + cash.shown(overdraft) + " of other investors' cash.",
-              can_release ? "Run `tally subscription release " + std::string(richest.text()) + ' ' +
-                                cash.typed(std::min(free, overdraft)) + "`."
-                          : "Run `tally flatten --investor " + name + "`. This task then names the cash to release.");
-  }
-}
-
-std::set<InvestorId> owners_of_reversed_deposits(const CashView& cash) {
-  std::set<InvestorId> investors;
-  for (const auto& [number, transfer] : cash.transfers.closed)
-    if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed)
-      investors.insert(transfer.investor);
-  for (const auto& [serial, booking] : cash.treasury.bookings.kept)
-    if (booking.id.kind == BookingKind::deposit && booking.reversed_by)
-      for (const auto& [place, row] : booking.rows) investors.insert(row.investor);
-  return investors;
-}
-
-// Charges often leave a small overdraft, so that is a task only after a reversal.
-void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, const CashView& cash, TaskList& tasks) {
-  const TreasuryState& treasury = cash.treasury;
-  const std::set<InvestorId> reversed = owners_of_reversed_deposits(cash);
-  for (const bool is_large : {true, false})  // large ones first, so that the row limit hides no warning
-    for (InvestorIndex index = 0; index < treasury.accounts.size(); ++index) {
-      const InvestorAccount& books = treasury.accounts[index];
-      const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
-      if (overdraft < small_balance_limit(treasury.minimum_unit) || is_large_overdraft(treasury, index, overdraft) != is_large)
-        continue;
-      if ((!is_large && !reversed.contains(books.investor)) || (books.positions.empty() && treasury.insolvent.contains(index)))
-        continue;
-      if (tasks.is_full(Code::CASH_OVERDRAWN))
-        tasks.add(Code::CASH_OVERDRAWN, books.investor.text(), "", "");  // it is only counted
-      else if (auto task = plan_overdraft_task(reading, account, books.investor, cash.now))
-        tasks.add(*std::move(task));
-    }
-}
-
 }  // namespace
-
-bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, Money overdraft) {
-  return overdraft.units() > std::max(equity_of(treasury, investor), Money{}).units() / 100;
-}
 
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   static const CashRange uncompared;
@@ -366,10 +303,7 @@ void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& t
   const CashView cash{treasury, reading.state<Reconciliation>(account), reading.state<Transfers>(account),
                       treasury.proof.doubt ? treasury.proof.doubt->range : uncompared, now};
   add_difference_tasks(cash, tasks);
-  if (treasury.plans.steps == 0 && treasury.plans.followers.empty())
-    add_overdraft_tasks(cash, tasks);
-  else
-    add_plan_overdraft_tasks(reading, account, cash, tasks);
+  add_overdraft_tasks(reading, account, now, tasks);
   std::map<std::uint64_t, const PendingTransfer*> compared;
   for (const PendingTransfer& transfer : cash.range.pending) compared[transfer.number] = &transfer;
   // Only one task mentions the fee.

@@ -12,7 +12,7 @@ namespace tally {
 
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks);
 
-// Whether the overdraft exceeds 1 % of the investor's equity. Smaller ones are normal after fees.
-bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, Money overdraft);
+// The part of add_cash_tasks() that reports overdrawn investors (overdraft_tasks.cpp).
+void add_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks);
 
 }  // namespace tally

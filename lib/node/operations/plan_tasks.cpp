@@ -1,3 +1,4 @@
+// Operator tasks for money that is not invested as intended.
 #include "node/operations/plan_tasks.hpp"
 
 #include <fmt/format.h>
@@ -12,33 +13,14 @@
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/plans.hpp"
-#include "messages/money_text.hpp"
-#include "node/core/failure.hpp"
-#include "node/operations/cash_tasks.hpp"
-#include "node/operations/plan_preview.hpp"
 #include "node/operations/task_list.hpp"
+#include "node/operations/task_text.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::int64_t resize_tolerated_ns = 1'200 * ns_per_s;  // longer than the pause between two attempts
-constexpr std::size_t plan_task_names_max = 5;
-
-std::string first_names(const std::vector<std::string>& names) {
-  const std::size_t shown = std::min(names.size(), plan_task_names_max);
-  return fmt::format("{}{}", fmt::join(std::span(names).first(shown), ", "),
-                     shown < names.size() ? fmt::format(" and {} more", names.size() - shown) : "");
-}
-
-std::string task_amount(const TreasuryState& treasury, Money amount) {
-  return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency;
-}
-
-bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor) {
-  return std::ranges::any_of(treasury.plans.rebalances,
-                             [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); });
-}
 
 // True if the investor's cash is about to change, or if a more urgent task, such as insolvency, applies.
 bool is_cash_unsettled(const TreasuryState& treasury, InvestorId investor) {
@@ -218,36 +200,12 @@ HealthProblem refused_resize_task(std::string_view name, const Subscription::Sta
       std::string(name), fmt::format("{} To accept this, run `tally subscription accept {}`.", retry, name));
 }
 
-bool is_recalling(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
-  const auto is_recall = [&](const WaitingInvestment& waiting) {
-    return waiting.investor == account.investor && waiting.step == InvestmentStep::recall;
-  };
-  return std::ranges::any_of(treasury.plans.waiting, is_recall) ||
-         std::ranges::any_of(account.subscriptions, [&](SubscriptionId id) {
-           const Subscription::State& state = reading.state<Subscription>(id.symbol());
-           return is_resizing(state) && state.resize->kind == ResizeKind::release;
-         });
-}
-
-std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
-  const TreasuryState& treasury = reading.state<Treasury>(account);
-  if (has_open_rebalance(treasury, investor)) return "Wait for the sales of the open rebalance.";
-  if (is_recalling(reading, treasury, treasury.accounts[treasury.account_index.at(investor)]))
-    return "Wait until their idle cash is released. If a rebalance must sell for the rest, `tally status` then shows it.";
-  const std::string command = fmt::format("Run `tally investor rebalance {}`", investor.text());
-  std::vector<std::string> sales;
-  try {
-    for (const PreviewedTrade& trade : preview_plan(reading, account, RebalanceInvestors{{}, {}, investor}, {}, now).trades)
-      if (abs(trade.position) < abs(trade.position - trade.quantity))
-        sales.push_back(fmt::format("{} {} {}", trade.quantity < Quantity{} ? "sells" : "buys back", abs(trade.quantity).text(),
-                                    trade.product.text()));
-  } catch (const Denied&) {  // the command itself uses newer prices, or reports why it is denied
-    return command + ", which first shows what it must sell.";
-  }
-  return command + (sales.empty() ? "." : ", which at the last prices " + first_names(sales) + '.');
-}
-
 }  // namespace
+
+bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor) {
+  return std::ranges::any_of(treasury.plans.rebalances,
+                             [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); });
+}
 
 std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
@@ -296,21 +254,6 @@ void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::func
                                      : "The node keeps trying. `tally order list` shows the broker's responses."));
     }
   tasks.append_to(rows);
-}
-
-std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
-  const TreasuryState& treasury = reading.state<Treasury>(account);
-  const bool has_used_plans = treasury.plans.steps > 0 || !treasury.plans.followers.empty();
-  if (!has_used_plans || !treasury.account_index.contains(investor)) return std::nullopt;
-  const InvestorIndex index = treasury.account_index.at(investor);
-  const InvestorAccount& books = treasury.accounts[index];
-  const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
-  const bool has_nothing_left = books.subscriptions.empty() || (books.positions.empty() && treasury.insolvent.contains(index));
-  if (overdraft < small_balance_limit(treasury.minimum_unit) || has_nothing_left) return std::nullopt;
-  return problem_of(
-      Code::CASH_OVERDRAWN, is_large_overdraft(treasury, index, overdraft) ? Severity::warning : Severity::info,
-      fmt::format("The subscriptions of {} use {} of other investors' cash.", investor.text(), task_amount(treasury, overdraft)),
-      std::string(investor.text()), plan_overdraft_remedy(reading, account, investor, now));
 }
 
 }  // namespace tally

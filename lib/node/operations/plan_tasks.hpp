@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "actors/treasury/state.hpp"
 #include "node/core/health.hpp"
 #include "node/operations/idle_deposits.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -11,6 +12,8 @@
 namespace tally {
 
 std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle);
+
+bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor);
 
 // An unfinished purchase or sale that resizes a position.
 struct OpenResize {

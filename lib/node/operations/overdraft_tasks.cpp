@@ -1,0 +1,139 @@
+// Operator tasks for investors whose free cash is overdrawn, so that they trade with other investors' cash.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "actors/capital.hpp"
+#include "actors/small_balance.hpp"
+#include "actors/subscription/resize.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "actors/treasury/valuation.hpp"
+#include "node/core/failure.hpp"
+#include "node/operations/cash_tasks.hpp"
+#include "node/operations/plan_preview.hpp"
+#include "node/operations/plan_tasks.hpp"
+#include "node/operations/task_text.hpp"
+
+namespace tally {
+namespace {
+
+// Whether the overdraft exceeds 1 % of the investor's equity. Smaller ones are normal after fees.
+bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, Money overdraft) {
+  return overdraft.units() > std::max(equity_of(treasury, investor), Money{}).units() / 100;
+}
+
+bool is_recalling(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
+  const auto is_recall = [&](const WaitingInvestment& waiting) {
+    return waiting.investor == account.investor && waiting.step == InvestmentStep::recall;
+  };
+  return std::ranges::any_of(treasury.plans.waiting, is_recall) ||
+         std::ranges::any_of(account.subscriptions, [&](SubscriptionId id) {
+           const Subscription::State& state = reading.state<Subscription>(id.symbol());
+           return is_resizing(state) && state.resize->kind == ResizeKind::release;
+         });
+}
+
+std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  if (has_open_rebalance(treasury, investor)) return "Wait for the sales of the open rebalance.";
+  if (is_recalling(reading, treasury, treasury.accounts[treasury.account_index.at(investor)]))
+    return "Wait until their idle cash is released. If a rebalance must sell for the rest, `tally status` then shows it.";
+  const std::string command = fmt::format("Run `tally investor rebalance {}`", investor.text());
+  std::vector<std::string> sales;
+  try {
+    for (const PreviewedTrade& trade : preview_plan(reading, account, RebalanceInvestors{{}, {}, investor}, {}, now).trades)
+      if (abs(trade.position) < abs(trade.position - trade.quantity))
+        sales.push_back(fmt::format("{} {} {}", trade.quantity < Quantity{} ? "sells" : "buys back", abs(trade.quantity).text(),
+                                    trade.product.text()));
+  } catch (const Denied&) {  // the command itself uses newer prices, or reports why it is denied
+    return command + ", which first shows what it must sell.";
+  }
+  return command + (sales.empty() ? "." : ", which at the last prices " + first_names(sales) + '.');
+}
+
+// A reversal may overdraw the free cash. The subscriptions then trade with the other investors' money.
+void add_overdraft_tasks_without_plans(const TreasuryState& treasury, const TransfersState& transfers, TaskList& tasks) {
+  std::set<InvestorId> reversed;
+  for (const auto& [number, transfer] : transfers.closed)
+    if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed) reversed.insert(transfer.investor);
+  for (const InvestorId investor : reversed) {
+    const auto index = treasury.account_index.find(investor);
+    if (index == treasury.account_index.end()) continue;
+    const InvestorAccount& account = treasury.accounts[index->second];
+    const Money overdraft = -(unallotted_cash(treasury, account) + account.payable);
+    if (account.subscriptions.empty() || !is_large_overdraft(treasury, index->second, overdraft)) continue;
+    const SubscriptionId richest =
+        std::ranges::max(account.subscriptions, {}, [&](SubscriptionId id) { return treasury.book_of(id).cash; });
+    const SubscriptionBook& book = treasury.book_of(richest);
+    const Money free =
+        free_cash(stake_of(treasury, book), abs(stake_of(treasury, book).position), mark_of(treasury, book), book.leverage_max);
+    const bool can_release =
+        std::min(free, overdraft) >= treasury.minimum_unit && (free >= overdraft || account.positions.empty());
+    if (!can_release && account.positions.empty()) continue;
+    const std::string name(investor.text());
+    tasks.add(Code::CASH_OVERDRAWN, name,
+              "The subscriptions of " + name + " use " + task_amount(treasury, overdraft) + " of other investors' cash.",
+              can_release ? "Run `tally subscription release " + std::string(richest.text()) + ' ' +
+                                task_argument(treasury, std::min(free, overdraft)) + "`."
+                          : "Run `tally flatten --investor " + name + "`. This task then names the cash to release.");
+  }
+}
+
+std::set<InvestorId> owners_of_reversed_deposits(const TreasuryState& treasury, const TransfersState& transfers) {
+  std::set<InvestorId> investors;
+  for (const auto& [number, transfer] : transfers.closed)
+    if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed)
+      investors.insert(transfer.investor);
+  for (const auto& [serial, booking] : treasury.bookings.kept)
+    if (booking.id.kind == BookingKind::deposit && booking.reversed_by)
+      for (const auto& [place, row] : booking.rows) investors.insert(row.investor);
+  return investors;
+}
+
+// Charges often leave a small overdraft, so that is a task only after a reversal.
+void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const std::set<InvestorId> reversed = owners_of_reversed_deposits(treasury, reading.state<Transfers>(account));
+  for (const bool is_large : {true, false})  // large ones first, so that the row limit hides no warning
+    for (InvestorIndex index = 0; index < treasury.accounts.size(); ++index) {
+      const InvestorAccount& books = treasury.accounts[index];
+      const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
+      if (overdraft < small_balance_limit(treasury.minimum_unit) || is_large_overdraft(treasury, index, overdraft) != is_large)
+        continue;
+      if ((!is_large && !reversed.contains(books.investor)) || (books.positions.empty() && treasury.insolvent.contains(index)))
+        continue;
+      if (tasks.is_full(Code::CASH_OVERDRAWN))
+        tasks.add(Code::CASH_OVERDRAWN, books.investor.text(), "", "");  // it is only counted
+      else if (auto task = plan_overdraft_task(reading, account, books.investor, now))
+        tasks.add(*std::move(task));
+    }
+}
+
+}  // namespace
+
+std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const bool has_used_plans = treasury.plans.steps > 0 || !treasury.plans.followers.empty();
+  if (!has_used_plans || !treasury.account_index.contains(investor)) return std::nullopt;
+  const InvestorIndex index = treasury.account_index.at(investor);
+  const InvestorAccount& books = treasury.accounts[index];
+  const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
+  const bool has_nothing_left = books.subscriptions.empty() || (books.positions.empty() && treasury.insolvent.contains(index));
+  if (overdraft < small_balance_limit(treasury.minimum_unit) || has_nothing_left) return std::nullopt;
+  return problem_of(
+      Code::CASH_OVERDRAWN, is_large_overdraft(treasury, index, overdraft) ? Severity::warning : Severity::info,
+      fmt::format("The subscriptions of {} use {} of other investors' cash.", investor.text(), task_amount(treasury, overdraft)),
+      std::string(investor.text()), plan_overdraft_remedy(reading, account, investor, now));
+}
+
+void add_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  if (treasury.plans.steps == 0 && treasury.plans.followers.empty())
+    add_overdraft_tasks_without_plans(treasury, reading.state<Transfers>(account), tasks);
+  else
+    add_plan_overdraft_tasks(reading, account, now, tasks);
+}
+
+}  // namespace tally
