@@ -1,31 +1,26 @@
-// `tally period`, `tally returns` and `tally gains`. Reports are computed in this process, so they put no load on a running node.
+// `tally period`. Statements are computed in this process, so they put no load on a running node.
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iostream>
 
 #include "app/commands/current_reads.hpp"
+#include "app/commands/report_commands.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/typed_yes.hpp"
-#include "messages/money_text.hpp"
 #include "messages/utf8.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/views/statements/closing.hpp"
 #include "node/views/statements/statement_folder.hpp"
-#include "node/views/statements/statement_tables.hpp"
 #include "app/commands/row_table.hpp"
-#include "app/commands/monthly_returns.hpp"
 
 namespace tally {
 namespace {
 
-constexpr const char* any_period_help = "A month, quarter, year or range: 2026-03, 2026-Q1, 2026, FIRST..LAST or all";
-
 struct PeriodOptions {
-  std::string period, investor, source, key, reason;
+  std::string period, key, reason;
   std::filesystem::path out;
   CloseOptions close;
-  bool income = false, monthly = false;
 };
 
 std::optional<PeriodSeal> closed_seal(const OpenedJournal& opened, const std::string& period) {
@@ -132,77 +127,6 @@ void add_period_export(Command group, CommandLine& line) {
     await_current(*current, line.where);
     const std::size_t count = export_period(line, *options);
     if (line.json) print_json(boost::json::object{{"period", options->period}, {"investors", count}});
-  });
-}
-
-Table returns_report_table(const ReturnsReport& report) {
-  Table table({{"INVESTOR"},
-               {"OPENING", true},
-               {"DEPOSITS", true},
-               {"WITHDRAWALS", true},
-               {"NET P&L", true},
-               {"CLOSING", true},
-               {"TIME-WEIGHTED", true},
-               {"MONEY-WEIGHTED", true}});
-  const auto rounded = [&](Money amount) { return rounded_to_unit(amount, report.minimum_unit); };
-  const auto shown = [&](Money amount) { return money_text(amount, report.minimum_unit); };
-  const auto add = [&](std::string_view name, const PeriodReturns& one) {
-    // Use the rounded amounts, so that the printed columns add up.
-    const Money profit = rounded(one.closing) - rounded(one.opening) - one.deposits + one.withdrawals;
-    table.row({std::string(name), shown(one.opening), shown(one.deposits), shown(one.withdrawals), shown(profit),
-               shown(one.closing), time_weighted_text(one), money_weighted_text(one)});
-  };
-  for (const InvestorReturns& investor : report.investors) add(investor.investor.text(), investor.returns);
-  if (report.account) add("(account)", *report.account);
-  return table;
-}
-
-void add_returns_command(Command app, CommandLine& line) {
-  Command command =
-      add_account_command(app, "returns",
-                          "Show time-weighted and money-weighted returns, net of fees. The money-weighted return is "
-                          "annualized (p.a.) for a year or more.",
-                          line);
-  command.example("tally returns").example("tally returns ann --period 2026-Q1").example("tally returns ann --monthly");
-  const auto options = std::make_shared<PeriodOptions>();
-  options->period = "all";
-  command.add_option("INVESTOR", options->investor, "Show only this investor (default: all, and the account)");
-  command.add_option("--period", options->period, any_period_help).shows_default();
-  command.add_flag("--monthly", options->monthly, "Show each month and the last day, of the investor or else the account");
-  command.add_option("--source", options->source, "Show the monthly returns of a strategy or signal provider, and its share");
-  command.callback([options, current = add_current(command), &line] {
-    await_current(*current, line.where);
-    const auto only = parsed_if<InvestorId>(options->investor, "INVESTOR");
-    const auto source = parsed_if<SignalSourceId>(options->source, "--source");
-    if (only && source) throw CommandFailed(exit_usage, "pass either an INVESTOR or --source.");
-    if (options->monthly || source) {
-      if (options->period != "all") throw CommandFailed(exit_usage, "--monthly and --source show every month. Omit --period.");
-      return print_monthly_returns(line, only, source);
-    }
-    const OpenedJournal opened = open_journal(line.where);
-    const ReturnsReport report = returns_report(report_source(opened, line.where), only, options->period);
-    print(line, state_json(report), returns_report_table(report));
-  });
-}
-
-void add_gains_command(Command app, CommandLine& line) {
-  Command command =
-      add_account_command(app, "gains",
-                          "Export a year's realized gains or income as CSV, for a tax adviser. Lots are matched FIFO "
-                          "across each investor's subscriptions.",
-                          line);
-  command.example("tally gains ann --year 2026 > gains.csv").example("tally gains ann --year 2026 --income > income.csv");
-  const auto options = std::make_shared<PeriodOptions>();
-  command.add_option("INVESTOR", options->investor, "Export only this investor (default: all)");
-  command.add_option("--year,--period", options->period, "A year, or a range such as 2025-04-06..2026-04-05").required();
-  command.add_flag("--income", options->income, "Export income, tax, costs and fees by kind instead of the gains");
-  command.callback([options, current = add_current(command), &line] {
-    await_current(*current, line.where);
-    const auto only = parsed_if<InvestorId>(options->investor, "INVESTOR");
-    const OpenedJournal opened = open_journal(line.where);
-    const YearlyExport year = yearly_export({opened.journal.get(), opened.account}, only, options->period);
-    if (line.json) return print_json(state_json(year));
-    std::cout << (options->income ? income_csv(year) : gains_csv(year));
   });
 }
 
