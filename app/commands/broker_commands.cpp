@@ -14,7 +14,6 @@
 #include "app/broker/record_amendment.hpp"
 #include "app/commands/broker_service_commands.hpp"
 #include "app/commands/conformance_command.hpp"
-#include "app/commands/data_command.hpp"
 #include "app/commands/go_live_command.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/service/broker_setup.hpp"
@@ -263,6 +262,22 @@ void show_broker_status(const CommandLine& line) {
     notes.row({iso_time(note.at), std::string(note.rule.text()), note.subject, note.text});
   std::cout << '\n';
   notes.print(std::cout, on_terminal());
+}
+
+void add_adapter_install_command(Command broker_group, CommandLine& line) {
+  Command command = broker_group.add_subcommand(
+      "install",
+      "Install or update the ccxt or the Alpaca adapter. This needs Node.js and npm, and downloads the adapter's packages. "
+      "The environment variable TALLY_ADAPTERS selects the directory (default: ~/.local/share/tallystick/adapters).");
+  command.example("tally broker install ccxt");
+  const auto name = std::make_shared<std::string>();
+  command.add_option("ADAPTER", *name, "Adapter to install").one_of(bundled_adapters).required();
+  command.add_flag("--json", line.json, "Print JSON instead of text");
+  command.callback([name, &line] {
+    const std::string directory = install_adapter(*name).string();
+    if (line.json) return print_json(boost::json::object{{"adapter", *name}, {"directory", directory}});
+    std::cout << "Installed the " << *name << " adapter in " << directory << ". Restart any broker process that uses it.\n";
+  });
 }
 
 }  // namespace

@@ -1,3 +1,4 @@
+// The options, progress and output of `tally data download`.
 #include "app/commands/data_command.hpp"
 
 #include <unistd.h>
@@ -189,22 +190,6 @@ void add_data_commands(Command app, CommandLine& line) {
   command.add_option("--out", options->out, "Directory, or a .csv file for one symbol (default: prices/SOURCE-TIMEFRAME)");
   command.add_flag("--json", line.json, "Print JSON instead of text");
   command.callback([options, &line] { download_data(line, *options); });
-}
-
-void add_adapter_install_command(Command broker_group, CommandLine& line) {
-  Command command = broker_group.add_subcommand(
-      "install",
-      "Install or update the ccxt or the Alpaca adapter. This needs Node.js and npm, and downloads the adapter's packages. "
-      "The environment variable TALLY_ADAPTERS selects the directory (default: ~/.local/share/tallystick/adapters).");
-  command.example("tally broker install ccxt");
-  const auto name = std::make_shared<std::string>();
-  command.add_option("ADAPTER", *name, "Adapter to install").one_of(bundled_adapters).required();
-  command.add_flag("--json", line.json, "Print JSON instead of text");
-  command.callback([name, &line] {
-    const std::string directory = install_adapter(*name).string();
-    if (line.json) return print_json(boost::json::object{{"adapter", *name}, {"directory", directory}});
-    std::cout << "Installed the " << *name << " adapter in " << directory << ". Restart any broker process that uses it.\n";
-  });
 }
 
 }  // namespace tally
