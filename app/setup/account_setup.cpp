@@ -1,3 +1,4 @@
+// The questions of `tally init`, their order, and the retries after a wrong answer.
 #include "app/setup/account_setup.hpp"
 
 #include <spdlog/spdlog.h>
@@ -8,21 +9,17 @@
 
 #include "actors/investor/investor.hpp"
 #include "app/broker/adapter_install.hpp"
-#include "app/broker/adapters.hpp"
 #include "app/commands/config_commands.hpp"
 #include "app/commands/opening_import.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/setup/account_draft.hpp"
 #include "app/setup/broker_access.hpp"
+#include "app/setup/broker_files.hpp"
 #include "app/setup/first_plan.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/operations/answers/command_result.hpp"
-#include "node/broker/local_checks.hpp"
-#include "node/config/feed_config.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/broker/external/broker_products.hpp"
-#include "node/broker/external/warm_up_checks.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "persistence/atomic_file.hpp"
 
@@ -238,8 +235,8 @@ class AccountSetup {
     until_it_works(
         [this] {
           read_account_at_broker();
-          write_files();
-          run_checks();
+          write_broker_files(plan_, draft_.path());
+          check_broker_files(draft_.path());
         },
         [this](const std::string& why) { return questions_about(why); });
   }
@@ -338,34 +335,6 @@ class AccountSetup {
           if (table == "all") write_file_atomically(opening_table_, sole_owner_table(plan_));
           if (!std::filesystem::is_regular_file(opening_table_)) throw BadRequest("cannot find the file '" + table + "'");
         });
-  }
-
-  void write_files() const {
-    const std::filesystem::path& folder = draft_.path();
-    write_file_atomically(folder / "broker.yaml", plan_.broker->file_text());
-    write_file_atomically(folder / backtest::broker_terms_file, backtest::broker_terms_text(plan_.survey.terms));
-    if (const std::string feed = plan_.broker->feed_file_text(); !feed.empty()) {
-      write_file_atomically(folder / "feed.yaml", feed);
-      read_feed_config(folder / "feed.yaml");  // refuses an invalid --setting
-    }
-    write_file_atomically(folder / "profile.yaml",
-                          with_broker_products(first_profile_text(plan_), folder / "broker.yaml", folder));
-  }
-
-  void run_checks() const {
-    Profile profile = read_profile(DataDirectory{draft_.path()}.profile());
-    for (StrategySetting& strategy : profile.strategies) strategy.file = (draft_.path() / strategy.file).string();
-    const BrokerConfig config = read_broker_config(draft_.path() / "broker.yaml", profile);
-    std::vector<BrokerCheck> checks = make_adapter(config, draft_.path())->check();
-    // Only the first local check, of the clock, applies. The others compare hand-written files.
-    checks.push_back(local_checks(config, std::nullopt).front());
-    for (BrokerCheck& check : warm_up_checks(config, profile.strategies)) checks.push_back(std::move(check));
-    for (const auto& [what, verdict, text] : checks)
-      if (verdict != BrokerCheck::Verdict::good)
-        std::cerr << (verdict == BrokerCheck::Verdict::missing ? "FAILED: " : "warning: ") << what << ": " << text << '\n';
-    if (std::ranges::count(checks, BrokerCheck::Verdict::missing, &BrokerCheck::verdict) > 0)
-      throw CommandFailed(exit_differs, "a check of the broker failed. Fix the items marked FAILED, and try again");
-    std::cerr << "The broker passed its " << checks.size() << " checks.\n";
   }
 
   void book(NodeAccess& node, const Message& command) const { require_booked(node.submit(command, line_.producer()), command); }
