@@ -1,5 +1,5 @@
-// The tolerance of the cash reconciliation while transfers are in transit, used only by rules version 8. A difference of up to 1
-// % of the smallest transfer counts as income, a charge or rounding. A larger difference may be part of a transfer.
+// The tolerance of the cash reconciliation while transfers are in transit, used only by rules version 8. A difference of up to
+// 1 % of the smallest transfer counts as income, a charge or rounding. A larger difference may be part of a transfer.
 #pragma once
 
 #include <functional>

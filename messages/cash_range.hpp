@@ -19,7 +19,7 @@ struct PendingTransfer {
   Money amount;              // > 0
   Time at;                   // its value date, or else when it was recorded
   std::uint64_t number = 0;  // the transfer's number, or 0 if not assigned yet
-  bool moved = false;        // part of the combination of transfers that best explains the balance
+  bool moved = false;        // the cash has moved, in the combination of transfers that best explains the balance
   bool operator==(const PendingTransfer&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PendingTransfer, (), (investor, key, kind, amount, at, number, moved))
@@ -37,7 +37,7 @@ struct CashRange {
   Money residual{};      // the balance less the closest combination
   Money suspense{};      // worst-case loss. While positions differ, it includes trades whose price is unknown
   Money absent{};        // the part of the books' cash that the broker certainly lacks
-  Money accrued_fees{};  // fees booked here that the broker has not charged yet
+  Money accrued_fees{};  // fees that the broker has accrued, but not charged yet
   Time at{};
   bool operator==(const CashRange&) const = default;
 };

@@ -12,7 +12,7 @@
 namespace tally {
 namespace {
 
-// 20 % a year; a higher rate is probably a percentage typed as a fraction.
+// 20 % a year. A higher rate is probably a percentage that was typed instead of a fraction.
 constexpr Ratio management_rate_max = Ratio::from_units(200'000'000);
 
 FactRefusal invalid_terms(std::string reason) { return {Code::FEE_TERMS_INVALID, std::move(reason)}; }

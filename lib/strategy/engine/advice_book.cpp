@@ -11,8 +11,8 @@ auto first_after(const std::vector<Advised>& history, std::int64_t closed_at) {
                           [](std::int64_t at, const Advised& advised) { return at < advised.from; });
 }
 
-constexpr std::ptrdiff_t advice_erase_batch =
-    1'000;  // Old advice is erased in batches, because each erase moves the remaining elements
+// Old advice is erased in batches, because each erase moves the remaining elements.
+constexpr std::ptrdiff_t advice_erase_batch = 1'000;
 
 }  // namespace
 
