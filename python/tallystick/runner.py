@@ -1,4 +1,7 @@
-"""Runs a strategy file's `decide` as a strategy program, speaking the host's JSON lines on standard input and output."""
+"""Runs a strategy file's `decide` in a child process of Tallystick (the "host"), exchanging JSON lines on stdin and stdout.
+
+A "role" is the strategy's name for one of its products.
+"""
 
 import faulthandler
 import importlib.util

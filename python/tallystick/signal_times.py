@@ -48,6 +48,7 @@ class SignalTimes:
         self.stamps = _stamps_of(self.times)
         self.is_comparable = bool(bars.length and len(self.stamps))
         self.are_dates = len(self.stamps) > 1 and self.times.is_normalized
+        # `spanned` holds the bar times from the first signal to the last, and `unmatched` the signal times without a bar.
         self.spanned = self.unmatched = self.stamps[:0]
         if self.is_comparable:
             self.spanned = bars.between(self.stamps[0], self.stamps[-1])
@@ -55,6 +56,7 @@ class SignalTimes:
             end = bars.stamps[-1] + bars.length
             inside = self.stamps if self.stamps[-1] == end else self.stamps[self.stamps < end]
             self.unmatched = numpy.setdiff1d(inside[inside >= bars.stamps[0]], bars.stamps)
+        # The signals are dense if every bar in their range has one.
         self.is_dense = len(self.spanned) > 1 and bool(numpy.isin(self.spanned, self.stamps).all())
         # The greatest common divisor of the intervals between signals. It reveals their period even if rows were dropped.
         self.period = max(int(numpy.gcd.reduce(numpy.diff(stamps)))
@@ -101,6 +103,7 @@ class SignalTimes:
         return self.is_comparable and self.times.name in {times.name for times in self.bars.indexes} - {"ts_utc"}
 
     def _may_be_labels(self) -> bool:
+        """Whether the timestamps may name bars or periods, rather than instants."""
         if not len(self.unmatched):
             return True
         # Times that match no bar either come from resample() or are deliberate event times.
@@ -137,6 +140,7 @@ class SignalTimes:
         return bool(self.are_dates and ((self.times.day == 1).all() or (self.times.day == self.times.days_in_month).all()))
 
     def _have_longer_period(self) -> bool:
+        """Whether the signals fall on a longer period than one bar, too consistently to be chance."""
         unit = max(self.bars.length, DAY_NS if self.are_dates else 0)
         return self.period > unit + unit // 24 and (unit / self.period) ** (len(self.stamps) - 2) < CHANCE_MAX
 

@@ -4,7 +4,7 @@ from typing import Mapping, NamedTuple, Optional
 
 
 class Signal(NamedTuple):
-    """The target direction of one role: 1 is long, -1 is short and 0 is flat."""
+    """The target direction for one product: 1 is long, -1 is short and 0 is flat."""
 
     direction: int
     stop: Optional[float] = None

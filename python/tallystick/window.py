@@ -1,4 +1,7 @@
-"""The fixed window of bars that a strategy sees. It ends at the current time step, and every list in it is a copy."""
+"""The fixed window of bars that a strategy sees. It ends at the current time step, and every list in it is a copy.
+
+A "role" is the strategy's name for one of its products.
+"""
 
 import math
 import zlib

@@ -1,4 +1,7 @@
-"""One seeded run: moves the clock from one market event to the next, injects the faults, and checks the account after each."""
+"""One seeded rehearsal, which replays a backtest's market through the live processes against a mock broker.
+
+It moves the clock from one market event to the next, injects the faults, and checks the account after each event.
+"""
 
 from __future__ import annotations
 
@@ -79,8 +82,10 @@ class Run:
     def __init__(self, stack: Stack, backtest: BacktestRecord, report: Report, faults: int) -> None:
         self.stack, self.broker, self.backtest, self.report = stack, stack.broker, backtest, report
         self.plan, self.now, self.random = backtest.plan, stack.broker.clock.now, Random(report.seed)
+        # A heap of (time, sequence number, action). An item without an action only triggers a check at that time.
         self._agenda: list[tuple[int, int, Callable[[], None] | None]] = []
         self._sequence = itertools.count()
+        # Life issues the investors' scheduled commands, and Operator simulates a human who responds to alarms.
         self._life, self._operator = Life(stack), Operator(stack, backtest, report.calls)
         self._positions = PositionWatch(stack, backtest, report.days_out_of_position)
         self._seen: Observation | None = None
@@ -148,6 +153,7 @@ class Run:
             self._schedule(max(fault.time, self.now() + SECOND), partial(self._arm if fault.trigger else self._inject, fault))
 
     def _arm(self, fault: Fault) -> None:
+        """Makes the broker hold an upcoming order. The fault is injected once it does."""
         self._armed, self.broker.hold_next_order = fault, fault.trigger
         self._schedule(self._faults_end, self._disarm)
 
@@ -162,6 +168,7 @@ class Run:
         self._continue(fault.inject(self.stack, self.random), fault.until)
 
     def _continue(self, durations: Durations, until: int = 0) -> None:
+        """Runs the next phase of the current fault. The fault yields the duration of each phase."""
         duration = next(durations, None)
         self.report.outages[-1] = self.report.outages[-1]._replace(ended=self.now())
         if self.stack.failed_part:

@@ -26,7 +26,7 @@ PROFILE_SECTIONS = ("netting", "tradepicker", "limits", "budgets", "dedupe", "su
 
 
 def strategy_setting(strategy: Json, directory: Path) -> Json:
-    """A profile cannot override a strategy's name or anchor as a backtest can, so such a strategy runs from an edited copy."""
+    """Returns a strategy's profile setting. A profile cannot override its name or base timeframe, so those need a copy."""
     file, document, used = Path(strategy["file"]), strategy["document"], strategy["definition"]
     edited = {**document, "strategy": used["strategy"], "timeframes": {**document["timeframes"], "anchor": used["anchor"]}}
     if edited != document:
@@ -44,7 +44,7 @@ def strategy_setting(strategy: Json, directory: Path) -> Json:
 
 
 def merged_by_name(strategies: list[Json]) -> list[Json]:
-    """With --slots, a backtest lists a strategy with one role once for each product. A profile binds that role to a list."""
+    """Merges the per-product copies of a strategy that a backtest with --slots lists into one with a list of products."""
     merged = []
     for name in dict.fromkeys(strategy["definition"]["strategy"] for strategy in strategies):
         first, *others = [strategy for strategy in strategies if strategy["definition"]["strategy"] == name]
