@@ -15,6 +15,7 @@ InstrumentReported trading_state(ProductId product, bool trades, Time at) {
   return instrument;
 }
 
+// How the broker treats orders while the market is closed.
 enum class NightOrders : std::uint8_t { refused, refused_without_hours, queued };
 
 // Ann holds 100 shares at 100, and withdraws 4,000 after the close. With the fees, that takes 41 shares.

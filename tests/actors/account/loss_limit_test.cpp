@@ -39,9 +39,9 @@ TEST_CASE("A loss limit closes, deactivates and withdraws the subscription at th
   CHECK(account.rig.state<Investor>("ann").unallotted == Money::whole(500));
   CHECK(account.alerts("LOSS_LIMIT_REACHED") == 1);
 
-  ChangeSubscription again = account.change("ann", {SubscriptionField::active});
-  again.by_investor = true;
-  CHECK(account.submit(again).empty());
+  ChangeSubscription reactivation = account.change("ann", {SubscriptionField::active});
+  reactivation.by_investor = true;
+  CHECK(account.submit(reactivation).empty());
   CHECK_FALSE(account.of("ann").loss_limit);
   account.check_replay();
 }

@@ -1,4 +1,4 @@
-// Refusals, bounds and rounding directions that ordinary histories rarely reach.
+// Edge cases of margin, withdrawals and loss limits that random account histories rarely reach: refusals, bounds and rounding.
 #include "actors/capital.hpp"
 #include "actors/investor/investor.hpp"
 #include "tests/actors/account/pooled_account.hpp"

@@ -11,9 +11,9 @@ namespace {
 struct TreasuryBooks {
   TreasuryState state;
 
-  void fold(const auto& event) { Treasury::evolve(state, event); }
+  void apply_event(const auto& event) { Treasury::evolve(state, event); }
   void book(const char* name, std::int64_t amount) {
-    fold(InvestorLedgerUpdated{{}, InvestorId(name), {}, LedgerReason::deposit, Money::whole(amount), {}});
+    apply_event(InvestorLedgerUpdated{{}, InvestorId(name), {}, LedgerReason::deposit, Money::whole(amount), {}});
   }
   InvestorSolvency of(const char* name) const { return solvency_of(state)[state.account_index.at(InvestorId(name))]; }
   RuleId hold() const { return payout_hold(state, 0).value_or(PayoutHold{}).rule; }
@@ -34,15 +34,15 @@ void resume(PooledAccount& account, const EntityRef& target) {
 TEST_CASE("If the books are in doubt, payouts wait for a conclusive reconciliation that was requested afterwards") {
   TreasuryBooks books;
   books.book("ann", 1'000);
-  books.fold(ReconciliationCompleted{1, true, 0, CashCheck{}});
-  books.fold(VenueStateRequested{2, "schedule", {}});
+  books.apply_event(ReconciliationCompleted{1, true, 0, CashCheck{}});
+  books.apply_event(VenueStateRequested{2, "schedule", {}});
   REQUIRE(books.hold().empty());
 
-  SECTION("A report names an unknown order") { books.fold(ReportMismatched{{}, {}, RuleId("UNKNOWN_ORDER"), ""}); }
+  SECTION("A report names an unknown order") { books.apply_event(ReportMismatched{{}, {}, RuleId("UNKNOWN_ORDER"), ""}); }
   SECTION("A position drift ends") {
     DriftResolved resolved;
     resolved.resolution = DriftResolution::explained_by_fills;
-    books.fold(resolved);
+    books.apply_event(resolved);
   }
   SECTION("Cash is assigned while a deposit is in transit") {
     books.state.cash_check.awaited = Money::whole(10);
@@ -50,22 +50,22 @@ TEST_CASE("If the books are in doubt, payouts wait for a conclusive reconciliati
     resolved.kind = DriftKind::cash;
     resolved.resolution = DriftResolution::assigned;
     resolved.investor = InvestorId("ann");
-    books.fold(resolved);
+    books.apply_event(resolved);
   }
   SECTION("The broker session is resumed") {
     const EntityRef session{EntityKind::broker_session, Symbol("acme")};
-    books.fold(EntityStopped{session, 1, 1, "x", {}});
-    books.fold(EntityResumed{{}, OperatorId("ada"), session});
+    books.apply_event(EntityStopped{session, 1, 1, "x", {}});
+    books.apply_event(EntityResumed{{}, OperatorId("ada"), session});
   }
   CHECK(books.hold() == payout_rule::reconciliation_pending);
 
-  books.fold(ReconciliationCompleted{2, true, 0});
+  books.apply_event(ReconciliationCompleted{2, true, 0});
   CHECK(books.hold() == payout_rule::reconciliation_pending);
-  books.fold(VenueStateRequested{3, "withdrawal", {}});
-  books.fold(ReconciliationCompleted{3, false, 1});  // a difference that did not become a drift
+  books.apply_event(VenueStateRequested{3, "withdrawal", {}});
+  books.apply_event(ReconciliationCompleted{3, false, 1});  // a difference that did not become a drift
   CHECK(books.hold() == payout_rule::reconciliation_pending);
-  books.fold(VenueStateRequested{4, "withdrawal", {}});
-  books.fold(ReconciliationCompleted{4, true, 0});
+  books.apply_event(VenueStateRequested{4, "withdrawal", {}});
+  books.apply_event(ReconciliationCompleted{4, true, 0});
   CHECK(books.hold().empty());
 }
 
@@ -82,7 +82,7 @@ TEST_CASE("A later depositor bears the part of a shortfall that the earlier inve
   TreasuryBooks books;
   books.book("ann", -500);
   books.book("bob", 100);
-  books.fold(ShortfallUpdated{InvestorId("ann"), Money::whole(500), {}, {}});
+  books.apply_event(ShortfallUpdated{InvestorId("ann"), Money::whole(500), {}, {}});
   books.book("dee", 5'000);
   CHECK(books.of("bob").available == Money{});
   CHECK(books.of("dee").shortfall_share == Money::whole(400));
@@ -95,7 +95,7 @@ TEST_CASE("A deposit in transit is held back from its depositor, and from the ot
   CashCheck check;
   check.awaited = Money::whole(500);
   check.depositors = {{InvestorId("ann"), Money::whole(500), {}}};
-  books.fold(ReconciliationCompleted{1, true, 0, check});
+  books.apply_event(ReconciliationCompleted{1, true, 0, check});
   CHECK(books.of("ann").available == Money{});
   CHECK(books.of("bob").held_back() == Money::whole(200));
 }

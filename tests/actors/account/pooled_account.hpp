@@ -16,6 +16,7 @@ namespace tally::account {
 class PooledAccount {
  public:
   const ProductId product{"P"};
+  // The account's entities, journal, clock and mock venue.
   scenario::Stage rig;
   bool broker_responds = true;   // whether the broker responds to reconciliation requests
   bool broker_fills = true;      // if false, orders stay open
@@ -50,6 +51,7 @@ class PooledAccount {
     return denials.size() == before ? "" : std::string(denials.back().rule.text());
   }
 
+  // Advances the clock by one second and sets the product's price.
   void price(const char* text) {
     rig.advance(ns_per_s);
     rig.market[product] = {Price::parse(text), Price::parse("0.01"), BookState::two_sided, 0};
@@ -110,6 +112,7 @@ class PooledAccount {
     return submit(command);
   }
 
+  // Returns the state of the named subscription.
   const Subscription::State& of(const char* name) { return rig.state<Subscription>(name); }
   const TreasuryState& treasury() { return rig.state<Treasury>(rig.shard().text()); }
   InvestorSolvency solvency(const char* name) { return solvency_of(treasury())[treasury().account_index.at(InvestorId(name))]; }
@@ -122,6 +125,7 @@ class PooledAccount {
   std::ptrdiff_t alerts(const char* rule) const {
     return std::ranges::count(rig.all<AlertTriggered>(), RuleId(rule), &AlertTriggered::rule);
   }
+  // Checks that a replay of the journal makes the same decisions.
   void check_replay() { CHECK(Laws(rig).replay_differs().empty()); }
 
   // Lets the broker, deadlines and price watches act until nothing more happens.

@@ -15,6 +15,7 @@ class ProtectedAccount {
   std::deque<Message> reports;
   std::string rejects_stops, rejects_orders;  // rejection messages. If empty, the broker accepts the orders
   bool ignores_cancels = false;
+  // If true, the broker allows no order on the side opposite to an open stop.
   bool blocks_opposite = false;
   bool holds_orders = false;  // if true, the broker leaves market orders unfilled
 
@@ -80,6 +81,7 @@ class ProtectedAccount {
     for (const OrderCommanded& stop : stops())
       if (stop.side == Side::sell ? price <= stop.stop : price >= stop.stop) fill(stop.order, percent);
   }
+  // Delivers the broker's current price to the node.
   void show_price() {
     const MarkCaptured mark{product, rig.market[product].mark, "test", rig.now, {}};
     rig.host().watches().see({&mark, 1});
@@ -114,6 +116,7 @@ class ProtectedAccount {
     show_price();
   }
 
+  // The broker processes the oldest request. This and the next two functions return false if they had nothing to do.
   bool take_request() {
     if (rig.to_venue.empty()) return false;
     const Message request = std::move(rig.to_venue.front());
@@ -207,21 +210,21 @@ class ProtectedAccount {
   void book(const std::vector<SplitRow>& shares) {
     for (const SplitRow& row : shares) {
       const Quantity after = held_[row.intent.subscription] += row.quantity;
-      const Quantity most = row.intent.number == 0 ? Quantity{} : abs(targets_.at(row.intent));
-      if (row.quantity != Quantity{} && sign(after) == sign(row.quantity) && abs(after) > most)
+      const Quantity position_limit = row.intent.number == 0 ? Quantity{} : abs(targets_.at(row.intent));
+      if (row.quantity != Quantity{} && sign(after) == sign(row.quantity) && abs(after) > position_limit)
         FAIL(text_of(row.intent) << " has traded " << row.quantity.text() << ", which leaves " << after.text());
     }
   }
 
   // After each fill, every owner is within one share of their part of the stop.
   void check_allocation(const FillSplit& fill) {
-    auto& [plan, got] = plans_.at(fill.batch);
+    auto& [plan, allocated] = plans_.at(fill.batch);
     Int128 planned = 0, filled = 0;
-    for (const SplitRow& row : fill.rows) got[row.intent] += row.quantity;
+    for (const SplitRow& row : fill.rows) allocated[row.intent] += row.quantity;
     for (const BatchRow& row : plan) planned += row.close.units();
-    for (const auto& [owner, quantity] : got) filled += quantity.units();
+    for (const auto& [owner, quantity] : allocated) filled += quantity.units();
     for (const BatchRow& row : plan)
-      if (abs(got[row.intent] - Quantity::from_units(filled * row.close.units() / planned)) >= Quantity::whole(1))
+      if (abs(allocated[row.intent] - Quantity::from_units(filled * row.close.units() / planned)) >= Quantity::whole(1))
         FAIL(text_of(row.intent) << " has the wrong share of " << text_of(fill.batch));
   }
 
@@ -245,10 +248,12 @@ class ProtectedAccount {
 
   std::set<ClientOrderId> accepted_;
   Offset checked_ = 0;
+  // The net change of the position through stock splits and other conversions.
   Quantity converted_;
   bool was_in_doubt_ = false;  // if true, an exit opposite to a stop is allowed
   std::map<SubscriptionId, Quantity> held_;
   std::map<IntentId, Quantity> targets_;  // zero for an exit
+  // For each stop order: its planned rows, and the quantity allocated to each owner so far.
   std::map<BatchId, std::pair<std::vector<BatchRow>, std::map<IntentId, Quantity>>> plans_;
 };
 

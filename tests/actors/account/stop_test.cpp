@@ -28,7 +28,7 @@ class HaltedEntryChecker {
  private:
   struct IntentProgress {
     Quantity close;
-    Quantity got;
+    Quantity filled_quantity;
     Offset signal_offset = 0;
   };
 
@@ -39,17 +39,17 @@ class HaltedEntryChecker {
         intents_[created->intent] = {created->close, {}, signals_[created->signal]};
       if (const auto* order = std::get_if<OrderCommanded>(&event.body)) commanded_[order->order] = entry.offset;
       if (const auto* split = std::get_if<FillSplit>(&event.body))
-        take(split->rows, commanded_.at(split->order) > stop_, "order " + std::string(split->order.text()));
+        apply_allocations(split->rows, commanded_.at(split->order) > stop_, "order " + std::string(split->order.text()));
       if (const auto* cross = std::get_if<InternalNettingSettled>(&event.body))
-        take(cross->rows, entry.offset > stop_, "a cross at " + std::to_string(entry.offset));
+        apply_allocations(cross->rows, entry.offset > stop_, "a cross at " + std::to_string(entry.offset));
     }
   }
 
-  void take(const std::vector<SplitRow>& rows, bool after, const std::string& what) {
+  void apply_allocations(const std::vector<SplitRow>& rows, bool after, const std::string& what) {
     for (const SplitRow& row : rows) {
       IntentProgress& progress = intents_.at(row.intent);
-      progress.got += row.quantity;
-      if (after && progress.signal_offset <= signals_until_ && abs(progress.got) > abs(progress.close) &&
+      progress.filled_quantity += row.quantity;
+      if (after && progress.signal_offset <= signals_until_ && abs(progress.filled_quantity) > abs(progress.close) &&
           stopped_.contains(row.intent.subscription))
         broken_ = what + " opened for " + text_of(row.intent) + " after the stop at " + std::to_string(stop_);
     }

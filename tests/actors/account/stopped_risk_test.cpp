@@ -22,8 +22,8 @@ struct StoppedRisk {
   }
   void trade() {
     const ClientOrderId order = play.send_order();
-    const Quantity wanted = play.stage.last<OrderCommanded>().quantity;
-    play.stage.submit(play.stage.venue.fill(order, wanted, Price::whole(100), 1, play.stage.now));
+    const Quantity ordered_quantity = play.stage.last<OrderCommanded>().quantity;
+    play.stage.submit(play.stage.venue.fill(order, ordered_quantity, Price::whole(100), 1, play.stage.now));
   }
   void resume_after_an_hour(bool quiet = false) {
     play.stage.advance(3'600 * ns_per_s);

@@ -78,6 +78,7 @@ class FactAccount : public PooledAccount {
   std::string book(const AccountFact& reported) { return submit(BookFact{key(), OperatorId("ada"), reported}); }
   std::string report(const AccountFact& reported) { return submit(BookFact{key(), {}, reported, std::nullopt, true}); }
   std::string reverse(std::uint64_t number) { return submit(ReverseFact{key(), OperatorId("ada"), number, "a mistake"}); }
+  // Advances the clock by `count` days.
   void days(std::int64_t count) {
     rig.advance(count * ns_per_day);
     settle();
@@ -101,6 +102,7 @@ class FactAccount : public PooledAccount {
       }
     return sum;
   }
+  // Returns the investor's net income from facts of this kind. A cost is negative.
   Money got(const char* name, FactKind kind) const { return total(name, kind).amount(); }
   Money equity(const char* name) { return equity_of(treasury(), treasury().account_index.at(InvestorId(name))); }
   Money cash_drift() {

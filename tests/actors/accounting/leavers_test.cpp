@@ -16,8 +16,9 @@ TEST_CASE("A leaver's reserve is 1.5 times the unposted cost, until the posting,
   CHECK(account.reserve("cy") == Money{});
   account.days(20);
   account.close("cy");
-  const Money left = Money::whole(kind == FactKind::interest ? 1'836 : 1'800);  // the interest has increased the debit
-  CHECK(account.reserve("cy") == left);
+  const Money remaining_reserve =
+      Money::whole(kind == FactKind::interest ? 1'836 : 1'800);  // the interest has increased the debit
+  CHECK(account.reserve("cy") == remaining_reserve);
   CHECK(account.equity("cy") == account.reserve("cy"));
   CHECK(account.withdraw("cy", "1", true) == "FUNDS_HELD_BACK");
   SECTION("Posted") {
@@ -26,7 +27,7 @@ TEST_CASE("A leaver's reserve is 1.5 times the unposted cost, until the posting,
   }
   SECTION("Lapsed") {
     account.days(44);
-    CHECK(account.reserve("cy") >= left);
+    CHECK(account.reserve("cy") >= remaining_reserve);
     account.days(1);
   }
   SECTION("Released") { CHECK(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}).empty()); }

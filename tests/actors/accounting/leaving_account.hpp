@@ -14,6 +14,7 @@ struct LeavingAccount : FactAccount {
   void broker_has(std::int64_t difference = 0) {
     balance = rig.state<Reconciliation>(rig.shard().text()).cash + Money::whole(difference);
   }
+  // Sets the broker's balance to that of the books, and requires a clean reconciliation.
   void agree() {
     broker_has();
     REQUIRE(reconcile());
@@ -23,6 +24,7 @@ struct LeavingAccount : FactAccount {
   std::string write_off(const char* name, bool undo = false) {
     return submit(WriteOffShortfall{key(), clerk, InvestorId(name), "gone", undo});
   }
+  // Returns the code of the rule that holds back the investor's payout.
   std::string hold_of(const char* name) { return std::string(treasury().payouts.at(InvestorId(name)).hold.text()); }
   Money reserve(const char* name) {
     return solvency_of(treasury(), rig.now)[treasury().account_index.at(InvestorId(name))].reserve;

@@ -38,20 +38,21 @@ struct TransitAccount : FactAccount {
 }  // namespace
 
 TEST_CASE("An open withdrawal does not turn a mistyped dividend into a surplus") {
-  const std::string beside = GENERATE("nothing", "sent", "announced", "confirmed", "many");
-  CAPTURE(beside);
+  const std::string other_transfer = GENERATE("nothing", "sent", "announced", "confirmed", "many");
+  CAPTURE(other_transfer);
   TransitAccount account;
-  for (int i = 0; i < (beside == "many" ? 15 : 1); ++i) account.withdraw("cy", beside == "many" ? "2000" : "30000");
+  for (int i = 0; i < (other_transfer == "many" ? 15 : 1); ++i)
+    account.withdraw("cy", other_transfer == "many" ? "2000" : "30000");
   REQUIRE(account.paid("cy") == Money::whole(30'000));
-  if (beside == "sent") account.advance(account.newest(), TransferAction::send);
-  if (beside == "announced") account.announce(40'000);
-  if (beside == "confirmed") account.advance(account.announce(40'000), TransferAction::confirm);
-  const std::int64_t cash = beside == "confirmed" ? 140'000 : 100'000;
+  if (other_transfer == "sent") account.advance(account.newest(), TransferAction::send);
+  if (other_transfer == "announced") account.announce(40'000);
+  if (other_transfer == "confirmed") account.advance(account.announce(40'000), TransferAction::confirm);
+  const std::int64_t cash = other_transfer == "confirmed" ? 140'000 : 100'000;
   REQUIRE(account.book(account.dividend("19")).empty());
-  for (const std::int64_t left : {0, 0, 30'000}) {
-    CHECK(account.drift_at(cash - left) == Money::whole(-19'000));
+  for (const std::int64_t sent_amount : {0, 0, 30'000}) {
+    CHECK(account.drift_at(cash - sent_amount) == Money::whole(-19'000));
     CHECK(account.treasury().cash_check.missing == Money::whole(19'000));
-    if (left == 0) CHECK(account.assign("ann") == "RESOLUTION_REFUSED");
+    if (sent_amount == 0) CHECK(account.assign("ann") == "RESOLUTION_REFUSED");
     account.withdraw("bob", "100");
     CHECK(account.paid("bob") == Money{});
   }

@@ -22,12 +22,12 @@ struct BankAccount : FactAccount {
     signal("ann", 1);
     rig.advance(ns_per_s);
     balance = Money{};
-    REQUIRE(moves(100'000) == 0);
+    REQUIRE(drift_after_balance_change(100'000) == 0);
   }
   static std::int64_t whole(Money amount) { return static_cast<std::int64_t>(amount.units() / Money::whole(1).units()); }
 
   // Changes the broker's balance, reconciles, and returns the resulting drift (reconciliation break).
-  std::int64_t moves(std::int64_t amount) {
+  std::int64_t drift_after_balance_change(std::int64_t amount) {
     *balance += Money::whole(amount);
     reconcile();
     return whole(cash_drift());
@@ -67,11 +67,11 @@ TEST_CASE("Transfers may stay pending indefinitely and post in any order, and on
   account.deposit("cy", 4'000);
   while (!amounts.empty()) {
     account.days(30);
-    CHECK(account.moves(0) == 0);
+    CHECK(account.drift_after_balance_change(0) == 0);
     CHECK(account.open().size() == amounts.size());
     CHECK(account.held("cy") == 4'000 * std::ranges::count(amounts, 4'000));
     CHECK(account.held("bob") == 0);
-    CHECK(account.moves(amounts.back()) == 0);
+    CHECK(account.drift_after_balance_change(amounts.back()) == 0);
     amounts.pop_back();
   }
   CHECK(account.open().empty());
@@ -83,7 +83,7 @@ TEST_CASE("Transfers may stay pending indefinitely and post in any order, and on
 TEST_CASE("An operator's steps succeed after the balance has posted the transfer") {
   BankAccount account;
   account.withdraw("cy", "100");
-  account.moves(-100);
+  account.drift_after_balance_change(-100);
   CHECK(account.step(first_automatic_transfer, TransferAction::send).empty());
   CHECK(account.step(first_automatic_transfer, TransferAction::confirm, Money::whole(90)) == "AMOUNT_MISMATCH");
   CHECK(account.step(first_automatic_transfer).empty());
@@ -96,12 +96,12 @@ TEST_CASE("Equal amounts in opposite directions need a confirmation") {
   account.withdraw("cy", "5000");
   account.deposit("bob", 5'000);
   account.days(30);
-  CHECK(account.moves(0) == 0);
+  CHECK(account.drift_after_balance_change(0) == 0);
   CHECK(account.open().size() == 2);
   CHECK(account.held("bob") == 5'000);
   CHECK(account.held("ann") == 0);
   REQUIRE(account.step(first_automatic_transfer + GENERATE(0, 1)).empty());
-  CHECK(account.moves(0) == 0);
+  CHECK(account.drift_after_balance_change(0) == 0);
   CHECK(account.open().empty());
   CHECK(account.held("bob") == 0);
 }
@@ -109,12 +109,12 @@ TEST_CASE("Equal amounts in opposite directions need a confirmation") {
 TEST_CASE("An unexplained balance in the range is held back pro rata, until the transfer is confirmed") {
   BankAccount account;
   account.withdraw("cy", "40000");
-  CHECK(account.moves(-40'000 + 8'000) == 0);
+  CHECK(account.drift_after_balance_change(-40'000 + 8'000) == 0);
   CHECK(std::tuple(account.held("ann"), account.held("bob"), account.held("cy")) == std::tuple(20'000, 10'000, 2'000));
   CHECK(account.alarms() == 0);
   REQUIRE(account.step(account.newest()).empty());
   CHECK(account.held("bob") == 0);
-  CHECK(account.moves(0) == 8'000);
+  CHECK(account.drift_after_balance_change(0) == 8'000);
 }
 
 TEST_CASE("No pending transfer lets a leaver escape their share of a loss") {
@@ -135,8 +135,8 @@ TEST_CASE("No pending transfer lets a leaver escape their share of a loss") {
 TEST_CASE("A loss beyond a pending payout does not post that payout") {
   BankAccount account;
   account.withdraw("cy", "20000");
-  account.moves(-20'500);
-  CHECK(account.moves(0) == -500);
+  account.drift_after_balance_change(-20'500);
+  CHECK(account.drift_after_balance_change(0) == -500);
   CHECK(account.open().size() == 1);
   CHECK(suspense_of(account.treasury()) == Money::whole(20'500));
   CHECK(account.assign_to("bob") == "RESOLUTION_REFUSED");
@@ -145,22 +145,22 @@ TEST_CASE("A loss beyond a pending payout does not post that payout") {
 TEST_CASE("Payouts stop only if more than 1 % of the equity is missing, and a later deposit does not explain it") {
   const std::int64_t lost = GENERATE(2'000, 2'001);
   BankAccount account;
-  account.moves(-lost);
+  account.drift_after_balance_change(-lost);
   CHECK(account.alarms(Severity::critical) == lost - 2'000);
   CHECK(account.withdraw("bob", "100") == (lost == 2'000 ? "" : "CASH_MISSING"));
   const std::int64_t deposit = GENERATE(2'000, 7'000);
   account.deposit("cy", deposit);
-  CHECK(account.moves(deposit) == -lost);
+  CHECK(account.drift_after_balance_change(deposit) == -lost);
   CHECK(account.alerts("CASH_MISSING") == 1);
 }
 
 TEST_CASE("Neither withdrawals nor new deposits shift a share of the missing cash") {
   BankAccount account;
-  account.moves(-1'000);
+  account.drift_after_balance_change(-1'000);
   account.deposit("dee", 200'000);
-  account.moves(200'000);
+  account.drift_after_balance_change(200'000);
   CHECK(account.withdraw("bob", "49750").empty());
-  CHECK(account.moves(-49'750) == -1'000);
+  CHECK(account.drift_after_balance_change(-49'750) == -1'000);
   CHECK(account.open().empty());
   CHECK(account.withdraw("bob", "0.01") == "FUNDS_HELD_BACK");
   CHECK(std::tuple(account.held("ann"), account.held("cy"), account.held("dee")) == std::tuple(500, 250, 0));
@@ -170,10 +170,10 @@ TEST_CASE("Income that the broker lacks is held back from its owner alone") {
   BankAccount account;
   if (GENERATE(false, true)) account.withdraw("cy", "30000");
   REQUIRE(account.book(account.dividend("1")).empty());
-  account.moves(0);
+  account.drift_after_balance_change(0);
   CHECK(account.held("ann") == 1'000);
   CHECK(account.held("bob") == 0);
-  account.moves(1'000);
+  account.drift_after_balance_change(1'000);
   CHECK(account.held("ann") == 0);
 }
 
@@ -182,12 +182,12 @@ TEST_CASE("A payout waits while a pending deposit has spent its cash") {
   account.deposit("dee", 60'000);
   REQUIRE(account.submit(account.subscription("dee", 60'000)).empty());
   account.signal("dee", 1);
-  account.moves(-60'000);
+  account.drift_after_balance_change(-60'000);
   account.withdraw("bob", "30000");
   account.withdraw("cy", "20000");
   CHECK(account.paid("bob") == Money::whole(30'000));
   CHECK(account.rig.last<PayoutHeld>().rule == Code::CASH_NOT_AT_BROKER);
-  account.moves(60'000);
+  account.drift_after_balance_change(60'000);
   CHECK(account.paid("cy") == Money::whole(20'000));
 }
 
@@ -198,11 +198,11 @@ TEST_CASE("A deposit that never arrives is taken back, and one that was confirme
   CHECK(account.submit(CancelTransfer{account.key(), account.ada, transfer}) == "TRANSFER_STATE");
   CHECK(account.step(transfer, TransferAction::confirm, Money::whole(975)) == "AMOUNT_MISMATCH");
   if (GENERATE(false, true)) account.step(transfer);
-  account.moves(0);
+  account.drift_after_balance_change(0);
   CHECK(account.held("dee") == 1'000);
   SECTION("Undone") { CHECK(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::deposit, 4, "no"}).empty()); }
   SECTION("Reversed") { CHECK(account.step(transfer, TransferAction::reverse).empty()); }
-  CHECK(account.moves(0) == 0);
+  CHECK(account.drift_after_balance_change(0) == 0);
   CHECK(account.open().empty());
   CHECK(account.equity("dee") == Money{});
   CHECK(account.alarms(Severity::critical) == 0);
@@ -210,7 +210,7 @@ TEST_CASE("A deposit that never arrives is taken back, and one that was confirme
 
 TEST_CASE("A mistaken deposit can be undone although a wire fee had overdrawn the free cash") {
   BankAccount account;
-  account.moves(-25);
+  account.drift_after_balance_change(-25);
   REQUIRE(account.assign_to("ann").empty());
   account.deposit("ann", 700);
   CHECK(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::deposit, 4, "typo"}).empty());
@@ -223,11 +223,11 @@ TEST_CASE("A pending transfer follows its booking to another investor") {
   const BookingKind kind = is_deposit ? BookingKind::deposit : BookingKind::withdrawal;
   REQUIRE(account.submit(AmendBooks{account.key(), account.ada, kind, InvestorId("bob"), {}, "", is_deposit ? 4U : 1U, "Bob's"})
               .empty());
-  CHECK(account.moves(0) == 0);
+  CHECK(account.drift_after_balance_change(0) == 0);
   REQUIRE(account.open().size() == 1);
   CHECK(account.open().begin()->second.investor == InvestorId("bob"));
   CHECK(account.held("bob") == (is_deposit ? 700 : 0));
-  CHECK(account.moves(is_deposit ? 700 : -700) == 0);
+  CHECK(account.drift_after_balance_change(is_deposit ? 700 : -700) == 0);
   CHECK(account.open().empty());
 }
 
@@ -245,10 +245,10 @@ TEST_CASE("A deposit is credited once whatever the order of its steps, and an eq
                    : action == 'R' ? Message(DepositFunds{key, dated.investor, dated.amount})
                                    : Message(dated));
   };
-  account.moves(5'000);
+  account.drift_after_balance_change(5'000);
   for (const char action : order) {
     take(action, account.key());
-    account.moves(0);
+    account.drift_after_balance_change(0);
   }
   CHECK(account.rig.last<CommandDenied>().rule == Code::DEPOSIT_DUPLICATE);
   CHECK(account.equity("bob") == Money::whole(55'000));
@@ -256,7 +256,7 @@ TEST_CASE("A deposit is credited once whatever the order of its steps, and an eq
   take(order.back(), another_payment_key(key));
   take(order.back(), key);  // the client retries with its own key
   CHECK(account.rig.all<CommandDenied>().size() == 1);
-  CHECK(account.moves(5'000) == 0);
+  CHECK(account.drift_after_balance_change(5'000) == 0);
   CHECK(account.solvency("bob").available == Money::whole(60'000));
 }
 
@@ -265,7 +265,7 @@ TEST_CASE("Cancelling one announcement does not let the next one credit its reco
   for (int month = 0; month < 2; ++month) {
     account.announce("bob", 500);
     account.deposit("bob", 500);
-    account.moves(500);
+    account.drift_after_balance_change(500);
     account.step(account.newest());
     account.days(30);
   }
@@ -276,7 +276,7 @@ TEST_CASE("Cancelling one announcement does not let the next one credit its reco
 TEST_CASE("The balance does not credit an announced deposit") {
   BankAccount account;
   account.announce("bob", 5'000);
-  CHECK(account.moves(5'000) == 0);
+  CHECK(account.drift_after_balance_change(5'000) == 0);
   CHECK(account.equity("bob") == Money::whole(50'000));
   CHECK(account.open().size() == 1);
 }
@@ -289,12 +289,12 @@ TEST_CASE("A payout that was sent first is charged once") {
   CHECK(account.assign_to("bob") == "RESOLUTION_REFUSED");
   CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 4'000)) == "WITHDRAWAL_IN_PROGRESS");
   REQUIRE(account.submit(account.dated(BookingKind::withdrawal, "bob", 5'000)).empty());
-  CHECK(account.moves(0) == 0);
+  CHECK(account.drift_after_balance_change(0) == 0);
   CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 5'000)) == "WITHDRAWAL_DUPLICATE");
   CHECK(account.equity("bob") == Money::whole(45'000));
   CHECK(account.open().empty());
   CHECK(account.treasury().payouts.empty());
-  account.moves(-5'000);
+  account.drift_after_balance_change(-5'000);
   CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 5'000)).empty());
   account.check_books();
 }
@@ -302,27 +302,27 @@ TEST_CASE("A payout that was sent first is charged once") {
 TEST_CASE("Cash that was already missing does not post an equal payout, and is not charged in addition to it") {
   BankAccount account;
   const std::int64_t fee = GENERATE(0, 25);
-  account.moves(-1'000 - fee);
+  account.drift_after_balance_change(-1'000 - fee);
   account.withdraw("bob", "1000");
-  CHECK(account.moves(0) == -1'000 - fee);
+  CHECK(account.drift_after_balance_change(0) == -1'000 - fee);
   REQUIRE(account.open().size() == 1);
   CHECK(account.assign_to("bob") == "RESOLUTION_REFUSED");
   CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 1'000 + fee)) == "WITHDRAWAL_DUPLICATE");
   account.step(account.newest());
-  CHECK(account.moves(0) == -fee);
+  CHECK(account.drift_after_balance_change(0) == -fee);
 }
 
 TEST_CASE("A transfer that the bank returns is attributed to its investor") {
   BankAccount account;
   account.deposit("dee", 1'500);
   account.withdraw("bob", "400");
-  account.moves(1'100);
+  account.drift_after_balance_change(1'100);
   SECTION("A deposit") {
-    account.moves(-1'500);
+    account.drift_after_balance_change(-1'500);
     CHECK(account.held("dee") == 1'500);
   }
   SECTION("A payout") {
-    account.moves(400);
+    account.drift_after_balance_change(400);
     CHECK(account.assign_to("cy") == "RESOLUTION_REFUSED");
   }
 }
@@ -333,7 +333,7 @@ TEST_CASE("A payout that the bank refuses becomes unsent, and can be undone") {
   account.step(account.newest(), TransferAction::send);
   CHECK(account.step(account.newest(), TransferAction::reverse).empty());
   CHECK(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::withdrawal, 1, "refused"}).empty());
-  CHECK(account.moves(0) == 0);
+  CHECK(account.drift_after_balance_change(0) == 0);
   CHECK(account.alarms() == 0);
 }
 
@@ -341,7 +341,7 @@ TEST_CASE("A payout that was confirmed too early cannot be assigned as income") 
   BankAccount account;
   account.withdraw("bob", "5000");
   account.step(account.newest());
-  CHECK(account.moves(0) == 5'000);
+  CHECK(account.drift_after_balance_change(0) == 5'000);
   CHECK(account.assign_to("bob") == "RESOLUTION_REFUSED");
 }
 
@@ -349,7 +349,7 @@ TEST_CASE("A payout that leaves the broker before its approval raises an alert")
   BankAccount account;
   account.submit(SetTransferPolicy{account.key(), account.ada, {true, Money::whole(100)}});
   account.submit(CloseInvestor{account.key(), account.ada, InvestorId("bob")});
-  account.moves(-50'000);
+  account.drift_after_balance_change(-50'000);
   CHECK(account.alerts("PAID_WITHOUT_APPROVAL") == 1);
 }
 
@@ -358,7 +358,7 @@ TEST_CASE("A period close lists only the pending deposits from before the period
   account.deposit("bob", 700);
   account.days(1);
   account.deposit("cy", 1'234);
-  account.moves(0);
+  account.drift_after_balance_change(0);
   CHECK_FALSE(check_seal(account.treasury(), {}));
   CHECK(seal_remark(account.treasury(), {}, account.rig.now).starts_with("Deposits of 700.00 USD had not"));
 }
@@ -366,16 +366,16 @@ TEST_CASE("A period close lists only the pending deposits from before the period
 TEST_CASE("Transfers that are open under rules version 8 are migrated, however old they are") {
   BankAccount account(8);
   account.withdraw("cy", "300");
-  account.moves(-300);
+  account.drift_after_balance_change(-300);
   account.deposit("bob", 1'000);
   account.withdraw("cy", "20000");
   account.days(GENERATE(1, 10));
-  account.moves(0);
+  account.drift_after_balance_change(0);
   account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules});
-  CHECK(account.moves(0) == 0);
+  CHECK(account.drift_after_balance_change(0) == 0);
   CHECK(account.open().size() == 2);
   CHECK(account.held("bob") == 1'000);
-  CHECK(account.moves(-19'000) == 0);
+  CHECK(account.drift_after_balance_change(-19'000) == 0);
   CHECK(account.open().empty());
   account.check_books();
 }

@@ -100,7 +100,7 @@ TEST_CASE("Position facts are undone newest first, and not after a holder has tr
 TEST_CASE("Days after a mistaken deposit, withdrawal or fee, its undo gives the figures of an account without it") {
   const Kind kind = GENERATE(Kind::deposit, Kind::withdrawal, Kind::fee);
   const char* const price = GENERATE("80", "120");
-  const auto outcome = [&](bool errs) {
+  const auto outcome = [&](bool with_mistake) {
     UndoAccount a;
     a.hold({{"ann", "500"}});
     if (kind != Kind::fee) a.deposit("ann", 50'000);
@@ -108,11 +108,11 @@ TEST_CASE("Days after a mistaken deposit, withdrawal or fee, its undo gives the 
     a.set_fees();
     a.mark(price);
     a.days(2);
-    if (errs && kind == Kind::deposit) a.deposit("ann", 90'000);
-    if (errs && kind == Kind::withdrawal) REQUIRE(a.withdraw("ann", "40000").empty());
-    if (errs && kind == Kind::fee) REQUIRE(a.charge_fees().empty());
+    if (with_mistake && kind == Kind::deposit) a.deposit("ann", 90'000);
+    if (with_mistake && kind == Kind::withdrawal) REQUIRE(a.withdraw("ann", "40000").empty());
+    if (with_mistake && kind == Kind::fee) REQUIRE(a.charge_fees().empty());
     a.days(3);
-    if (errs) REQUIRE(a.undo(kind, kind == Kind::deposit ? 3 : 1).empty());
+    if (with_mistake) REQUIRE(a.undo(kind, kind == Kind::deposit ? 3 : 1).empty());
     a.mark("110");
     REQUIRE(a.charge_fees().empty());
     a.check_books();

@@ -9,14 +9,14 @@ using namespace tally::session_test;
 namespace {
 
 // Advances to the session's next deadline, delivers it, and returns the emitted messages.
-Said wake(Session& session) {
+Said fire_next_deadline(Session& session) {
   const Time at = session.state().watch_at;
   REQUIRE(at != Time{});
   session.now = std::max(session.now, at);
   return session.take(DeadlineReached{{EntityKind::broker_session, account}, "orders", at});
 }
 
-ClientOrderId working(Session& session, std::uint64_t number = 1) {
+ClientOrderId place_accepted_order(Session& session, std::uint64_t number = 1) {
   const ClientOrderId id = session.order(number, lots(5));
   session.take(report(id, ExecutionType::accepted));
   return id;
@@ -25,7 +25,7 @@ ClientOrderId working(Session& session, std::uint64_t number = 1) {
 HaltTrading halt(std::string_view by = "ada") { return {IdempotencyKey("k"), OperatorId(by), "stop"}; }
 
 // Sends an entry order. The session recognizes an entry by the expiry time of its risk approval.
-ClientOrderId opening(Session& session, std::uint64_t number) {
+ClientOrderId send_entry_order(Session& session, std::uint64_t number) {
   RiskApproved approved;
   approved.batch = batch(number);
   approved.buy = lots(5);
@@ -43,7 +43,7 @@ ExecutionReported ended(ClientOrderId id, std::int64_t filled, ExecutionType typ
   return reported;
 }
 
-Said answer(Session& session, std::uint64_t request, const VenueStateReported& records) {
+Said respond_to_state_query(Session& session, std::uint64_t request, const VenueStateReported& records) {
   session.take(VenueStateRequested{request, "doubt", AccountId(account)});
   return session.take(records);
 }
@@ -52,13 +52,13 @@ Said answer(Session& session, std::uint64_t request, const VenueStateReported& r
 
 TEST_CASE("An unanswered cancel is resent with exponential backoff, up to about a minute, until the order ends") {
   Session session;
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   session.take(CancelRequested{batch(1)});
   std::vector<std::int64_t> pauses;
   std::size_t alerts = 0;
   for (int i = 0; i < 9; ++i) {
     const Time before = session.now;
-    const Said reported = wake(session);
+    const Said reported = fire_next_deadline(session);
     REQUIRE(only<OrderCancelCommanded>(reported).size() == 1);
     alerts += only<AlertTriggered>(reported).size();
     for (const AlertTriggered& alert : only<AlertTriggered>(reported)) CHECK(alert.rule.text() == "CANCEL_WITHOUT_EFFECT");
@@ -67,7 +67,7 @@ TEST_CASE("An unanswered cancel is resent with exponential backoff, up to about 
   CHECK(pauses == std::vector<std::int64_t>{1, 2, 4, 8, 16, 32, 64, 64, 64});
   CHECK(alerts == 1);
   session.take(report(id, ExecutionType::canceled));
-  CHECK_FALSE(has<OrderCancelCommanded>(wake(session)));
+  CHECK_FALSE(has<OrderCancelCommanded>(fire_next_deadline(session)));
   CHECK(session.state().looks.empty());
 }
 
@@ -75,11 +75,11 @@ TEST_CASE("A slow cancel raises its alert after half a minute, and by older rule
   for (const auto& [rules, seconds] : {std::pair<std::uint16_t, int>{newest_rules, 31}, {8, 7}}) {
     Session session;
     start(session, rules);
-    working(session);
+    place_accepted_order(session);
     session.take(CancelRequested{batch(1)});
     const Time requested_at = session.now;
     int wakes = 0;
-    while (!has<AlertTriggered>(wake(session))) REQUIRE(++wakes < 9);
+    while (!has<AlertTriggered>(fire_next_deadline(session))) REQUIRE(++wakes < 9);
     CHECK(session.now - requested_at == seconds * ns_per_s);
   }
 }
@@ -87,25 +87,25 @@ TEST_CASE("A slow cancel raises its alert after half a minute, and by older rule
 TEST_CASE("A reconciliation that repeats a cancel does not skip its alert") {
   Session session;
   start(session);
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   session.take(CancelRequested{batch(1)});
-  for (int i = 0; i < 4; ++i) wake(session);
-  CHECK(has<AlertTriggered>(answer(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}))));
-  CHECK_FALSE(has<AlertTriggered>(wake(session)));
+  for (int i = 0; i < 4; ++i) fire_next_deadline(session);
+  CHECK(has<AlertTriggered>(respond_to_state_query(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}))));
+  CHECK_FALSE(has<AlertTriggered>(fire_next_deadline(session)));
 }
 
 TEST_CASE("A cancel that the venue temporarily rejects is retried, and a fill does not shorten the backoff") {
   Session session;
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   session.take(CancelRequested{batch(1)});
   REQUIRE(has<OrderCancelRejected>(session.take(report(id, ExecutionType::cancel_rejected))));
   CHECK_FALSE(has<OrderCancelCommanded>(session.take(trade(id, "e1", lots(1)))));
-  CHECK(has<OrderCancelCommanded>(wake(session)));
+  CHECK(has<OrderCancelCommanded>(fire_next_deadline(session)));
 }
 
 TEST_CASE("A lost cancel is resent as soon as the venue reports the order as open") {
   Session session;
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   session.take(CancelRequested{batch(1)});
   const auto reported = [&](std::uint64_t request) {
     return session.take(venue_state(request, {}, {report(id, ExecutionType::status)}));
@@ -116,7 +116,7 @@ TEST_CASE("A lost cancel is resent as soon as the venue reports the order as ope
   }
   SECTION("a status request from before the cancel proves nothing") {
     Session other;
-    const ClientOrderId before = working(other);
+    const ClientOrderId before = place_accepted_order(other);
     other.take(VenueStateRequested{1, "reconnect", AccountId(account)});
     other.take(CancelRequested{batch(1)});
     CHECK_FALSE(has<OrderCancelCommanded>(other.take(venue_state(1, {}, {report(before, ExecutionType::status)}))));
@@ -128,9 +128,9 @@ TEST_CASE("An unacknowledged order is in doubt within seconds, and later raises 
   const ClientOrderId id = session.order(1, lots(5));
   const Time sent = session.now;
   session.sent(id);
-  CHECK(has<OrderInDoubt>(wake(session)));
+  CHECK(has<OrderInDoubt>(fire_next_deadline(session)));
   CHECK(session.now - sent <= 10 * ns_per_s);
-  const Said escalation = wake(session);
+  const Said escalation = fire_next_deadline(session);
   CHECK(only<AlertTriggered>(escalation).at(0).rule == RuleId("ORDER_UNANSWERED"));
   CHECK(session.state().looks.empty());
   CHECK(session.state().watch_at == Time{});
@@ -166,7 +166,7 @@ TEST_CASE("An order that is refused locally has no OrderSubmitted") {
 
 TEST_CASE("An account halt cancels entry orders at once, but not exit orders") {
   Session session;
-  const ClientOrderId opens = opening(session, 1);
+  const ClientOrderId opens = send_entry_order(session, 1);
   const ClientOrderId closes = session.order(2, lots(5));
   const auto cancels = only<OrderCancelCommanded>(session.take(halt()));
   REQUIRE(cancels.size() == 1);
@@ -177,7 +177,7 @@ TEST_CASE("An account halt cancels entry orders at once, but not exit orders") {
 
 TEST_CASE("The session ignores a halt that has no operator or covers only part of the account") {
   Session session;
-  opening(session, 1);
+  send_entry_order(session, 1);
   CHECK(session.take(halt("")).empty());
   HaltTrading scoped = halt();
   scoped.scope = {ScopeKind::investor, Symbol("ann")};
@@ -186,7 +186,7 @@ TEST_CASE("The session ignores a halt that has no operator or covers only part o
 
 TEST_CASE("An order that is in doubt during a halt is cancelled as soon as the venue reports it") {
   Session session;
-  const ClientOrderId id = opening(session, 1);
+  const ClientOrderId id = send_entry_order(session, 1);
   session.sent(id, SendOutcome::ambiguous);
   CHECK(session.take(halt()).empty());
   CHECK(has<OrderCancelCommanded>(session.take(report(id, ExecutionType::accepted))));
@@ -194,7 +194,7 @@ TEST_CASE("An order that is in doubt during a halt is cancelled as soon as the v
 
 TEST_CASE("An order stays open while fill reports are missing, so that its remainder is not ordered twice") {
   Session session;
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   session.take(CancelRequested{batch(1)});
   ExecutionReported ended = report(id, ExecutionType::canceled, "c");
   ended.cumulative_quantity = lots(2);
@@ -236,40 +236,40 @@ TEST_CASE("If the final status arrives before the last fills, the order ends wit
 TEST_CASE("An order with a missing fill ends after a venue query, and the fill is still booked if it arrives later") {
   Session session;
   start(session);
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   session.take(ended(id, 2));
   CHECK(next_follow_up(session.at(id)) == Time{});  // the reconciliation queries the venue
-  CHECK(only<OrderCanceled>(answer(session, 1, venue_state(1))).at(0).unfilled == lots(5));
+  CHECK(only<OrderCanceled>(respond_to_state_query(session, 1, venue_state(1))).at(0).unfilled == lots(5));
   CHECK(has<OrderFilled>(session.take(trade(id, "e1", lots(2)))));
 }
 
 TEST_CASE("If the venue's records show a final status without the last fill, the venue is queried once more") {
   Session session;
   start(session);
-  const ClientOrderId id = working(session);
-  const Said first = answer(session, 1, venue_state(1, {ended(id, 2)}));
+  const ClientOrderId id = place_accepted_order(session);
+  const Said first = respond_to_state_query(session, 1, venue_state(1, {ended(id, 2)}));
   CHECK(has<OrderInDoubt>(first));
   CHECK_FALSE(has<OrderCanceled>(first));
   const bool found = GENERATE(false, true);
   const VenueStateReported records =
       found ? venue_state(2, {trade(id, "e1", lots(2)), ended(id, 2)}) : venue_state(2, {ended(id, 2)});
-  CHECK(only<OrderCanceled>(answer(session, 2, records)).at(0).unfilled == lots(found ? 3 : 5));
+  CHECK(only<OrderCanceled>(respond_to_state_query(session, 2, records)).at(0).unfilled == lots(found ? 3 : 5));
 }
 
 TEST_CASE("An order that the venue ended but later lists as open is reported as a contradiction") {
   Session session;
   start(session);
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   session.take(ended(id, 2));
-  const Said reported = answer(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}));
+  const Said reported = respond_to_state_query(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}));
   CHECK(only<ReportMismatched>(reported).at(0).rule == RuleId("ILLEGAL_TRANSITION"));
-  CHECK(has<OrderCanceled>(answer(session, 2, venue_state(2))));
+  CHECK(has<OrderCanceled>(respond_to_state_query(session, 2, venue_state(2))));
 }
 
 TEST_CASE("Under older rules, an accepted order ends with its final status even if fills are missing") {
   Session session;
   start(session, 4);
-  const ClientOrderId id = working(session);
+  const ClientOrderId id = place_accepted_order(session);
   CHECK(only<OrderCanceled>(session.take(ended(id, 2))).at(0).unfilled == lots(5));
 }
 

@@ -8,28 +8,28 @@ using namespace tally::session_test;
 namespace {
 
 NetOrderRequested limit_order_request() {
-  NetOrderRequested ask{batch(1), Side::buy, lots(5), 1};
-  ask.type = OrderType::stop_limit;
-  ask.stop = dollars(101);
-  ask.limit = dollars(103);
-  ask.time_in_force = TimeInForce::day;
-  return ask;
+  NetOrderRequested order_request{batch(1), Side::buy, lots(5), 1};
+  order_request.type = OrderType::stop_limit;
+  order_request.stop = dollars(101);
+  order_request.limit = dollars(103);
+  order_request.time_in_force = TimeInForce::day;
+  return order_request;
 }
 
 const OrderChangeRequested to_market{batch(1), OrderType::market, {}};
 
-OrderChangeReported answer(const ClientOrderId& id, bool changed, std::uint32_t number = 1) {
+OrderChangeReported amendment_response(const ClientOrderId& id, bool changed, std::uint32_t number = 1) {
   return {id, number, changed, "the venue's words", Time{1'700'000'000 * ns_per_s}, AccountId(account)};
 }
 
-Said wake(Session& session) {
+Said fire_session_deadline(Session& session) {
   const Time at = session.state().watch_at;
   REQUIRE(at != Time{});
   session.now = std::max(session.now, at);
   return session.take(DeadlineReached{{EntityKind::broker_session, account}, "orders", at});
 }
 
-TradeReported kept(ClientOrderId id, std::string_view execution, Quantity last, const char* part) {
+TradeReported trade_with_fee_in_kind(ClientOrderId id, std::string_view execution, Quantity last, const char* part) {
   ExecutionReported reported = trade(id, execution, last);
   reported.fee = {};
   return {reported.execution, reported, Quantity::parse(part), "", {}};
@@ -55,10 +55,10 @@ TEST_CASE("An amendment is sent once the order is acknowledged, and is resent un
   CHECK(change.order == id);
   CHECK(change.number == 1);
   CHECK(change.quantity == lots(5));
-  CHECK(only<OrderChangeCommanded>(wake(session)).at(0).number == 1);
+  CHECK(only<OrderChangeCommanded>(fire_session_deadline(session)).at(0).number == 1);
   session.take(trade(id, "e1", lots(2)));  // fills before the amendment takes effect
-  CHECK(only<OrderChanged>(session.take(answer(id, true))).at(0).changed);
-  CHECK(session.take(answer(id, true)).empty());
+  CHECK(only<OrderChanged>(session.take(amendment_response(id, true))).at(0).changed);
+  CHECK(session.take(amendment_response(id, true)).empty());
   CHECK(session.at(id).type == OrderType::market);
   CHECK(session.status(id) == OrderStatus::partially_filled);
   session.take(trade(id, "e2", lots(3)));
@@ -71,10 +71,10 @@ TEST_CASE("An order stays open and unchanged if its amendment is rejected or una
   const ClientOrderId id = session.order(1, lots(5));
   session.take(report(id, ExecutionType::accepted));
   session.take(to_market);
-  SECTION("refused") { CHECK_FALSE(only<OrderChanged>(session.take(answer(id, false))).at(0).changed); }
+  SECTION("refused") { CHECK_FALSE(only<OrderChanged>(session.take(amendment_response(id, false))).at(0).changed); }
   SECTION("never answered") {
     Said last;
-    for (std::uint32_t i = 0; i < change_tries_max; ++i) last = wake(session);
+    for (std::uint32_t i = 0; i < change_tries_max; ++i) last = fire_session_deadline(session);
     CHECK_FALSE(only<OrderChanged>(last).at(0).changed);
   }
   CHECK(session.status(id) == OrderStatus::accepted);
@@ -89,27 +89,27 @@ TEST_CASE("After a failover, a pending amendment is resent, and a cancel overrid
   session.take(ShardStarted{"node", "build", session.now});
   CHECK(has<OrderChangeCommanded>(session.take(report(id, ExecutionType::status))));
   session.take(CancelRequested{batch(1)});
-  session.take(answer(id, true));
+  session.take(amendment_response(id, true));
   CHECK(session.status(id) == OrderStatus::pending_cancel);
 }
 
 TEST_CASE("A fee in kind is valued at the fill price and reduces the quantity received") {
   Session session;
   const ClientOrderId id = session.order(1, lots(5));
-  const auto fill = only<OrderFilled>(session.take(kept(id, "e1", lots(5), "0.005"))).at(0);
+  const auto fill = only<OrderFilled>(session.take(trade_with_fee_in_kind(id, "e1", lots(5), "0.005"))).at(0);
   CHECK(fill.last_quantity == lots(5));
   CHECK(fill.kept == Quantity::parse("0.005"));
   CHECK(fill.change() == Quantity::parse("4.995"));
   CHECK(fill.fee == Money::parse("0.5"));
   CHECK(fill.leaves_quantity == Quantity{});
-  CHECK(session.take(kept(id, "e1", lots(5), "0.005")).empty());
+  CHECK(session.take(trade_with_fee_in_kind(id, "e1", lots(5), "0.005")).empty());
   CHECK(session.status(id) == OrderStatus::filled);
 }
 
 TEST_CASE("The fee in kind of an external trade is deducted from the account's position") {
   Session session;
   session.take(ShardStarted{"node", "build", session.now, 0, 4});
-  TradeReported external_trade = kept(ClientOrderId("by-hand"), "e1", lots(2), "0.002");
+  TradeReported external_trade = trade_with_fee_in_kind(ClientOrderId("by-hand"), "e1", lots(2), "0.002");
   external_trade.trade.at = session.now;
   CHECK(only<ReportMismatched>(session.take(external_trade)).at(0).quantity == Quantity::parse("1.998"));
   CHECK(session.take(external_trade).empty());
@@ -118,7 +118,7 @@ TEST_CASE("The fee in kind of an external trade is deducted from the account's p
 TEST_CASE("A fee paid in another product of the account is booked with its fill and causes no drift") {
   Session session;
   session.take(ShardStarted{"node", "build", session.now, 0, 6});
-  TradeReported paid = kept(session.order(1, lots(5)), "e1", lots(5), "0");
+  TradeReported paid = trade_with_fee_in_kind(session.order(1, lots(5)), "e1", lots(5), "0");
   paid.fee_asset = "BNB";
   paid.fee_amount = Money::parse("0.01125");
   paid.fee_product = ProductId("BNB-USDT");
@@ -132,7 +132,7 @@ TEST_CASE("A fee in another asset is reported once, with the name of that asset"
   Session session;
   session.take(ShardStarted{"node", "build", session.now, 0, 4});
   const ClientOrderId id = session.order(1, lots(5));
-  TradeReported paid = kept(id, "e1", lots(5), "0");
+  TradeReported paid = trade_with_fee_in_kind(id, "e1", lots(5), "0");
   paid.fee_asset = "BNB";
   paid.fee_amount = Money::parse("0.01");
   const auto fee_mismatch = only<ReportMismatched>(session.take(paid)).at(0);

@@ -9,7 +9,7 @@ using namespace tally::session_test;
 
 namespace {
 
-Quantity parts(const char* text) { return Quantity::parse(text); }
+Quantity fractional_lots(const char* text) { return Quantity::parse(text); }
 
 // A session under the newest rules. Its product has a lot size of 1 and a multiplier of 50.
 struct WholeLotSession : Session {
@@ -41,7 +41,7 @@ struct Sums {
       filled += quantity;
       paid += notional(fill.last_price, quantity, 50) + fill.fee;
     }
-    for (const ReportMismatched& left : only<ReportMismatched>(emitted)) unbooked += left.quantity;
+    for (const ReportMismatched& unbooked_report : only<ReportMismatched>(emitted)) unbooked += unbooked_report.quantity;
   }
 };
 
@@ -54,18 +54,18 @@ TEST_CASE("Half a lot is reported as unbooked at once, and is booked exactly wit
   const ClientOrderId id = session.order(1, lots(20), side);
   Sums sums;
   sums.add(session.take(at(trade(id, "e1", lots(10), {}, side), "100", "1")));
-  const Said half = session.take(at(trade(id, "e2", parts("0.5"), {}, side), "101", "0.3"));
+  const Said half = session.take(at(trade(id, "e2", fractional_lots("0.5"), {}, side), "101", "0.3"));
   CHECK_FALSE(has<OrderFilled>(half));
-  const ReportMismatched left = only<ReportMismatched>(half).at(0);
-  CHECK(left.rule == RuleId("NOT_WHOLE_LOTS"));
-  CHECK(left.product == btc);
-  CHECK(left.quantity == Quantity::from_units(parts("0.5").units() * sign));
-  CHECK(left.price == Price::whole(101));
-  CHECK(left.fee == Money::parse("0.3"));
-  CHECK(session.take(at(trade(id, "e2", parts("0.5"), {}, side), "101", "0.3")).empty());
+  const ReportMismatched unbooked_report = only<ReportMismatched>(half).at(0);
+  CHECK(unbooked_report.rule == RuleId("NOT_WHOLE_LOTS"));
+  CHECK(unbooked_report.product == btc);
+  CHECK(unbooked_report.quantity == Quantity::from_units(fractional_lots("0.5").units() * sign));
+  CHECK(unbooked_report.price == Price::whole(101));
+  CHECK(unbooked_report.fee == Money::parse("0.3"));
+  CHECK(session.take(at(trade(id, "e2", fractional_lots("0.5"), {}, side), "101", "0.3")).empty());
   sums.add(half);
 
-  const Said whole = session.take(at(trade(id, "e3", parts("9.5"), lots(20), side), "100.000000003", "0.7"));
+  const Said whole = session.take(at(trade(id, "e3", fractional_lots("9.5"), lots(20), side), "100.000000003", "0.7"));
   CHECK(only<OrderFilled>(whole).at(0).last_quantity == lots(10));
   CHECK(only<ReportMismatched>(whole).at(0).fee == Money::parse("-0.3"));
   CHECK_FALSE(has<AlertTriggered>(whole));
@@ -73,8 +73,8 @@ TEST_CASE("Half a lot is reported as unbooked at once, and is booked exactly wit
   CHECK(session.status(id) == OrderStatus::filled);
   CHECK(sums.unbooked == Quantity{});
   CHECK(abs(sums.filled) == lots(20));
-  const Money cost = notional(Price::whole(100), lots(10), 50) + notional(Price::whole(101), parts("0.5"), 50) +
-                     notional(Price::parse("100.000000003"), parts("9.5"), 50);
+  const Money cost = notional(Price::whole(100), lots(10), 50) + notional(Price::whole(101), fractional_lots("0.5"), 50) +
+                     notional(Price::parse("100.000000003"), fractional_lots("9.5"), 50);
   CHECK(sums.paid == (sign > 0 ? cost : -cost) + Money::whole(2));
 }
 
@@ -85,8 +85,8 @@ TEST_CASE("The filled and unbooked quantities always add up to the venue's trade
   Quantity traded;
   int number = 0;
   for (const char* part : {"0.3", "1.9", "0.9", "0.4", "2", "0.5", "1.7", "3.1", "0.2"}) {
-    sums.add(session.take(trade(id, "e" + std::to_string(++number), parts(part))));
-    traded += parts(part);
+    sums.add(session.take(trade(id, "e" + std::to_string(++number), fractional_lots(part))));
+    traded += fractional_lots(part);
     CHECK(sums.filled + sums.unbooked == traded);
     CHECK(sums.filled.units() % lots(1).units() == 0);
   }
@@ -110,8 +110,8 @@ TEST_CASE("A trade of an unknown order is reported once with its quantity, from 
 
 TEST_CASE("A trade on the wrong side or of a rejected order is reported with its quantity") {
   WholeLotSession session;
-  const ClientOrderId works = session.order(1, lots(5));
-  CHECK(only<ReportMismatched>(session.take(trade(works, "e1", lots(2), {}, Side::sell))).at(0).quantity == -lots(2));
+  const ClientOrderId open_order = session.order(1, lots(5));
+  CHECK(only<ReportMismatched>(session.take(trade(open_order, "e1", lots(2), {}, Side::sell))).at(0).quantity == -lots(2));
   const ClientOrderId refused = session.order(2, lots(5));
   session.take(report(refused, ExecutionType::rejected));
   CHECK(only<ReportMismatched>(session.take(trade(refused, "e2", lots(1)))).at(0).quantity == lots(1));
@@ -124,7 +124,7 @@ TEST_CASE("Under older rules, a mismatch has no quantity, and half a lot never r
   product.lot = lots(1);
   session.take(product);
   const ClientOrderId id = session.order(1, lots(5));
-  const Said emitted = session.take(trade(id, "e1", parts("1.5")));
+  const Said emitted = session.take(trade(id, "e1", fractional_lots("1.5")));
   CHECK(only<OrderFilled>(emitted).at(0).last_quantity == lots(1));
   CHECK(only<ReportMismatched>(emitted).at(0).product.empty());
   CHECK(only<ReportMismatched>(emitted).at(0).quantity == Quantity{});
@@ -133,27 +133,27 @@ TEST_CASE("Under older rules, a mismatch has no quantity, and half a lot never r
 TEST_CASE("A duplicate trade with different values books nothing, and is reported to an operator once") {
   WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(20));
-  const ExecutionReported first = at(trade(id, "e1", parts("10.5")), "100", "1");
+  const ExecutionReported first = at(trade(id, "e1", fractional_lots("10.5")), "100", "1");
   session.take(first);
-  ExecutionReported again = first;
-  again.text = "a repetition may have other words, sums and times";
-  again.cumulative_quantity = lots(20);
-  again.at = session.now + 1;
-  CHECK(session.take(again).empty());
+  ExecutionReported duplicate_trade = first;
+  duplicate_trade.text = "a repetition may have other words, sums and times";
+  duplicate_trade.cumulative_quantity = lots(20);
+  duplicate_trade.at = session.now + 1;
+  CHECK(session.take(duplicate_trade).empty());
 
-  again = GENERATE_COPY(at(first, "150", "1"), at(first, "100", "2"), at(trade(id, "e1", lots(10)), "100", "1"),
-                        at(trade(id, "e1", parts("10.5"), {}, Side::sell), "100", "1"));
+  duplicate_trade = GENERATE_COPY(at(first, "150", "1"), at(first, "100", "2"), at(trade(id, "e1", lots(10)), "100", "1"),
+                                  at(trade(id, "e1", fractional_lots("10.5"), {}, Side::sell), "100", "1"));
   const bool by_records = GENERATE(false, true);
-  const Said emitted = by_records ? session.take(venue_state(1, {first, again})) : session.take(again);
+  const Said emitted = by_records ? session.take(venue_state(1, {first, duplicate_trade})) : session.take(duplicate_trade);
   const ReportMismatched reported = only<ReportMismatched>(emitted).at(0);
   CHECK(reported.rule == RuleId("EXECUTION_CHANGED"));
   CHECK(reported.quantity == Quantity{});
   CHECK(reported.fee == Money{});
   CHECK(only<AlertTriggered>(emitted).at(0).severity == Severity::critical);
   CHECK_FALSE(has<OrderFilled>(emitted));
-  CHECK(session.take(again).empty());
+  CHECK(session.take(duplicate_trade).empty());
   CHECK(session.take(first).empty());
-  CHECK_FALSE(has<ReportMismatched>(session.take(venue_state(2, {again}))));
+  CHECK_FALSE(has<ReportMismatched>(session.take(venue_state(2, {duplicate_trade}))));
 }
 
 TEST_CASE("If the venue's records list a trade twice with different values, the first one counts") {
@@ -177,12 +177,12 @@ TEST_CASE("Under older rules, a duplicate trade with different values is ignored
 TEST_CASE("A trade with both a fractional lot and a fee in kind is booked") {
   WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(5));
-  const ExecutionReported half = at(trade(id, "e1", parts("1.5")), "100");
-  const Said emitted = session.take(TradeReported{half.execution, half, parts("0.001"), "", {}});
+  const ExecutionReported half = at(trade(id, "e1", fractional_lots("1.5")), "100");
+  const Said emitted = session.take(TradeReported{half.execution, half, fractional_lots("0.001"), "", {}});
   CHECK(only<OrderFilled>(emitted).at(0).last_quantity == lots(1));
   Sums sums;
   sums.add(emitted);
-  CHECK(sums.filled + sums.unbooked == parts("1.499"));
+  CHECK(sums.filled + sums.unbooked == fractional_lots("1.499"));
   CHECK(session.take(half).empty());
 }
 
@@ -229,7 +229,7 @@ TEST_CASE("A refused cancel is not sent again by the next report") {
 TEST_CASE("A correction or bust also applies to the unbooked fractional lot of its trade") {
   WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(20));
-  session.take(at(trade(id, "e1", parts("10.5")), "100"));
+  session.take(at(trade(id, "e1", fractional_lots("10.5")), "100"));
   FillCorrected corrected;
   corrected.order = id;
   corrected.execution = ExecutionId("e1");
@@ -239,7 +239,7 @@ TEST_CASE("A correction or bust also applies to the unbooked fractional lot of i
     session.take(corrected);
   }
   SECTION("corrected twice") {
-    const OrderFilled fill = only<OrderFilled>(session.take(at(trade(id, "e2", parts("9.5")), "102"))).at(0);
+    const OrderFilled fill = only<OrderFilled>(session.take(at(trade(id, "e2", fractional_lots("9.5")), "102"))).at(0);
     CHECK(fill.last_quantity == lots(10));
     CHECK(fill.last_price == dollars(102));
     CHECK(fill.fee == Money{});
@@ -248,9 +248,9 @@ TEST_CASE("A correction or bust also applies to the unbooked fractional lot of i
     corrected.price.reset();
     session.take(corrected);
     Sums sums;
-    sums.add(session.take(at(trade(id, "e2", parts("9.5")), "103")));
+    sums.add(session.take(at(trade(id, "e2", fractional_lots("9.5")), "103")));
     CHECK(sums.filled == lots(9));
-    CHECK(sums.unbooked == parts("0.5"));
+    CHECK(sums.unbooked == fractional_lots("0.5"));
     CHECK(sums.paid == notional(dollars(103), lots(9), 50));
   }
   CHECK(session.replayed().state().find(id)->odd.cost == session.at(id).odd.cost);
@@ -258,8 +258,8 @@ TEST_CASE("A correction or bust also applies to the unbooked fractional lot of i
 
 TEST_CASE("Trades without an id are deduplicated by time, while older rules took the second for a duplicate") {
   WholeLotSession session;
-  const bool ours = GENERATE(false, true);
-  const ClientOrderId order = ours ? session.order(1, lots(5)) : ClientOrderId("LIQUIDATION");
+  const bool is_own_order = GENERATE(false, true);
+  const ClientOrderId order = is_own_order ? session.order(1, lots(5)) : ClientOrderId("LIQUIDATION");
   ExecutionReported sold = trade(order, "", lots(3), {}, Side::sell);
   CHECK(only<ReportMismatched>(session.take(sold)).at(0).quantity == Quantity{});
   CHECK(session.take(sold).empty());

@@ -12,8 +12,8 @@ using namespace tally::cluster;
 
 namespace {
 
-struct Pair {
-  Pair() {
+struct ConnectedSockets {
+  ConnectedSockets() {
     int ends[2];
     REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0);
     here = Socket(ends[0]);
@@ -30,9 +30,9 @@ struct Pair {
 
 TEST_CASE("If all handshake slots are taken, the address with the most slots loses its oldest connection") {
   PendingHandshakes unauthenticated;
-  std::vector<std::unique_ptr<Pair>> pairs;
+  std::vector<std::unique_ptr<ConnectedSockets>> pairs;
   const auto enter = [&](const std::string& address) {
-    pairs.push_back(std::make_unique<Pair>());
+    pairs.push_back(std::make_unique<ConnectedSockets>());
     return unauthenticated.enter(address, pairs.back()->here.duplicate());
   };
   REQUIRE(enter("10.0.0.2"));

@@ -1,4 +1,5 @@
-// The backtest fast path repeats the entities' rules. These tests compare the two.
+// The backtest fast path reimplements the rules of the account's entities for speed. These tests run random accounts (World) both
+// ways and compare the outputs (Left).
 #include <cstdlib>
 
 #include "actors/broker_session/client_order_id.hpp"
@@ -56,10 +57,11 @@ TEST_CASE("The fast path and the entities produce identical statistics, trades, 
 
 TEST_CASE("A price watch fires at the first price beyond its bounds, however many bars are read ahead") {
   const Stage stage;
-  std::vector<std::uint64_t> some{350, 1'346};  // in these seeds, a deadline moves the bounds just before a price crosses them
+  std::vector<std::uint64_t> selected_seeds{
+      350, 1'346};  // in these seeds, a deadline moves the bounds just before a price crosses them
   for (std::uint64_t seed = 1; seed <= seeds / 4; ++seed)
-    if (seed_rotation::includes(seed / 2)) some.push_back(seed);
-  for (const std::uint64_t seed : some) {
+    if (seed_rotation::includes(seed / 2)) selected_seeds.push_back(seed);
+  for (const std::uint64_t seed : selected_seeds) {
     CAPTURE(seed);
     const World world(stage.place, seed);
     CHECK(difference(world.run(By::entities), world.run(By::entities, true)) == "");

@@ -90,17 +90,17 @@ class World {
     }
   }
 
-  // With `by_moment`, bars are fed one time step at a time, so the engine cannot read ahead.
-  Left run(By by, bool by_moment = false) const {
-    Left left;
-    const auto add_line = [&left](const auto&... parts) {
+  // With `step_by_step`, bars are fed one time step at a time, so the engine cannot read ahead.
+  Left run(By by, bool step_by_step = false) const {
+    Left output;
+    const auto add_line = [&output](const auto&... parts) {
       std::string line;
       ((line += parts, line += ' '), ...);
-      left.lines.push_back(std::move(line));
+      output.lines.push_back(std::move(line));
     };
     Run::Listeners listeners;
-    listeners.stop = [&left] {
-      ++left.steps;
+    listeners.stop = [&output] {
+      ++output.steps;
       return false;
     };
     listeners.record.trade = [&](const Trade& it) {
@@ -115,44 +115,44 @@ class World {
     };
     if (by != By::fast_path)
       listeners.journal = [&](Symbol shard, const Entry& entry) {
-        store_entry(entry, left.journal[std::string(shard.text())].emplace_back());
+        store_entry(entry, output.journal[std::string(shard.text())].emplace_back());
       };
     if (by == By::fast_path_with_journal)
       listeners.rows = [&](Symbol shard, fast_path::Form& form, const fast_path::Row& row) {
         const auto filled = form.fill(row);
         std::size_t begin = 0;
         for (const std::uint32_t end : form.ends()) {
-          left.journal[std::string(shard.text())].emplace_back(filled.begin() + static_cast<std::ptrdiff_t>(begin),
-                                                               filled.begin() + end);
+          output.journal[std::string(shard.text())].emplace_back(filled.begin() + static_cast<std::ptrdiff_t>(begin),
+                                                                 filled.begin() + end);
           begin = end;
         }
       };
     Run run(config_, programs_of(config_), "test", std::move(listeners));
     for (const MarketChunk& chunk : chunks_)
-      if (by_moment)
-        take_moments(run, chunk);
+      if (step_by_step)
+        feed_time_steps(run, chunk);
       else
         run.take(chunk);
     run.finish();
-    left.fills = run.record().happened().fills;
-    left.fast_inputs = run.engine().pair().went_straight();
+    output.fills = run.record().happened().fills;
+    output.fast_inputs = run.engine().pair().went_straight();
     add_line("happened", text_of(run.record().happened()));
     add_line("cash", run.record().cash().text(), run.record().fees().text());
     for (const TradingStop& stop : run.record().stops())
       add_line("stopped", std::to_string(stop.at.ns), stop.rule.text(), stop.reason);
     for (DeterministicHost* host : {&run.engine().pair().account(), &run.engine().pair().venue()}) {
-      left.states["shard " + std::string(host->core().shard().text())] = store_state(host->core().state());
+      output.states["shard " + std::string(host->core().shard().text())] = store_state(host->core().state());
       host->for_each_cell([&](AnyCell& cell) {
-        std::vector<std::byte>& bytes = left.states[tally::text_of(cell.ref())];
+        std::vector<std::byte>& bytes = output.states[tally::text_of(cell.ref())];
         bytes = cell.state_bytes();
         bytes.push_back(static_cast<std::byte>(cell.sequence()));
       });
     }
-    return left;
+    return output;
   }
 
  private:
-  static void take_moments(Run& run, const MarketChunk& chunk) {
+  static void feed_time_steps(Run& run, const MarketChunk& chunk) {
     MarketChunk moment;
     for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
       moment.append(chunk, i);
@@ -184,7 +184,7 @@ class World {
   void make_bars() {
     const Time begin{1'704'153'600 * ns_per_s};
     const std::int64_t step_ticks_max = pick({2, 10, 60});
-    const std::uint64_t holes = pick({0, 0, 40});
+    const std::uint64_t gap_one_in = pick({0, 0, 40});
     std::vector<std::int64_t> closes;
     for (const BarSource& bars : config_.bars) closes.push_back(config_.product(bars.product)->tick.units() * 5'000);
     for (std::size_t minute = 0; minute < 2'000; ++minute) {
@@ -198,7 +198,7 @@ class World {
         const std::int64_t open = std::max(closes[i] + (random_() % 4 == 0 ? step() : 0), 50 * tick);
         closes[i] = std::max(open + step(), 50 * tick);
         const Time opened = begin + static_cast<std::int64_t>(minute) * 60 * ns_per_s;
-        if (holes != 0 && random_() % holes == 0) continue;
+        if (gap_one_in != 0 && random_() % gap_one_in == 0) continue;
         const auto [low, high] = std::minmax(open, closes[i]);
         chunks_.back().bars.push_back({config_.bars[i].product, Price::from_units(open), Price::from_units(high + tick),
                                        Price::from_units(low - tick), Price::from_units(closes[i]),

@@ -1,4 +1,4 @@
-// Fees of days whose closing marks arrive late, and prices in a closed market.
+// Tests of fees for days whose closing marks (end-of-day prices) arrive late, and of prices in a closed market.
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;

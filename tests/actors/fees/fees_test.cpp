@@ -62,7 +62,7 @@ TEST_CASE("G1: the management fee accrues daily, is paid monthly, and carries it
 
 TEST_CASE("P1, P2: the high-water mark follows deposits, withdrawals and the fees that were paid") {
   struct Step {
-    char what;  // deposit, gain, withdrawal, end of the period
+    char action;  // d: deposit, g: gain, w: withdrawal, e: end of the fee period
     const char *amount, *fees_paid, *mark, *accrued;
   };
   const auto steps = GENERATE(std::vector<Step>{{'d', "100000", "0", "100000", "0"},
@@ -88,12 +88,12 @@ TEST_CASE("P1, P2: the high-water mark follows deposits, withdrawals and the fee
   REQUIRE(a.set(a.terms_of(performance, "0.2")).empty());
   const bool is_allotted = GENERATE(false, true);
   for (const Step& step : steps) {
-    CAPTURE(step.what, step.amount, is_allotted);
-    if (step.what == 'd') a.submit(DepositFunds{a.key(), InvestorId("ann"), money(step.amount)});
+    CAPTURE(step.action, step.amount, is_allotted);
+    if (step.action == 'd') a.submit(DepositFunds{a.key(), InvestorId("ann"), money(step.amount)});
     if (is_allotted && &step == steps.data()) a.submit(a.subscription("ann", std::stoll(step.amount)));
-    if (step.what == 'g') a.gain(step.amount, is_allotted ? "ann" : nullptr);
-    if (step.what == 'w') REQUIRE(a.withdraw("ann", step.amount, is_allotted).empty());
-    if (step.what == 'e') REQUIRE(a.charge().empty());
+    if (step.action == 'g') a.gain(step.amount, is_allotted ? "ann" : nullptr);
+    if (step.action == 'w') REQUIRE(a.withdraw("ann", step.amount, is_allotted).empty());
+    if (step.action == 'e') REQUIRE(a.charge().empty());
     a.days(1);
     CHECK(a.earned().text() == step.fees_paid);
     CHECK(a.balance(performance).high_water_mark.text() == step.mark);

@@ -69,16 +69,16 @@ TEST_CASE("A split that is booked after the month's end gives the fees of a punc
 TEST_CASE("An undo after the month's end refunds the fee on a false gain, and charges the one that a false loss prevented") {
   const FactKind kind = GENERATE(FactKind::split, FactKind::delisting, FactKind::dividend);
   const bool has_prices = GENERATE(false, true);
-  const auto outcome = [&](bool errs) {
+  const auto outcome = [&](bool with_mistake) {
     RestatedAccount a;
     a.days(1);
     const AccountFact fact = kind == FactKind::split      ? a.split(2, 1)
                              : kind == FactKind::dividend ? a.dividend("9")
                                                           : a.fact(kind);
-    if (errs) REQUIRE(a.book(fact).empty());
+    if (with_mistake) REQUIRE(a.book(fact).empty());
     has_prices ? a.price("115") : a.rig.market.clear();
     a.days(3);
-    if (errs) REQUIRE(a.undo(BookingKind::fact).empty());
+    if (with_mistake) REQUIRE(a.undo(BookingKind::fact).empty());
     a.price("90");
     a.days(1);
     CHECK(a.got("ann", FactKind::performance_fee) < money("-1900"));

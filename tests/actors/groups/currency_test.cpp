@@ -1,4 +1,5 @@
-// A subscription in a product that is quoted in another currency than the account's.
+// Tests of a subscription whose product is quoted in a foreign currency. X1 and X2 name the worked examples that give the
+// numbers.
 #include "tests/actors/groups/multi_product_account.hpp"
 
 using namespace tally;

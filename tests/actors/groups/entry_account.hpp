@@ -17,6 +17,7 @@ struct EntryAccount : MultiProductAccount {
     submit(subscription("A", 10'000));
   }
 
+  // Builds a signal whose entry may be retried for `seconds`.
   SendSignal timed(const char* product, std::int8_t direction, std::int64_t seconds = 86'400) {
     return {key(), source, ProductId(product), {direction}, {}, false, EntryWindow{rig.now, rig.now + seconds * ns_per_s}};
   }
@@ -24,6 +25,7 @@ struct EntryAccount : MultiProductAccount {
     submit(InstrumentReported{
         ProductId(product), AccountId(rig.shard()), Quantity::whole(1), Price::parse("0.01"), {}, {}, {}, open, "", rig.now});
   }
+  // Sends a long signal while the market is closed, which leaves a pending entry.
   void defer_long() {
     set_open("A", false);
     submit(timed("A", 1));
@@ -55,6 +57,7 @@ struct EntryAccount : MultiProductAccount {
     rig.submit(BookFact{key(), ada, split});
     price(product, "50");
   }
+  // Passes the newest order to the broker, without an acknowledgement or a fill.
   ClientOrderId take_order() {
     const OrderCommanded order = rig.last<OrderCommanded>();
     std::erase_if(rig.to_venue, [](const Message& effect) { return std::holds_alternative<OrderCommanded>(effect); });

@@ -15,6 +15,7 @@ class MultiProductAccount {
  public:
   const InvestorId ann{"ann"};
   const SignalSourceId source{"source"};
+  // The account's entities, journal, clock and mock venue.
   scenario::Stage rig;
   std::set<std::string> unfilled;  // products whose orders stay open
   std::set<std::string> rejected;  // products whose orders the broker rejects
@@ -85,10 +86,12 @@ class MultiProductAccount {
     settle();
   }
 
+  // Returns the state of the named subscription.
   const Subscription::State& of(const std::string& name) { return rig.state<Subscription>(name); }
   const Investor::State& investor() { return rig.state<Investor>("ann"); }
   std::string position(const std::string& name) { return of(name).position.text(); }
   std::string paid() const { return rig.last<WithdrawalSettled>().paid.text(); }
+  // Returns the code of the rule by which the latest intent was released (ended unfilled), or an empty string.
   std::string released_for() const {
     const auto releases = rig.all<IntentReleased>();
     return releases.empty() ? "" : std::string(releases.back().rule.text());
