@@ -18,8 +18,8 @@ EntryTerms limit_entry_terms() {
   return entry;
 }
 
-struct Started : World {
-  Started() {
+struct SubscribedInvestor : World {
+  SubscribedInvestor() {
     deposit("ada", Money::whole(1'000), "d1");
     add("ada-1", "ada", Money::whole(400));
   }
@@ -31,7 +31,7 @@ struct Started : World {
 }  // namespace
 
 TEST_CASE("A subscription's entry settings apply to its entries, but not to its exits") {
-  Started world;
+  SubscribedInvestor world;
   CHECK(one<SubscriptionUpdated>(world.change("c1", limit_entry_terms())).entry == limit_entry_terms());
   CHECK(one<IntentCreated>(world.signal(1, "k1", hundred, Ratio::parse("0.5"))).entry == limit_entry_terms());
   CHECK(world.change("c1", limit_entry_terms()).empty());
@@ -40,7 +40,7 @@ TEST_CASE("A subscription's entry settings apply to its entries, but not to its 
 }
 
 TEST_CASE("Entry settings with a timeout or a tick offset out of range are denied") {
-  Started world;
+  SubscribedInvestor world;
   EntryTerms entry = limit_entry_terms();
   SECTION("no timeout") { entry.patience_ms = 0; }
   SECTION("timeout too long") { entry.patience_ms = Investor::patience_ms_max + 1; }
@@ -49,7 +49,7 @@ TEST_CASE("Entry settings with a timeout or a tick offset out of range are denie
 }
 
 TEST_CASE("A flat subscription can switch to another contract") {
-  Started world;
+  SubscribedInvestor world;
   const ProductId next("ES-2014-03");
   CHECK(one<SubscriptionUpdated>(world.change("c1", {}, next)).product == next);
   CHECK(world.change("c1", {}, next).empty());

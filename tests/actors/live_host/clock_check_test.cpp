@@ -16,11 +16,12 @@ namespace {
 constexpr Time noon{20'000 * ns_per_day + ns_per_day / 2};
 constexpr std::int64_t year_s = std::int64_t{365} * 86'400;
 
+// A simulated machine whose system clock can be wrong, jump or be suspended.
 struct Laptop {
   explicit Laptop(std::int64_t error_s = 0) : read{noon.ns + error_s * ns_per_s, 0, 0}, check(read) {}
 
-  Time truth() const { return noon + read.boottime_ns; }
-  std::int64_t error_s() const { return (check.now() - truth()) / ns_per_s; }
+  Time true_time() const { return noon + read.boottime_ns; }
+  std::int64_t error_s() const { return (check.now() - true_time()) / ns_per_s; }
   ClockVerdict verdict() const { return check.status().verdict; }
   void pass(std::int64_t seconds, bool asleep = false) {
     read.boottime_ns += seconds * ns_per_s;
@@ -32,7 +33,7 @@ struct Laptop {
     check.advance(read);
   }
   void receive_time(int reference, std::int64_t off_s = 0, ClockSource source = ClockSource::broker, int samples = 2) {
-    while (samples-- > 0) check.take(reference, {truth() + off_s * ns_per_s, read.boottime_ns, 0, source});
+    while (samples-- > 0) check.take(reference, {true_time() + off_s * ns_per_s, read.boottime_ns, 0, source});
   }
 
   ClockReadings read;
@@ -120,7 +121,7 @@ TEST_CASE("A clock jump is accepted only if a time reference confirms it or none
   laptop.receive_time(laptop.broker);
   laptop.pass(1);
   laptop.jump(jump);
-  laptop.check.take(laptop.broker, {laptop.truth(), 0});  // a sample that was requested before the jump
+  laptop.check.take(laptop.broker, {laptop.true_time(), 0});  // a sample that was requested before the jump
   laptop.pass(29);
   CHECK(laptop.verdict() == ClockVerdict::checking);
   CHECK(laptop.error_s() == 0);

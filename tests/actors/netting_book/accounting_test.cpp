@@ -1,4 +1,5 @@
-// Minimum commissions, fractional multipliers, and splits and settlements in the netting book.
+// Tests of minimum commissions, fractional multipliers, splits and settlements in the netting book. In the fixture, wish() builds
+// an intent from its exit and entry quantities, and give() submits inputs and returns the emitted events as text.
 #include <map>
 
 #include "tests/support/catch.hpp"

@@ -1,4 +1,5 @@
-// Tests of entry order types, the venue's order size limits, and fees in kind in the netting book.
+// Tests of entry order types, the venue's order size limits, and fees in kind in the netting book. In the fixture, wish() builds
+// an intent from its exit and entry quantities, and give() submits inputs and returns the emitted events as text.
 #include "tests/support/catch.hpp"
 #include "tests/actors/netting_book/book.hpp"
 
@@ -35,9 +36,9 @@ struct Market : Book {
     FAIL("nothing was ordered");
     return {};
   }
-  void bounded(const char* min_notional, const char* most, bool trades = true) {
+  void report_order_limits(const char* min_notional, const char* max_quantity, bool trades = true) {
     give({InstrumentReported{
-        product(), {}, qty("1"), price("0.01"), qty("2"), qty(most), money(min_notional), trades, "BREAK", now}});
+        product(), {}, qty("1"), price("0.01"), qty("2"), qty(max_quantity), money(min_notional), trades, "BREAK", now}});
   }
 };
 
@@ -114,9 +115,9 @@ TEST_CASE("A new intent does not wait for the timeout of another subscription's 
 
 TEST_CASE("An intent that the venue would reject is returned with the rule that it violates") {
   Market book;
-  SECTION("below the minimum quantity") { book.bounded("0", "0"); }
-  SECTION("below the minimum notional") { book.bounded("1000", "0"); }
-  SECTION("market closed") { book.bounded("0", "0", false); }
+  SECTION("below the minimum quantity") { book.report_order_limits("0", "0"); }
+  SECTION("below the minimum notional") { book.report_order_limits("1000", "0"); }
+  SECTION("market closed") { book.report_order_limits("0", "0", false); }
   book.give({book.wish("a", "0", "1")});
   const Lines lines = book.give({book.approved(1)});
   REQUIRE(lines.size() == 1);
@@ -127,7 +128,7 @@ TEST_CASE("An intent that the venue would reject is returned with the rule that 
 
 TEST_CASE("The quantity above the maximum order size is returned for a retry") {
   Market book;
-  book.bounded("0", "4");
+  book.report_order_limits("0", "4");
   book.give({book.wish("a", "-10", "0")});
   CHECK(book.give({book.approved(1)}) == Lines{"ordered BTC-USD#1 sell 4"});
   CHECK(book.give({book.fill(1, Side::sell, "4")}) == Lines{"split BTC-USD#1 -4 a=-4", "returned BTC-USD#1 ASK_AGAIN a#1=-6"});
@@ -147,9 +148,9 @@ TEST_CASE("A fee in kind is allocated exactly, in proportion to the fill") {
   CHECK(abs(split.rows[0].quantity - qty("5.993333333")) <= Quantity::from_units(1));
   CHECK(split.rows[0].fee + split.rows[1].fee == money("1"));
   for (const SplitRow& row : split.rows) CHECK(row.cash + row.residual + row.fee == -notional(price("100"), row.quantity));
-  const auto& back = std::get<IntentsReturned>(out.at(1).body);
-  CHECK(back.rule == RuleId("KEPT_AS_FEE"));
-  CHECK(back.rows[0].unfilled + back.rows[1].unfilled == qty("0.01"));
+  const auto& returned_intents = std::get<IntentsReturned>(out.at(1).body);
+  CHECK(returned_intents.rule == RuleId("KEPT_AS_FEE"));
+  CHECK(returned_intents.rows[0].unfilled + returned_intents.rows[1].unfilled == qty("0.01"));
   CHECK(book.state().open.empty());
   CHECK(book.state().position == qty("8.99"));
 }

@@ -1,4 +1,7 @@
-// Exits that are held back for an unassigned trade, that bypass a stalled order, or that exceed the venue's maximum.
+// Tests of exits that the netting book holds back for an unassigned trade, sends past a stalled order, or divides into parts.
+//
+// In the fixture, wish() builds an intent from its exit and entry quantities, and give() submits inputs and returns the emitted
+// events as text. "formed P#3 a#2:-30/0" means that batch 3 has intent 2 of subscription a, with an exit of -30 and no entry.
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/stop_folds.hpp"
 #include "tests/support/catch.hpp"
@@ -33,8 +36,8 @@ struct TwoHolders : Book {
     return give({OrderRejected{ClientOrderId("order"), batch(number), qty("1"), RuleId("VENUE_REJECTED"), "no", cause}});
   }
   Lines stall(bool in_doubt = true) { return give({OrderStalled{ClientOrderId("order"), batch(2), in_doubt}}); }
-  void limit_value(const char* least, const char* most) {
-    give({InstrumentReported{product(), {}, {}, {}, {}, {}, money(least), true, "", now, money(most)}});
+  void limit_value(const char* min_notional, const char* max_notional) {
+    give({InstrumentReported{product(), {}, {}, {}, {}, {}, money(min_notional), true, "", now, money(max_notional)}});
   }
 };
 
@@ -301,9 +304,9 @@ TEST_CASE("An entry that expires in doubt is cancelled, and a later fill still g
 }
 
 TEST_CASE("An order near the venue's maximum value is sent in equal parts") {
-  for (const auto& [most, sold] : {std::pair{"4500", "40"}, {"4000", "20"}, {"2000", "14"}, {"50", "1"}}) {
+  for (const auto& [max_notional, sold] : {std::pair{"4500", "40"}, {"4000", "20"}, {"2000", "14"}, {"50", "1"}}) {
     TwoHolders book;
-    book.limit_value("0", most);
+    book.limit_value("0", max_notional);
     book.exit("a");
     CHECK(book.approve(2) == Lines{std::string("ordered P#2 sell ") + sold});
   }
@@ -313,10 +316,11 @@ TEST_CASE("An entry that is rejected as too large is halved four times, and an e
   for (const bool exits : {false, true}) {
     TwoHolders book;
     std::uint64_t number = 2;
-    for (int sold = 32, least = exits ? 1 : 2; sold >= least; sold /= 2) {
+    for (int sold = 32, smallest_order = exits ? 1 : 2; sold >= smallest_order; sold /= 2) {
       book.give({book.wish("a", exits ? "-32" : "0", exits ? "0" : "-32", number)});
       CHECK(book.approve(number).at(0).ends_with("sell " + std::to_string(sold)));
-      CHECK((book.reject(number++, OrderCause::order_too_large).at(0).find("ASK_AGAIN") == std::string::npos) == (sold == least));
+      CHECK((book.reject(number++, OrderCause::order_too_large).at(0).find("ASK_AGAIN") == std::string::npos) ==
+            (sold == smallest_order));
     }
     CHECK(book.state().order_cap == Quantity{});
   }
@@ -337,12 +341,12 @@ TEST_CASE("A learned order cap holds for an hour, but not for a much larger orde
 TEST_CASE("An exit of many parts is not rejected again once it has found the broker's maximum") {
   TwoHolders book;
   int rejections = 0;
-  for (std::uint64_t number = 2, left = 40; left > 0 && number < 100; ++number) {
+  for (std::uint64_t number = 2, remaining_lots = 40; remaining_lots > 0 && number < 100; ++number) {
     book.wait_ms(10);
-    book.give({book.wish("a", ("-" + std::to_string(left)).c_str(), "0", number)});
+    book.give({book.wish("a", ("-" + std::to_string(remaining_lots)).c_str(), "0", number)});
     if (book.approve(number).at(0).ends_with("sell 1")) {
       book.give({book.fill(number, Side::sell, "1")});
-      --left;
+      --remaining_lots;
     } else {
       book.reject(number, OrderCause::order_too_large);
       ++rejections;

@@ -1,5 +1,8 @@
 // Tests of trading halts in the netting book. Entries in the halted scope are cancelled at once. Other subscriptions that share
 // an order with them keep their intents.
+//
+// In the fixture, wish() builds an intent from its exit and entry quantities, and give() submits inputs and returns the emitted
+// events as text. "a#1=2" stands for a quantity of 2 of subscription a's first intent.
 #include "tests/support/catch.hpp"
 #include "tests/actors/netting_book/book.hpp"
 

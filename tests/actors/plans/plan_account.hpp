@@ -1,4 +1,5 @@
-// An account with the products A to D at 100, and the plan `main` with 60 % in A and 40 % in B. Its source is long in both.
+// Test fixture for investment plans (model portfolios). The products A to D cost 100, and the plan `main` has 60 % in A and 40 %
+// in B. Its signal source is long in both.
 #pragma once
 
 #include "actors/treasury/plans.hpp"
@@ -35,12 +36,14 @@ struct PlanAccount : MultiProductAccount {
     wait_seconds(2);  // lets a rotation group finish collecting its signals
     return denial;
   }
+  // Adds an investor to the plan with a deposit of `amount`.
   std::string add(const char* name, std::int64_t amount) {
     return run(FollowPlan{key(), ada, InvestorId(name), main, Money::whole(amount)});
   }
   std::string deposit(std::int64_t amount) { return run(DepositFunds{key(), bob, Money::whole(amount)}); }
   std::string rebalance() { return run(RebalanceInvestors{key(), ada, {}, main}); }
   std::string undo_deposit(std::uint64_t number) { return run(ReverseBooking{key(), ada, BookingKind::deposit, number, "typo"}); }
+  // Sets a new price, records it and confirms it as an operator.
   void move(const char* product, const std::string& to) {
     price(product, to);
     submit(ChargeFees{key(), ada});  // records the current marks as a side effect
@@ -63,6 +66,7 @@ struct PlanAccount : MultiProductAccount {
     future.contract = ContractTerms{ContractKind::future, rig.now + 90 * ns_per_day};
     submit(future);
   }
+  // Adds a subscription to A that belongs to no plan.
   void add_outsider() { submit(subscription("A", 5'000)); }
   void move_subscription(InvestorId investor, SubscriptionId name, const char* product) {
     REQUIRE(submit(ChangeSubscription{key(), name, investor, terms(), {}, ProductId(product)}).empty());

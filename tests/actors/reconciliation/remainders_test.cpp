@@ -63,98 +63,98 @@ TEST_CASE("A surplus that is round, or that came faster than interest, may be a 
                                            {30, "10033.1742", ""},
                                            {30, "10033.17", "33.17"},
                                            {300, "10100.1742", "100.1742"}}) {
-    CoinAccount ours;
-    ours.pass(days * ns_per_day / ns_per_ms);
-    CHECK(ours.breaks(cash) == breaks);
+    CoinAccount books;
+    books.pass(days * ns_per_day / ns_per_ms);
+    CHECK(books.breaks(cash) == breaks);
   }
 }
 
 TEST_CASE("A cash reward hides no loss, and is booked once it can no longer be a transfer") {
-  CoinAccount ours;
-  REQUIRE(ours.breaks("10004.5").empty());
-  CHECK(ours.booked.empty());
-  ours.pass(default_cash_transit_ms);
-  SECTION("a loss") { CHECK(ours.breaks("10003.5") == "-1"); }
+  CoinAccount books;
+  REQUIRE(books.breaks("10004.5").empty());
+  CHECK(books.booked.empty());
+  books.pass(default_cash_transit_ms);
+  SECTION("a loss") { CHECK(books.breaks("10003.5") == "-1"); }
   SECTION("a deposit that is recorded late") {
-    ours.transfer("4.5");
-    CHECK(ours.breaks("10004.5").empty());
-    CHECK(ours.booked.empty());
+    books.transfer("4.5");
+    CHECK(books.breaks("10004.5").empty());
+    CHECK(books.booked.empty());
   }
   SECTION("a withdrawal that is not transferred yet") {
-    ours.transfer("-3.5");
-    CHECK(ours.breaks("10004.5").empty());
-    CHECK(ours.booked.at(0).amount == Money::parse("4.5"));
+    books.transfer("-3.5");
+    CHECK(books.breaks("10004.5").empty());
+    CHECK(books.booked.at(0).amount == Money::parse("4.5"));
   }
   SECTION("a newer reward waits for its own time") {
-    CHECK(ours.breaks("10005.75").empty());
-    CHECK(ours.booked.at(0).amount == Money::parse("4.5"));
+    CHECK(books.breaks("10005.75").empty());
+    CHECK(books.booked.at(0).amount == Money::parse("4.5"));
   }
 }
 
 TEST_CASE("A reward after an exit is carried until the coin has holders again") {
-  CoinAccount ours;
-  ours.fill("exit", "COIN", -100);
-  CHECK(ours.breaks("20000", "0.1").empty());
-  CHECK(ours.booked.at(0).quantity == Quantity{});
-  ours.fill("entry", "COIN", 50);
-  CHECK(ours.breaks("15000", "50.09") == "-0.01 COIN");
-  CHECK(ours.breaks("15000", "50.1").empty());
-  CHECK(ours.booked.at(0).quantity == Quantity::parse("0.099999999"));
-  CHECK(ours.booked.at(0).unheld == ours.booked.at(0).quantity);
+  CoinAccount books;
+  books.fill("exit", "COIN", -100);
+  CHECK(books.breaks("20000", "0.1").empty());
+  CHECK(books.booked.at(0).quantity == Quantity{});
+  books.fill("entry", "COIN", 50);
+  CHECK(books.breaks("15000", "50.09") == "-0.01 COIN");
+  CHECK(books.breaks("15000", "50.1").empty());
+  CHECK(books.booked.at(0).quantity == Quantity::parse("0.099999999"));
+  CHECK(books.booked.at(0).unheld == books.booked.at(0).quantity);
 }
 
 TEST_CASE("Rewards without holders do not add up beyond the bound") {
-  CoinAccount ours;
-  ours.fill("exit", "COIN", -100);
-  CHECK(ours.breaks("20000", "0.3").empty());
-  CHECK(ours.breaks("20000", "0.6") == "0.3 COIN");
+  CoinAccount books;
+  books.fill("exit", "COIN", -100);
+  CHECK(books.breaks("20000", "0.3").empty());
+  CHECK(books.breaks("20000", "0.6") == "0.3 COIN");
 }
 
 TEST_CASE("A small reward that the broker reports opens no break either") {
-  CoinAccount ours;
-  const auto emitted = ours.give(
-      VenueFactReported{ExecutionId("r"), {}, ProductId("COIN"), Quantity::parse("0.01"), {}, {}, "", "transfer", ours.now});
+  CoinAccount books;
+  const auto emitted = books.give(
+      VenueFactReported{ExecutionId("r"), {}, ProductId("COIN"), Quantity::parse("0.01"), {}, {}, "", "transfer", books.now});
   CHECK(only<AlertTriggered>(emitted).severity == Severity::info);
-  ours.breaks("10000", "100.01");
-  CHECK(ours.state().drift_count == 0);
-  CHECK(ours.booked.size() == 1);
+  books.breaks("10000", "100.01");
+  CHECK(books.state().drift_count == 0);
+  CHECK(books.booked.size() == 1);
 }
 
 TEST_CASE("Accrued fees are not missing cash, whether or not the balance lacks them") {
-  CoinAccount ours(false);
-  ours.notes.accrued_fees = Money::parse("0.91");
-  CHECK(ours.breaks("10000").empty());
-  CHECK(ours.breaks("9999.09").empty());
-  CHECK(ours.breaks("9999.08") == "-0.01");
-  ours.notes.accrued_fees = {};
-  CHECK(ours.breaks("9999.09").empty());
+  CoinAccount books(false);
+  books.notes.accrued_fees = Money::parse("0.91");
+  CHECK(books.breaks("10000").empty());
+  CHECK(books.breaks("9999.09").empty());
+  CHECK(books.breaks("9999.08") == "-0.01");
+  books.notes.accrued_fees = {};
+  CHECK(books.breaks("9999.09").empty());
   SECTION("they are charged") {
-    ours.give(CashAttributed{1, 1, FactKind::account_charge, {}, "", ours.now, Money::parse("-0.91"), {}, ours.now});
-    CHECK(ours.breaks("9999.09").empty());
-    CHECK(ours.breaks("9998.18") == "-0.91");
+    books.give(CashAttributed{1, 1, FactKind::account_charge, {}, "", books.now, Money::parse("-0.91"), {}, books.now});
+    CHECK(books.breaks("9999.09").empty());
+    CHECK(books.breaks("9998.18") == "-0.91");
   }
   SECTION("the charge is never listed") {
-    ours.pass(5 * ns_per_day / ns_per_ms);
-    CHECK(ours.breaks("9999.09") == "-0.91");
+    books.pass(5 * ns_per_day / ns_per_ms);
+    CHECK(books.breaks("9999.09") == "-0.91");
   }
 }
 
 TEST_CASE("A drift gets the price of a trade that the broker lists after its position has moved") {
-  CoinAccount ours;
-  ours.breaks("13880", "60");
-  CHECK_FALSE(ours.state().drifts.begin()->second.origin->cash);
+  CoinAccount books;
+  books.breaks("13880", "60");
+  CHECK_FALSE(books.state().drifts.begin()->second.origin->cash);
   ReportMismatched trade{{}, ExecutionId("by-hand"), RuleId("UNKNOWN_ORDER"), "", ProductId("COIN")};
   trade.quantity = Quantity::whole(-40);
   trade.price = Price::whole(97);
-  ours.give(trade);
-  REQUIRE(ours.breaks("13880", "60") == "-40 COIN");
-  CHECK(ours.state().drifts.begin()->second.origin->cash == Money::whole(3'880));
+  books.give(trade);
+  REQUIRE(books.breaks("13880", "60") == "-40 COIN");
+  CHECK(books.state().drifts.begin()->second.origin->cash == Money::whole(3'880));
 }
 
 TEST_CASE("A reconciliation request is merged with one in progress, unless it is for a price jump") {
-  CoinAccount ours;
-  ours.ask();
-  CHECK(ours.give(RequestReconciliation{IdempotencyKey("a"), "operator"}).empty());
-  CHECK(only<VenueStateRequested>(ours.give(RequestReconciliation{IdempotencyKey("b"), price_jump_cause})).cause ==
+  CoinAccount books;
+  books.ask();
+  CHECK(books.give(RequestReconciliation{IdempotencyKey("a"), "operator"}).empty());
+  CHECK(only<VenueStateRequested>(books.give(RequestReconciliation{IdempotencyKey("b"), price_jump_cause})).cause ==
         price_jump_cause);
 }

@@ -57,225 +57,225 @@ std::string refused(const std::vector<Message>& decided) { return only<CommandDe
 }  // namespace
 
 TEST_CASE("An unbooked trade becomes a drift at once, and later trades increase or end that drift") {
-  DriftAccount ours;
-  const DriftDetected drift = only<DriftDetected>(ours.mismatch("e1", 3));
+  DriftAccount books;
+  const DriftDetected drift = only<DriftDetected>(books.mismatch("e1", 3));
   CHECK(drift.difference == Quantity::whole(3));
   CHECK(drift.reported == Quantity::whole(3));
   CHECK(drift.cause == "why");
   CHECK(drift.playbook == "docs/operations.md#position-drift");
-  const auto more = ours.mismatch("e2", -1);
+  const auto more = books.mismatch("e2", -1);
   CHECK(only<DriftResolved>(more).resolution == DriftResolution::superseded);
   CHECK(only<DriftDetected>(more).difference == Quantity::whole(2));
-  const auto none = ours.mismatch("e3", -2);
+  const auto none = books.mismatch("e3", -2);
   CHECK(only<DriftResolved>(none).resolution == DriftResolution::explained_by_fills);
   CHECK_FALSE(has<DriftDetected>(none));
-  CHECK(ours.state().drifts.empty());
+  CHECK(books.state().drifts.empty());
 }
 
 TEST_CASE("A reconciliation confirms a reported drift, and is repeated if a trade was reported while it ran") {
-  DriftAccount ours;
-  ours.mismatch("e1", 3);
-  const auto confirmed = ours.compare({{"BTC", 3}});
+  DriftAccount books;
+  books.mismatch("e1", 3);
+  const auto confirmed = books.compare({{"BTC", 3}});
   CHECK(confirmed.size() == 1);
   CHECK_FALSE(only<ReconciliationCompleted>(confirmed).clean);
-  ours.ask();
-  ours.mismatch("e2", 1);  // the venue's snapshot may or may not include this trade
-  const auto unsettled = ours.answer({{"BTC", 3}});
+  books.ask();
+  books.mismatch("e2", 1);  // the venue's snapshot may or may not include this trade
+  const auto unsettled = books.answer({{"BTC", 3}});
   CHECK_FALSE(has<ReconciliationCompleted>(unsettled));
-  ours.reach(only<DeadlineSet>(unsettled));
-  CHECK(ours.answer({{"BTC", 4}}).size() == 1);
+  books.reach(only<DeadlineSet>(unsettled));
+  CHECK(books.answer({{"BTC", 4}}).size() == 1);
 }
 
 TEST_CASE("A trade of an unknown order triggers a venue query at once, because the order may have been ours") {
-  DriftAccount ours;
-  CHECK(has<VenueStateRequested>(ours.mismatch("e1", -3, "0", "UNKNOWN_ORDER")));
-  CHECK_FALSE(has<VenueStateRequested>(ours.mismatch("e2", -3, "0", "UNKNOWN_ORDER")));  // a query is already pending
-  const auto decided = ours.answer({});
+  DriftAccount books;
+  CHECK(has<VenueStateRequested>(books.mismatch("e1", -3, "0", "UNKNOWN_ORDER")));
+  CHECK_FALSE(has<VenueStateRequested>(books.mismatch("e2", -3, "0", "UNKNOWN_ORDER")));  // a query is already pending
+  const auto decided = books.answer({});
   CHECK_FALSE(has<ReconciliationCompleted>(decided));  // e2 came meanwhile
-  ours.reach(only<DeadlineSet>(decided));
-  CHECK(only<DriftResolved>(ours.answer({})).resolution == DriftResolution::explained_by_fills);
+  books.reach(only<DeadlineSet>(decided));
+  CHECK(only<DriftResolved>(books.answer({})).resolution == DriftResolution::explained_by_fills);
 }
 
 TEST_CASE("An incomplete trade report triggers a position query instead of an immediate drift") {
-  DriftAccount ours;
-  ours.fill("o1", "BTC", 20);
+  DriftAccount books;
+  books.fill("o1", "BTC", 20);
   SECTION("a trade of an unknown order that is old, or has no id or product") {
-    CHECK(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
+    CHECK(has<VenueStateRequested>(books.incomplete_report("UNKNOWN_ORDER")));
   }
   SECTION("a trade of which only the quantity is known") {
-    CHECK(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER", "", -20)));
+    CHECK(has<VenueStateRequested>(books.incomplete_report("UNKNOWN_ORDER", "", -20)));
   }
   SECTION("a trade of our own order that may be a duplicate") {
-    CHECK(has<VenueStateRequested>(ours.incomplete_report("CONTRADICTS_ORDER")));
+    CHECK(has<VenueStateRequested>(books.incomplete_report("CONTRADICTS_ORDER")));
   }
   SECTION("a trade of an order that was refused, in a product that is not named") {
-    CHECK(has<VenueStateRequested>(ours.incomplete_report("ILLEGAL_TRANSITION", "", -20)));
+    CHECK(has<VenueStateRequested>(books.incomplete_report("ILLEGAL_TRANSITION", "", -20)));
   }
-  const auto decided = ours.answer({});
+  const auto decided = books.answer({});
   CHECK(only<DriftDetected>(decided).difference == Quantity::whole(-20));
   CHECK_FALSE(has<VenueStateRequested>(decided));
 }
 
 TEST_CASE("A mismatch that changes no position, or is already a drift, triggers no venue query") {
-  DriftAccount ours;
-  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("QUANTITY_MISMATCH")));
-  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("FEE_IN_OTHER_ASSET")));
-  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("CONTRADICTS_ORDER", "BTC", 3)));
+  DriftAccount books;
+  CHECK_FALSE(has<VenueStateRequested>(books.incomplete_report("QUANTITY_MISMATCH")));
+  CHECK_FALSE(has<VenueStateRequested>(books.incomplete_report("FEE_IN_OTHER_ASSET")));
+  CHECK_FALSE(has<VenueStateRequested>(books.incomplete_report("CONTRADICTS_ORDER", "BTC", 3)));
 }
 
 TEST_CASE("A venue query that began before an incomplete report is repeated once, because it may miss that trade") {
-  DriftAccount ours;
-  ours.fill("o1", "BTC", 20);
-  ours.ask();
-  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
-  const auto before = ours.answer({{"BTC", 20}});
+  DriftAccount books;
+  books.fill("o1", "BTC", 20);
+  books.ask();
+  CHECK_FALSE(has<VenueStateRequested>(books.incomplete_report("UNKNOWN_ORDER")));
+  const auto before = books.answer({{"BTC", 20}});
   CHECK(has<ReconciliationCompleted>(before));
   CHECK(has<VenueStateRequested>(before));
-  ours.incomplete_report("UNKNOWN_ORDER");  // the venue repeats the report before each response
-  const auto after = ours.answer({});
+  books.incomplete_report("UNKNOWN_ORDER");  // the venue repeats the report before each response
+  const auto after = books.answer({});
   CHECK(only<DriftDetected>(after).difference == Quantity::whole(-20));
   CHECK_FALSE(has<VenueStateRequested>(after));
 }
 
 TEST_CASE("An incomplete report triggers a query at once, even during the retry backoff") {
-  DriftAccount ours;
-  ours.ask();
-  ours.answer({}, false);
-  CHECK(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
+  DriftAccount books;
+  books.ask();
+  books.answer({}, false);
+  CHECK(has<VenueStateRequested>(books.incomplete_report("UNKNOWN_ORDER")));
 }
 
 TEST_CASE("A broker event that is repeated before each response does not block the reconciliation of its product") {
-  DriftAccount ours;
-  ours.fact("t1", "0", "", 1);
-  ours.answer({{"BTC", 1}});
-  ours.ask();
-  ours.fact("t1", "0", "", 1);
-  CHECK(only<DriftDetected>(ours.answer({{"BTC", 6}})).difference == Quantity::whole(6));
+  DriftAccount books;
+  books.fact("t1", "0", "", 1);
+  books.answer({{"BTC", 1}});
+  books.ask();
+  books.fact("t1", "0", "", 1);
+  CHECK(only<DriftDetected>(books.answer({{"BTC", 6}})).difference == Quantity::whole(6));
 }
 
 TEST_CASE("The fee of an external trade is a cash drift, which can be assigned to a subscription or an investor") {
-  DriftAccount ours;
-  const auto decided = ours.mismatch("e1", 0, "5");
+  DriftAccount books;
+  const auto decided = books.mismatch("e1", 0, "5");
   const DriftDetected drift = only<DriftDetected>(decided);
   CHECK(drift.kind == DriftKind::cash);
   CHECK(drift.amount == Money::whole(-5));
   CHECK(drift.currency.empty());
   CHECK(drift.playbook == "docs/operations.md#cash-drift");
 
-  CHECK(refused(ours.resolve(drift.drift, {}, {})).find("Specify the subscription or investor") != std::string::npos);
-  CHECK(refused(ours.resolve(drift.drift, SubscriptionId("sub-1"), InvestorId("ann"))).find("not both") != std::string::npos);
-  CHECK(refused(ours.resolve(drift.drift, {}, InvestorId("nobody"))) == "There is no investor of that name.");
-  CHECK(refused(ours.resolve(drift.drift, SubscriptionId("nobody"), {})) == "There is no subscription of that name.");
-  CHECK(refused(ours.resolve(drift.drift, {}, InvestorId("ann"), Price::whole(1))).find("Omit the price") != std::string::npos);
-  const DriftResolved taken = only<DriftResolved>(ours.resolve(drift.drift, {}, InvestorId("ann")));
+  CHECK(refused(books.resolve(drift.drift, {}, {})).find("Specify the subscription or investor") != std::string::npos);
+  CHECK(refused(books.resolve(drift.drift, SubscriptionId("sub-1"), InvestorId("ann"))).find("not both") != std::string::npos);
+  CHECK(refused(books.resolve(drift.drift, {}, InvestorId("nobody"))) == "There is no investor of that name.");
+  CHECK(refused(books.resolve(drift.drift, SubscriptionId("nobody"), {})) == "There is no subscription of that name.");
+  CHECK(refused(books.resolve(drift.drift, {}, InvestorId("ann"), Price::whole(1))).find("Omit the price") != std::string::npos);
+  const DriftResolved taken = only<DriftResolved>(books.resolve(drift.drift, {}, InvestorId("ann")));
   CHECK(taken.resolution == DriftResolution::assigned);
   CHECK(taken.amount == Money::whole(-5));
   CHECK(taken.investor == InvestorId("ann"));
   CHECK(taken.quantity == Quantity{});
-  CHECK(ours.state().drifts.empty());
+  CHECK(books.state().drifts.empty());
 }
 
 TEST_CASE("Broker cash events are deduplicated and form one drift per currency, which is assigned at a given rate") {
-  DriftAccount ours;
-  CHECK(only<DriftDetected>(ours.fact("f1", "-0.25", "BNB")).amount == Money::parse("-0.25"));
-  CHECK(ours.fact("f1", "-0.25", "BNB").empty());
-  CHECK(only<DriftDetected>(ours.fact("f2", "-0.5", "BNB")).amount == Money::parse("-0.75"));
-  CHECK(only<DriftDetected>(ours.fact("f3", "2", "USD")).currency.empty());  // the account's currency
-  REQUIRE(ours.state().drifts.size() == 2);
-  const std::uint64_t bnb = ours.state().drifts.begin()->first;
-  CHECK(refused(ours.resolve(bnb, SubscriptionId("sub-1"), {})).find("price of one BNB") != std::string::npos);
-  CHECK(refused(ours.resolve(bnb, {}, InvestorId("ann"), Price::parse("600.01"))).find("minimum unit") != std::string::npos);
-  CHECK(only<DriftResolved>(ours.resolve(bnb, SubscriptionId("sub-1"), {}, Price::parse("600.01"))).amount ==
+  DriftAccount books;
+  CHECK(only<DriftDetected>(books.fact("f1", "-0.25", "BNB")).amount == Money::parse("-0.25"));
+  CHECK(books.fact("f1", "-0.25", "BNB").empty());
+  CHECK(only<DriftDetected>(books.fact("f2", "-0.5", "BNB")).amount == Money::parse("-0.75"));
+  CHECK(only<DriftDetected>(books.fact("f3", "2", "USD")).currency.empty());  // the account's currency
+  REQUIRE(books.state().drifts.size() == 2);
+  const std::uint64_t bnb = books.state().drifts.begin()->first;
+  CHECK(refused(books.resolve(bnb, SubscriptionId("sub-1"), {})).find("price of one BNB") != std::string::npos);
+  CHECK(refused(books.resolve(bnb, {}, InvestorId("ann"), Price::parse("600.01"))).find("minimum unit") != std::string::npos);
+  CHECK(only<DriftResolved>(books.resolve(bnb, SubscriptionId("sub-1"), {}, Price::parse("600.01"))).amount ==
         Money::parse("-450.0075"));
 }
 
 TEST_CASE("A liquidation that the broker reports changes the drift and triggers a reconciliation") {
-  DriftAccount ours;
-  ours.fill("o1", "BTC", 5);
-  const auto decided = ours.fact("liq-1", "0", "", -5);
+  DriftAccount books;
+  books.fill("o1", "BTC", 5);
+  const auto decided = books.fact("liq-1", "0", "", -5);
   CHECK(only<DriftDetected>(decided).difference == Quantity::whole(-5));
   CHECK(only<DriftDetected>(decided).expected == Quantity::whole(5));
   CHECK(only<AlertTriggered>(decided).severity == Severity::critical);
   CHECK(has<VenueStateRequested>(decided));
-  CHECK_FALSE(only<ReconciliationCompleted>(ours.answer({})).clean);
+  CHECK_FALSE(only<ReconciliationCompleted>(books.answer({})).clean);
 }
 
 TEST_CASE("A fill that cannot be allocated becomes a drift, including its fee") {
-  DriftAccount ours;
-  ours.fill("o1", "BTC", 2);
+  DriftAccount books;
+  books.fill("o1", "BTC", 2);
   FillCorrected unallocated_fill;
   unallocated_fill.product = ProductId("BTC");
   unallocated_fill.quantity = Quantity::whole(2);
   unallocated_fill.fee = Money::whole(-3);
-  const auto decided = ours.give(unallocated_fill);
+  const auto decided = books.give(unallocated_fill);
   const auto drifts = all_of<DriftDetected>(decided);
   REQUIRE(drifts.size() == 2);
   CHECK(drifts[0].difference == Quantity::whole(2));
   CHECK(drifts[1].amount == Money::whole(-3));
   CHECK(drifts[0].drift + 1 == drifts[1].drift);
-  CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity{});
+  CHECK(books.state().positions.at(ProductId("BTC")).ours == Quantity{});
 }
 
 TEST_CASE("Under older rules, an incomplete report triggers no venue query") {
-  DriftAccount ours(4);
-  CHECK_FALSE(has<VenueStateRequested>(ours.incomplete_report("UNKNOWN_ORDER")));
+  DriftAccount books(4);
+  CHECK_FALSE(has<VenueStateRequested>(books.incomplete_report("UNKNOWN_ORDER")));
 }
 
 TEST_CASE("A drift cannot be assigned at a price that would overflow its value or that of the position") {
-  DriftAccount ours;
-  ours.fill("o1", "BTC", 900'000'000'000'000);
-  const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
+  DriftAccount books;
+  books.fill("o1", "BTC", 900'000'000'000'000);
+  const std::uint64_t drift = only<DriftDetected>(books.mismatch("e1", -5)).drift;
   const Price wrong = Price::whole(1'704'067'200);
-  CHECK(refused(ours.resolve(drift, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
-  const std::uint64_t coins = only<DriftDetected>(ours.fact("f1", "900000000000000", "PEPE")).drift;
-  CHECK(refused(ours.resolve(coins, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
+  CHECK(refused(books.resolve(drift, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
+  const std::uint64_t coins = only<DriftDetected>(books.fact("f1", "900000000000000", "PEPE")).drift;
+  CHECK(refused(books.resolve(coins, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
 }
 
 TEST_CASE("A position drift can be assigned at a price of zero") {
   for (const std::uint16_t rules : {std::uint16_t{4}, newest_rules}) {
-    DriftAccount ours(rules);
-    const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
-    CHECK_THAT(refused(ours.resolve(drift, SubscriptionId("sub-1"), {})),
+    DriftAccount books(rules);
+    const std::uint64_t drift = only<DriftDetected>(books.mismatch("e1", -5)).drift;
+    CHECK_THAT(refused(books.resolve(drift, SubscriptionId("sub-1"), {})),
                ContainsSubstring(rules == 4 ? "name both" : "Specify both a subscription and a price"));
-    const auto decided = ours.resolve(drift, SubscriptionId("sub-1"), {}, Price{});
+    const auto decided = books.resolve(drift, SubscriptionId("sub-1"), {}, Price{});
     CHECK(has<DriftResolved>(decided) == (rules == newest_rules));
   }
 }
 
 TEST_CASE("Under older rules, there is no cash drift, and a position drift has no cause") {
-  Comparison ours;
+  Comparison books;
   FillCorrected unallocated_fill;
   unallocated_fill.product = ProductId("BTC");
   unallocated_fill.quantity = Quantity::whole(2);
   unallocated_fill.fee = Money::whole(-3);
   unallocated_fill.reason = "why";
-  CHECK(only<DriftDetected>(ours.give(unallocated_fill)).cause.empty());
+  CHECK(only<DriftDetected>(books.give(unallocated_fill)).cause.empty());
 }
 
 TEST_CASE("A fill correction triggers a venue query, because the trade may have had an unbooked fractional lot") {
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
-  DriftAccount ours(rules);
-  ours.fill("o1", "BTC", 10);
-  ours.mismatch("e1", 1, "0", "NOT_WHOLE_LOTS");
+  DriftAccount books(rules);
+  books.fill("o1", "BTC", 10);
+  books.mismatch("e1", 1, "0", "NOT_WHOLE_LOTS");
   FillCorrected busted;
   busted.product = ProductId("BTC");
   busted.quantity = Quantity::whole(10);
   busted.rows.resize(1);
-  CHECK(has<VenueStateRequested>(ours.give(busted)) == (rules == newest_rules));
-  CHECK(only<DriftResolved>(ours.compare({})).resolution == DriftResolution::explained_by_fills);
-  CHECK(ours.state().drifts.empty());
+  CHECK(has<VenueStateRequested>(books.give(busted)) == (rules == newest_rules));
+  CHECK(only<DriftResolved>(books.compare({})).resolution == DriftResolution::explained_by_fills);
+  CHECK(books.state().drifts.empty());
 }
 
 TEST_CASE("A drift is divided only if the shares add up to it and all their subscriptions trade the product") {
-  DriftAccount ours;
-  ours.subscribe("sub-2", "BTC");
-  ours.subscribe("other", "SPY");
-  const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
+  DriftAccount books;
+  books.subscribe("sub-2", "BTC");
+  books.subscribe("other", "SPY");
+  const std::uint64_t drift = only<DriftDetected>(books.mismatch("e1", -5)).drift;
   const auto share = [](const char* name, int size) { return DriftShare{SubscriptionId(name), Quantity::whole(size), {}}; };
   ResolveDrift command{IdempotencyKey("k"), OperatorId("ada"), drift, "liquidated", {}, Price::whole(80)};
   const auto give = [&](std::vector<DriftShare> shares) {
     command.shares = std::move(shares);
-    return ours.give(command);
+    return books.give(command);
   };
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), ContainsSubstring("add up to -4"));
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), ContainsSubstring("add up to -6"));
@@ -289,17 +289,17 @@ TEST_CASE("A drift is divided only if the shares add up to it and all their subs
   command.subscription.reset();
   command.pro_rata = true;
   CHECK_THAT(refused(give({})), ContainsSubstring("No subscription held"));
-  REQUIRE(ours.state().drifts.size() == 1);
+  REQUIRE(books.state().drifts.size() == 1);
 
-  const Money before = ours.state().cash;
+  const Money before = books.state().cash;
   std::vector<std::string> steps;  // each share begins where the one before it ended
   for (const Message& emitted : give({share("sub-1", -3), share("sub-2", -2)}))
     if (const auto* part = std::get_if<DriftDetected>(&emitted))
       steps.push_back(part->expected.text() + " to " + part->reported.text());
   CHECK(steps == std::vector<std::string>{"0 to -3", "-3 to -5"});
-  CHECK(ours.state().drifts.empty());
-  CHECK(ours.state().drift_count == drift + 2);
-  CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity::whole(-5));
-  CHECK(ours.state().cash - before == Money::whole(400));
+  CHECK(books.state().drifts.empty());
+  CHECK(books.state().drift_count == drift + 2);
+  CHECK(books.state().positions.at(ProductId("BTC")).ours == Quantity::whole(-5));
+  CHECK(books.state().cash - before == Money::whole(400));
   CHECK(give({}).empty());  // a retry, which no longer has any shares
 }

@@ -1,4 +1,5 @@
-// Splits, cash facts, foreign currencies and written options in the account's risk measures.
+// Tests of splits, dividends, foreign currencies and written options in the account's risk measures. The fixture's judge() runs
+// the pre-trade risk check on a list of {exit, entry} quantities.
 #include "actors/risk_authority/exposure.hpp"
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"

@@ -47,55 +47,56 @@ TEST_CASE("After a start, missing cash blocks entries only if it has grown by mo
   for (const Row& row : {Row{12, 0, 12, ""}, Row{50'000, 0, 50'000, ""}, Row{50'000, 0, 20'000, ""}, Row{0, 5'000, 5'000, ""},
                          Row{0, 0, 12, ""}, Row{12, 0, 1'012, ""}, Row{12, 0, 1'013, "NOT_RECONCILED"}}) {
     CAPTURE(row.missing_before, row.awaited_before, row.missing_after);
-    RestartedAccount one;
-    one.compare(row.missing_before > 0 ? 1 : 0, row.missing_before, row.awaited_before);
+    RestartedAccount restarted;
+    restarted.compare(row.missing_before > 0 ? 1 : 0, row.missing_before, row.awaited_before);
     for (int start = 0; start < 2; ++start) {
-      one.start();
-      CHECK(one.denial() == "NOT_RECONCILED");
-      one.compare(1, row.missing_after);
-      CHECK(one.denial() == row.denial);
+      restarted.start();
+      CHECK(restarted.denial() == "NOT_RECONCILED");
+      restarted.compare(1, row.missing_after);
+      CHECK(restarted.denial() == row.denial);
     }
   }
 }
 
 TEST_CASE("After a start, a known position drift blocks only its product, and a new one blocks all until it ends") {
-  RestartedAccount one;
-  one.compare(1, 12);
-  one.drift("ETH");
-  one.start();
-  one.start();
-  one.compare(3);  // the third difference is inconclusive
-  CHECK(one.denial() == "NOT_RECONCILED");
-  one.compare(2);
-  CHECK(one.denial() == "");
-  CHECK(one.denial("ETH") == "DRIFT_OPEN");
+  RestartedAccount restarted;
+  restarted.compare(1, 12);
+  restarted.drift("ETH");
+  restarted.start();
+  restarted.start();
+  restarted.compare(3);  // the third difference is inconclusive
+  CHECK(restarted.denial() == "NOT_RECONCILED");
+  restarted.compare(2);
+  CHECK(restarted.denial() == "");
+  CHECK(restarted.denial("ETH") == "DRIFT_OPEN");
   for (int start = 0; start < 2; ++start) {
-    one.start();
-    if (start == 0) one.drift("SOL");
-    one.compare(3);
-    CHECK(one.denial() == "NOT_RECONCILED");
+    restarted.start();
+    if (start == 0) restarted.drift("SOL");
+    restarted.compare(3);
+    CHECK(restarted.denial() == "NOT_RECONCILED");
   }
   DriftResolved resolved;
   resolved.resolution = DriftResolution::explained_by_fills;
   resolved.product = ProductId("SOL");
-  one.account.give(resolved);
-  one.compare(2);
-  CHECK(one.denial() == "");
+  restarted.account.give(resolved);
+  restarted.compare(2);
+  CHECK(restarted.denial() == "");
 }
 
 TEST_CASE("A known position drift does not excuse cash that goes missing during a restart") {
   for (const std::int64_t deficit : {0, 30'000, 31'000, 31'001}) {
     CAPTURE(deficit);
-    RestartedAccount one;
+    RestartedAccount restarted;
     const auto compare = [&](std::int64_t unproven, bool skipped) {
-      one.account.give(ReconciliationCompleted{++one.requests, false, 1, {}, false, {}, skipped, Money::whole(unproven)});
+      restarted.account.give(
+          ReconciliationCompleted{++restarted.requests, false, 1, {}, false, {}, skipped, Money::whole(unproven)});
     };
-    one.drift("ETH");
+    restarted.drift("ETH");
     compare(30'000, false);  // the cost of a purchase whose price is unknown
     compare(0, true);
-    one.start();
+    restarted.start();
     compare(deficit, false);
-    CHECK(one.denial() == (deficit > 31'000 ? "NOT_RECONCILED" : ""));
+    CHECK(restarted.denial() == (deficit > 31'000 ? "NOT_RECONCILED" : ""));
   }
 }
 
@@ -107,28 +108,28 @@ TEST_CASE("A new account, a restored journal and older rules need a clean reconc
   };
   for (const Row& row : {Row{true, 0, newest_rules}, Row{false, 2, newest_rules}, Row{false, 0, 8}}) {
     CAPTURE(row.is_new, row.generation, row.rules);
-    RestartedAccount one(row.is_new);
-    one.compare(1, 12);
+    RestartedAccount restarted(row.is_new);
+    restarted.compare(1, 12);
     for (int start = 0; start < 2; ++start) {
-      one.start(row.generation, row.rules);
-      one.compare(1, 12);
-      CHECK_FALSE(one.account.state().armed);
+      restarted.start(row.generation, row.rules);
+      restarted.compare(1, 12);
+      CHECK_FALSE(restarted.account.state().armed);
     }
-    one.compare(0, 0);
-    CHECK(one.account.state().armed);
+    restarted.compare(0, 0);
+    CHECK(restarted.account.state().armed);
   }
 }
 
 TEST_CASE("An entry that waited during a start is released despite a known break, even long after a restore") {
-  RestartedAccount one;
-  one.start(2);
-  one.compare(0, 0);
-  one.compare(1, 12);
-  one.start(2);
+  RestartedAccount restarted;
+  restarted.start(2);
+  restarted.compare(0, 0);
+  restarted.compare(1, 12);
+  restarted.start(2);
   EntryDeferred deferred;
   deferred.product = ProductId("BTC");
   deferred.obstacle = RuleId("NOT_RECONCILED");
-  one.account.give(deferred);
-  CHECK(all_of<EntriesUnblocked>(one.compare(2, 12)).empty());
-  CHECK(all_of<EntriesUnblocked>(one.compare(1, 12)).size() == 1);
+  restarted.account.give(deferred);
+  CHECK(all_of<EntriesUnblocked>(restarted.compare(2, 12)).empty());
+  CHECK(all_of<EntriesUnblocked>(restarted.compare(1, 12)).size() == 1);
 }

@@ -1,4 +1,5 @@
-// The leverage limit counts only the equity in subscriptions, not the investors' free cash.
+// Tests that the leverage limit counts only the equity in subscriptions, not the investors' free cash. The fixture's judge() runs
+// the pre-trade risk check on a list of {exit, entry} quantities.
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"

@@ -96,8 +96,9 @@ RiskLimits limits_of(const char* drawdown, std::int64_t daily_loss) {
 struct EveryBar {
   std::map<std::string, std::pair<Quantity, Price>> held;
   Money cash, peak, day_start;
-  bool fell = false, lost = false;                    // whether any bar breached the drawdown limit, and the daily loss limit
-  bool surely_fell = false, may_have_fallen = false;  // the account tracks its peak equity only to within 0.1 %
+  bool drawdown_breached = false,
+       daily_loss_breached = false;  // whether any bar breached the drawdown limit, and the daily loss limit
+  bool drawdown_certain = false, drawdown_possible = false;  // the account tracks its peak equity only to within 0.1 %
 
   Money equity() const {
     Money sum = cash;
@@ -107,18 +108,18 @@ struct EveryBar {
   void judge(const RiskLimits& limits) {
     peak = std::max(peak, equity());
     const auto beyond = [&](Money highest) { return highest - equity() > share_of(highest, *limits.drawdown_max); };
-    fell |= beyond(peak);
+    drawdown_breached |= beyond(peak);
     const Money off = Money::from_units(peak.units() / 1'000 + 1);
-    surely_fell |= beyond(peak - off);
-    may_have_fallen |= beyond(peak + off);
-    lost |= day_start - equity() > *limits.daily_loss_max;
+    drawdown_certain |= beyond(peak - off);
+    drawdown_possible |= beyond(peak + off);
+    daily_loss_breached |= day_start - equity() > *limits.daily_loss_max;
   }
 };
 
 }  // namespace
 
 TEST_CASE("With random prices and fills, price watches detect every breach at the same bar as marking at every bar does") {
-  int bars = 0, recorded = 0, fell = 0, lost = 0, lost_at_midnight = 0;
+  int bars = 0, recorded = 0, drawdown_breached = 0, daily_loss_breached = 0, lost_at_midnight = 0;
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
@@ -135,7 +136,7 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
         {"BTC", Price::whole(40'000)}, {"ETH", Price::whole(2'000)}, {"SPY", Price::whole(450)}, {"EUR", Price::parse("1.1")}};
     for (const auto& [product, price] : prices) naive.held[product] = {{}, price};
     account.see(prices);
-    for (int bar = 0; bar < 500 && !(naive.lost && naive.surely_fell); ++bar, ++bars) {
+    for (int bar = 0; bar < 500 && !(naive.daily_loss_breached && naive.drawdown_certain); ++bar, ++bars) {
       account.pass(60'000);
       for (auto& [product, price] : prices) {
         if (any(0, 3) == 0) continue;
@@ -143,9 +144,9 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
         naive.held[product].second = price;
       }
       if (account.now.ns % ns_per_day == 0) {  // a bar that closes at midnight is the previous day's last price
-        const bool lost_before = naive.lost;
+        const bool lost_before = naive.daily_loss_breached;
         naive.judge(limits);
-        lost_at_midnight += naive.lost && !lost_before;
+        lost_at_midnight += naive.daily_loss_breached && !lost_before;
         naive.day_start = naive.equity();
         if (account.state().day_at != Time{}) account.begin_day(prices);
       }
@@ -162,16 +163,16 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
           naive.judge(limits);
         }
       }
-      REQUIRE(account.state().halts.contains(daily_loss_rule) == naive.lost);
-      if (naive.surely_fell) REQUIRE(account.state().halts.contains(drawdown_rule));
-      if (account.state().halts.contains(drawdown_rule)) REQUIRE(naive.may_have_fallen);
+      REQUIRE(account.state().halts.contains(daily_loss_rule) == naive.daily_loss_breached);
+      if (naive.drawdown_certain) REQUIRE(account.state().halts.contains(drawdown_rule));
+      if (account.state().halts.contains(drawdown_rule)) REQUIRE(naive.drawdown_possible);
     }
     recorded += account.recorded;
-    fell += naive.fell;
-    lost += naive.lost;
+    drawdown_breached += naive.drawdown_breached;
+    daily_loss_breached += naive.daily_loss_breached;
   }
-  CHECK(fell > 50);
-  CHECK(lost > 50);
+  CHECK(drawdown_breached > 50);
+  CHECK(daily_loss_breached > 50);
   CHECK(lost_at_midnight > 0);
   CHECK(recorded < bars / 8);
 }

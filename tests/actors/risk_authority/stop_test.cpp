@@ -1,4 +1,5 @@
-// Tests of scoped halts (of one source, investor or subscription), and of the entries that a halt cancels.
+// Tests of scoped halts (of one source, investor or subscription), and of the entries that a halt cancels. The fixture's judge()
+// runs the pre-trade risk check on a list of intents (Wish), each {exit quantity, entry quantity, subscription, source}.
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -122,12 +123,12 @@ TEST_CASE("Under rules version 1, a halt blocks entries without emitting the new
 TEST_CASE("A disabled strategy opens no positions until it is enabled again") {
   Account account = started();
   account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
-  const auto turn = [&](bool on) {
+  const auto set_strategy_enabled = [&](bool on) {
     return account.give(StrategySwitched{account.next_key(), OperatorId("ada"), SignalSourceId("alpha"), on, account.now});
   };
-  CHECK(cancelled(turn(false)) == std::vector<std::string>{"BTC"});
+  CHECK(cancelled(set_strategy_enabled(false)) == std::vector<std::string>{"BTC"});
   CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "STRATEGY_OFF");
-  CHECK(turn(true).empty());
+  CHECK(set_strategy_enabled(true).empty());
   CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "");
 }
 

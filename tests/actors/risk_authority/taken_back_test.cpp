@@ -59,13 +59,13 @@ TEST_CASE("Rejections are counted in a window of any length") {
 TEST_CASE("Enabling a strategy cancels the entries from while it was disabled, and cancels nothing if it was already enabled") {
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
   Account account = started(rules);
-  const auto turn = [&](bool on) {
+  const auto set_strategy_enabled = [&](bool on) {
     return notified_books(
         account.give(StrategySwitched{account.next_key(), OperatorId("ada"), SignalSourceId("alpha"), on, account.now}));
   };
-  turn(false);
-  CHECK(turn(true).empty() == (rules == 4));
-  CHECK(turn(true).empty());
+  set_strategy_enabled(false);
+  CHECK(set_strategy_enabled(true).empty() == (rules == 4));
+  CHECK(set_strategy_enabled(true).empty());
 }
 
 TEST_CASE("Reusing the key of a limit change for other limits or budgets is denied, and was ignored before rules version 5") {

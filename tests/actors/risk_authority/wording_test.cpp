@@ -1,4 +1,5 @@
-// The recorded texts of the risk authority: the current wording under rules 6, and the exact earlier bytes under rules 5.
+// Tests of the texts that the risk authority writes to the journal. Version 6 of the decision rules uses the current wording.
+// Version 5 must keep its exact bytes, so that old journals replay.
 #include "actors/wording.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"

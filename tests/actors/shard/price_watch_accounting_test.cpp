@@ -1,4 +1,4 @@
-// Price watches across a split, and on a product in a foreign currency.
+// Tests of price watches (triggers on a holding's market value) across a split, and on a product in a foreign currency.
 #include "actors/host/shard/price_watches.hpp"
 #include "tests/support/catch.hpp"
 
@@ -31,10 +31,10 @@ TEST_CASE("Prices from before a booked split are converted once, for the watches
   CHECK_FALSE(fires_at(watches, old_close));
 
   const MarkCaptured new_open{acme, Price::whole(101), "feed", Time{11}, {}};
-  std::vector<Message> beside{old_close, new_open};
-  watches.complete(SendSignal{}, beside);
-  CHECK(std::get<MarkCaptured>(beside[0]).price == Price::whole(100));
-  CHECK(std::get<MarkCaptured>(beside[1]).price == Price::whole(101));
+  std::vector<Message> attached_marks{old_close, new_open};
+  watches.complete(SendSignal{}, attached_marks);
+  CHECK(std::get<MarkCaptured>(attached_marks[0]).price == Price::whole(100));
+  CHECK(std::get<MarkCaptured>(attached_marks[1]).price == Price::whole(101));
 }
 
 TEST_CASE("A change of the exchange rate alone can take a foreign holding out of its bounds") {

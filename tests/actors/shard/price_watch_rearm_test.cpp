@@ -1,4 +1,5 @@
-// A price watch stays armed after it has fired, even if its entity never sets it again.
+// Tests that a price watch (a trigger on a holding's market value) stays armed after it has fired, even if its entity never sets
+// it again.
 #include "actors/host/shard/price_watches.hpp"
 #include "tests/support/catch.hpp"
 

@@ -153,11 +153,11 @@ TEST_CASE("A price attached to an input is kept if it is newer than every observ
   watches.set({EntityKind::risk_authority, Symbol("acme")}, holder_watch);
   const MarkCaptured seen{ProductId("SPY"), Price::whole(80), "bar", {1}, {}};
   watches.see({&seen, 1});
-  std::vector<Message> beside{MarkCaptured{ProductId("SPY"), Price::whole(90), "bar", {2}, {}}};
-  watches.complete(SendSignal{}, beside);
-  CHECK(beside.size() == 1);
-  beside = {MarkCaptured{ProductId("SPY"), Price::whole(70), "bar", {0}, {}}};
-  watches.complete(SendSignal{}, beside);
-  REQUIRE(beside.size() == 2);
-  CHECK(std::get<MarkCaptured>(beside.back()).price == Price::whole(80));
+  std::vector<Message> attached_marks{MarkCaptured{ProductId("SPY"), Price::whole(90), "bar", {2}, {}}};
+  watches.complete(SendSignal{}, attached_marks);
+  CHECK(attached_marks.size() == 1);
+  attached_marks = {MarkCaptured{ProductId("SPY"), Price::whole(70), "bar", {0}, {}}};
+  watches.complete(SendSignal{}, attached_marks);
+  REQUIRE(attached_marks.size() == 2);
+  CHECK(std::get<MarkCaptured>(attached_marks.back()).price == Price::whole(80));
 }

@@ -57,12 +57,12 @@ TEST_CASE("An IOC order ends after its immediate fill, and an FOK order never fi
   VenueConfigured settings = plain();
   settings.participation = ratio("0.5");
   Exchange exchange(settings);
-  OrderCommanded some = market("some", Side::buy, qty("3"));
-  some.time_in_force = TimeInForce::immediate;
+  OrderCommanded ioc_order = market("some", Side::buy, qty("3"));
+  ioc_order.time_in_force = TimeInForce::immediate;
   OrderCommanded all = market("all", Side::buy, qty("3"));
   all.time_in_force = TimeInForce::whole_or_none;
   exchange.take(all);
-  exchange.take(some);
+  exchange.take(ioc_order);
   const auto emitted = exchange.take_all(bar(0, "100", "101", "99", "100", "4"));
   REQUIRE(trades(emitted).size() == 1);
   CHECK(trades(emitted)[0].order == ClientOrderId("some"));

@@ -10,13 +10,13 @@ namespace {
 const Price hundred = Price::whole(100);
 
 // One investor with one subscription of 1000, which opens 1.0 at 100.
-struct Late : World {
-  Late() {
+struct LateFillAccount : World {
+  LateFillAccount() {
     deposit("ada", Money::whole(10'000), "d1");
     add("ada-1", "ada", Money::whole(1'000));
   }
   const Subscription::State& state() { return subscription("ada-1"); }
-  world::Order work() {
+  world::Order open_order() {
     REQUIRE(orders.size() == 1);
     return orders.begin()->second;
   }
@@ -25,9 +25,9 @@ struct Late : World {
 }  // namespace
 
 TEST_CASE("A fill that raced with a cancel may arrive in the same journal entry as the returned quantity") {
-  Late world;
+  LateFillAccount world;
   world.signal(1, "s1", hundred);
-  const world::Order order = world.work();
+  const world::Order order = world.open_order();
   world.orders.clear();
   const bool flat = GENERATE(false, true);
   if (flat) {

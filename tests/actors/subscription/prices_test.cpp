@@ -9,8 +9,8 @@ namespace {
 
 const Price hundred = Price::whole(100);
 
-struct Alone : World {
-  Alone() {
+struct SoleSubscription : World {
+  SoleSubscription() {
     deposit("ada", Money::whole(10'000), "d1");
     add("ada-1", "ada", Money::whole(1'000));
   }
@@ -20,7 +20,7 @@ struct Alone : World {
 }  // namespace
 
 TEST_CASE("The margin of an open entry order cannot be released") {
-  Alone world;
+  SoleSubscription world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   const auto emitted = world.release("ada-1", "ada", Money::whole(1'000), "r1");
   CHECK(all<CapitalReleased>(emitted).empty());
@@ -30,7 +30,7 @@ TEST_CASE("The margin of an open entry order cannot be released") {
 }
 
 TEST_CASE("Free cash is calculated at the price of the last fill") {
-  Alone world;
+  SoleSubscription world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(Price::whole(50));
   CHECK(world.state().price == Price::whole(50));
@@ -38,7 +38,7 @@ TEST_CASE("Free cash is calculated at the price of the last fill") {
 }
 
 TEST_CASE("A position that reverses in one fill takes the stop ratio of the reversing signal") {
-  Alone world;
+  SoleSubscription world;
   world.signal(1, "s1", hundred);
   world.fill_all(hundred);
   world.signal(-1, "s2", hundred, Ratio::parse("0.25"));
@@ -48,7 +48,7 @@ TEST_CASE("A position that reverses in one fill takes the stop ratio of the reve
 }
 
 TEST_CASE("A short position warns if the price rises beyond the stop distance, but not if it falls") {
-  Alone world;
+  SoleSubscription world;
   world.signal(-1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
   CHECK(all<AlertTriggered>(world.signal(-1, "s2", Price::whole(90))).empty());
@@ -56,7 +56,7 @@ TEST_CASE("A short position warns if the price rises beyond the stop distance, b
 }
 
 TEST_CASE("A fill resets the retry count of a rejected exit") {
-  Alone world;
+  SoleSubscription world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
   world.signal(0, "s2", hundred);
@@ -80,7 +80,7 @@ TEST_CASE("A fill resets the retry count of a rejected exit") {
 }
 
 TEST_CASE("A cash drift that is assigned to a subscription counts as a trading cost") {
-  Alone world;
+  SoleSubscription world;
   const Money before = world.state().cash;
   DriftResolved drift;
   drift.kind = DriftKind::cash;

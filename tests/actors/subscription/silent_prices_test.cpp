@@ -9,8 +9,8 @@ namespace {
 
 const Price hundred = Price::whole(100);
 
-struct Alone : World {
-  Alone() {
+struct WatchedSubscription : World {
+  WatchedSubscription() {
     deposit("ada", Money::whole(10'000), "d1");
     add("ada-1", "ada", Money::whole(1'000), usual_terms());
     host.watch_prices();
@@ -39,7 +39,7 @@ struct Alone : World {
 }  // namespace
 
 TEST_CASE("A long warns at the price that crosses its stop, once, and no price before is recorded") {
-  Alone world;
+  WatchedSubscription world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
   const std::size_t before = world.log.size();
@@ -50,7 +50,7 @@ TEST_CASE("A long warns at the price that crosses its stop, once, and no price b
 }
 
 TEST_CASE("A short that loses warns as well as a long, and one that gains does not") {
-  Alone world;
+  WatchedSubscription world;
   world.signal(-1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
   for (const char* price : {"101", "90", "80", "109.99"}) CHECK(world.see(Price::parse(price)).empty());
@@ -59,7 +59,7 @@ TEST_CASE("A short that loses warns as well as a long, and one that gains does n
 }
 
 TEST_CASE("A position that reverses in one fill warns at its new stop distance") {
-  Alone world;
+  WatchedSubscription world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
   world.signal(-1, "s2", hundred, Ratio::parse("0.25"));
@@ -70,7 +70,7 @@ TEST_CASE("A position that reverses in one fill warns at its new stop distance")
 }
 
 TEST_CASE("An unrealized loss reduces the capital that can be released, even if its price was not recorded") {
-  Alone world;
+  WatchedSubscription world;
   world.signal(-1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);
   REQUIRE(world.state().position == Quantity::whole(-10));

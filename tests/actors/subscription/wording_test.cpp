@@ -1,4 +1,5 @@
-// The recorded texts of a subscription: the current wording under rules 6, and the exact earlier bytes under rules 5.
+// Tests of the texts that a subscription writes to the journal. Version 6 of the decision rules uses the current wording. Version
+// 5 must keep its exact bytes, so that old journals replay.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
