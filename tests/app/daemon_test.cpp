@@ -96,11 +96,11 @@ TEST_CASE("A killed node restarts under a continuous stream of commands") {
   const std::string command =
       TALLY_BINARY_DIR "/tally investor deposit ann 1 --data " + data.string() + profile + " > /dev/null 2> /dev/null";
   REQUIRE(std::system(command.c_str()) == 0);
-  std::atomic<bool> over = false;
+  std::atomic<bool> is_finished = false;
   std::vector<std::thread> people;
   for (int n = 0; n < 3; ++n)
     people.emplace_back([&] {
-      while (!over) std::system(command.c_str());
+      while (!is_finished) std::system(command.c_str());
     });
   for (int round = 0; round < 2; ++round) {
     std::this_thread::sleep_for(500ms);
@@ -108,7 +108,7 @@ TEST_CASE("A killed node restarts under a continuous stream of commands") {
     std::this_thread::sleep_for(100ms);
     CHECK(node.wait_until_ready());
   }
-  over = true;
+  is_finished = true;
   for (std::thread& person : people) person.join();
 }
 

@@ -16,9 +16,9 @@ TEST_CASE("Integer options with leading zeros are decimal, and text keeps its ze
   parser.root().add_option("--count", count, "").within(0, 9);
   parser.root().add_option("--key", key, "");
 
-  std::vector<std::string> words{"test", "010", "--offset=-0017", "--count", "09", "--key", "007"};
+  std::vector<std::string> command_line{"test", "010", "--offset=-0017", "--count", "09", "--key", "007"};
   std::vector<char*> arguments;
-  for (std::string& word : words) arguments.push_back(word.data());
+  for (std::string& word : command_line) arguments.push_back(word.data());
   REQUIRE(parser.parse(static_cast<int>(arguments.size()), arguments.data()));
   CHECK(fact == 10);
   CHECK(offset == -17);

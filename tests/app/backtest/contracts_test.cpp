@@ -57,9 +57,9 @@ equityEvery: 1m
   }
 };
 
-std::vector<std::string> fills_of(const Kept& kept) {
+std::vector<std::string> fills_of(const Kept& recorded_run) {
   std::vector<std::string> fills;
-  for (const FillSplit& fill : kept.all<FillSplit>(account))
+  for (const FillSplit& fill : recorded_run.all<FillSplit>(account))
     fills.push_back(std::string(fill.batch.product.text()) + ' ' + fill.quantity.text() + " at " + fill.price.text());
   return fills;
 }
@@ -69,50 +69,52 @@ std::vector<std::string> fills_of(const Kept& kept) {
 TEST_CASE("A roll sells the held future and buys the next, with the costs of two trades and no jump in equity") {
   const Futures place;
   const Config config = place.config(file);
-  Kept kept(config);
-  kept.over(config);
-  CHECK(fills_of(kept) ==
+  Kept recorded_run(config);
+  recorded_run.over(config);
+  CHECK(fills_of(recorded_run) ==
         std::vector<std::string>{"ES-2024-03-15 4 at 5000.5", "ES-2024-03-15 -4 at 5007.25", "ES-2024-06-21 4 at 5068"});
 
-  REQUIRE(kept.run.record().rolls().all().size() == 1);
-  const Roll& roll = kept.run.record().rolls().all().front();
+  REQUIRE(recorded_run.run.record().rolls().all().size() == 1);
+  const Roll& roll = recorded_run.run.record().rolls().all().front();
   CHECK(roll.from == ProductId("ES-2024-03-15"));
   CHECK(roll.to == ProductId("ES-2024-06-21"));
   CHECK(roll.fees == Money::parse("806.02"));              // 4 bp of 4 x 50 x 5007.25, and of 5068
   CHECK(roll.spread_and_slippage == Money::parse("100"));  // a tick of 0.25 for 4 x 50, twice
 
-  REQUIRE(kept.samples.size() == 60);
-  for (std::size_t i = 1; i < kept.samples.size(); ++i)  // a minute adds 50, but the gap between the contracts would add 12,000
-    CHECK(abs(kept.samples[i].second - kept.samples[i - 1].second) < Money::whole(500));
-  CHECK(kept.samples.back().second == Money::parse("10001543.94"));  // (6.75 + 7) x 200, less all fees
+  REQUIRE(recorded_run.samples.size() == 60);
+  for (std::size_t i = 1; i < recorded_run.samples.size();
+       ++i)  // a minute adds 50, but the gap between the contracts would add 12,000
+    CHECK(abs(recorded_run.samples[i].second - recorded_run.samples[i - 1].second) < Money::whole(500));
+  CHECK(recorded_run.samples.back().second == Money::parse("10001543.94"));  // (6.75 + 7) x 200, less all fees
 }
 
 TEST_CASE("A run that trades contracts replays, conserves money, and does not depend on the chunk size") {
   const Futures place;
   const Config config = place.config(file);
-  Kept kept(config), cut(config);
-  kept.over(config);
+  Kept recorded_run(config), cut(config);
+  recorded_run.over(config);
   cut.over(config, 1);
-  for (const Symbol shard : {account, venue, strategies_shard()}) CHECK(cut.bytes(shard) == kept.bytes(shard));
-  CHECK(verify_replay(account_program(), kept.journal, account, kept.journal.end(account)).equal());
-  CHECK(verify_replay(venue_program(), kept.journal, venue, kept.journal.end(venue)).equal());
-  CHECK(account_statement(kept.journal, account, venue).conservation.holds);
+  for (const Symbol shard : {account, venue, strategies_shard()}) CHECK(cut.bytes(shard) == recorded_run.bytes(shard));
+  CHECK(verify_replay(account_program(), recorded_run.journal, account, recorded_run.journal.end(account)).equal());
+  CHECK(verify_replay(venue_program(), recorded_run.journal, venue, recorded_run.journal.end(venue)).equal());
+  CHECK(account_statement(recorded_run.journal, account, venue).conservation.holds);
 }
 
 TEST_CASE("Rules read the selected future, each selection is recorded, and only selected contracts become products") {
   const Futures place;
   const Config config = place.config(file);
-  Kept kept(config);
-  kept.over(config);
+  Kept recorded_run(config);
+  recorded_run.over(config);
   std::vector<std::string> chosen, defined;
-  for (const InstrumentResolved& found : kept.all<InstrumentResolved>(strategies_shard())) chosen.push_back(found.instrument);
+  for (const InstrumentResolved& found : recorded_run.all<InstrumentResolved>(strategies_shard()))
+    chosen.push_back(found.instrument);
   CHECK(chosen == std::vector<std::string>{"ES-2024-03-15", "ES-2024-06-21"});
-  for (const ProductDefined& product : kept.all<ProductDefined>(account))
+  for (const ProductDefined& product : recorded_run.all<ProductDefined>(account))
     if (product.product.text().starts_with("ES")) defined.emplace_back(product.product.text());
   CHECK(defined == std::vector<std::string>{"ES", "ES-2024-03-15", "ES-2024-06-21"});
-  CHECK(kept.run.last_bar(ProductId("ES"))->close == Price::parse("5075"));
-  CHECK(kept.run.record().happened().intents == 1);
-  const auto intents = kept.all<StrategyIntent>(strategies_shard());
+  CHECK(recorded_run.run.last_bar(ProductId("ES"))->close == Price::parse("5075"));
+  CHECK(recorded_run.run.record().happened().intents == 1);
+  const auto intents = recorded_run.all<StrategyIntent>(strategies_shard());
   REQUIRE(intents.size() == 4);
   CHECK(intents[2].rule == "roll");
   CHECK(intents[3].evidence.back().value == "ES-2024-06-21");
@@ -133,14 +135,14 @@ TEST_CASE("Without a contract chain, no position is opened and the reason is rec
   place.write("cfg/backtests/index.csv",
               "ts_utc,open,high,low,close,volume\n2024-03-14T03:30:00Z,1,1,1,1,1\n2024-03-14T03:31:00Z,1,1,1,1,1\n");
   const Config read = place.config(file);
-  Kept kept(read);
-  kept.over(read);
-  CHECK(fills_of(kept).empty());
-  const auto none = kept.all<InstrumentRejected>(strategies_shard());
+  Kept recorded_run(read);
+  recorded_run.over(read);
+  CHECK(fills_of(recorded_run).empty());
+  const auto none = recorded_run.all<InstrumentRejected>(strategies_shard());
   REQUIRE(none.size() == 1);
   CHECK(none.front().rule_id == RuleId("CHAIN_INCOMPLETE"));
-  REQUIRE(kept.run.record().rolls().not_found().size() == 1);
-  CHECK(text_of(kept.run.record().rolls().not_found().front())
+  REQUIRE(recorded_run.run.record().rolls().not_found().size() == 1);
+  CHECK(text_of(recorded_run.run.record().rolls().not_found().front())
             .starts_with("no contract found for ES, once (CHAIN_INCOMPLETE): 2024-03-14T03:31"));
 }
 
@@ -180,8 +182,8 @@ TEST_CASE("Over recorded quotes an option is bought out of the money, and rolled
                    ", underlyingBars: " + stock + ", tick: 0.01, multiplier: 100");
   place.change(file, "product: ES, capital", "product: TWX, capital");
   const Config config = place.config(file);
-  Kept kept(config);
-  kept.over(config);
+  Kept recorded_run(config);
+  recorded_run.over(config);
 
   // Selects the expected contract directly from the data files.
   const auto expected_contract = [&](const char* at, const char* expiry) {
@@ -193,10 +195,10 @@ TEST_CASE("Over recorded quotes an option is bought out of the money, and rolled
   };
   const std::string june = expected_contract("2014-06-05T14:01:00Z", "on:2014-06-21"),
                     july = expected_contract("2014-06-06T14:00:00Z", "on:2014-07-19");
-  const std::vector<std::string> fills = fills_of(kept);
+  const std::vector<std::string> fills = fills_of(recorded_run);
   REQUIRE(fills.size() == 3);
   CHECK(fills[0].starts_with(june + ' '));
   CHECK(fills[1].starts_with(june + " -"));
   CHECK(fills[2].starts_with(july + ' '));
-  CHECK(account_statement(kept.journal, account, venue).conservation.holds);
+  CHECK(account_statement(recorded_run.journal, account, venue).conservation.holds);
 }

@@ -21,6 +21,7 @@ struct DailyResult {
   std::uint64_t fast_inputs = 0;
 };
 
+// A temporary directory with the price file, the strategy and the configuration of one backtest.
 class DailyRun : public Place {
  public:
   // Each row holds the `columns` of one weekday. Every product reads the same file.
@@ -37,8 +38,9 @@ class DailyRun : public Place {
           made_up_config(bars, path("s.yaml").string(), {}, std::nullopt, path("")) + "profile: cfg/backtests/account.yaml\n");
   }
 
-  void set(const std::string& what, const std::string& by) const { change("run.yaml", what, by); }
+  void set(const std::string& old_text, const std::string& new_text) const { change("run.yaml", old_text, new_text); }
   void add(const std::string& line) const { write("run.yaml", text("run.yaml") + line + '\n'); }
+  // Returns the error with which the configuration is refused.
   std::string mistake() const { return refusal(*this, "run.yaml"); }
 
   // Runs with and without the fast path, and requires the same result.

@@ -53,13 +53,13 @@ TEST_CASE("A limit entry rests in a recorded book and fills as a maker") {
   place.change("cfg/strategies/crossing.yaml", "    short:", "    flat:");
   Config config = place.config("cfg/backtests/book.yaml");
   config.until = job::default_start + 600 * job::ns_per_minute;
-  Kept kept(config);
-  kept.over(config);
+  Kept recorded_run(config);
+  recorded_run.over(config);
   std::map<ClientOrderId, Price> limits;
-  for (const OrderCommanded& order : kept.all<OrderCommanded>(Symbol("demo")))
+  for (const OrderCommanded& order : recorded_run.all<OrderCommanded>(Symbol("demo")))
     if (order.type == OrderType::limit) limits[order.order] = order.limit;
   std::size_t maker_fills = 0;
-  for (const OrderFilled& fill : kept.all<OrderFilled>(Symbol("demo"))) {
+  for (const OrderFilled& fill : recorded_run.all<OrderFilled>(Symbol("demo"))) {
     if (!limits.contains(fill.order)) continue;
     CHECK(fill.last_price <= limits.at(fill.order));
     maker_fills += fill.fee == matching::fee(fill.last_price, fill.last_quantity, 1, config.profile.venue.maker_fee);

@@ -181,11 +181,11 @@ TEST_CASE("Reading in batches delivers each bar, note and error at the same call
   const auto calls = [](std::int64_t last, bool fails, bool batched) {
     std::string text;
     const BatchedBars::Say print = [&](const std::string& note) { text += note; };
-    const auto open = [=](const BatchedBars::Say& say) -> BatchedBars::Read {
+    const auto open = [=](const BatchedBars::Say& report_note) -> BatchedBars::Read {
       return [=](BarObserved& bar, std::optional<BarQuoted>& quotes) {
         const std::int64_t number = ++bar.closed_at.ns;
         quotes = number % 3 == 0 ? std::optional(BarQuoted{{}, {}, {}, bar.closed_at}) : std::nullopt;
-        if (number % 41 == 0) say("note ");
+        if (number % 41 == 0) report_note("note ");
         if (number == last && fails) throw TextFileError("error");
         return number < last;
       };

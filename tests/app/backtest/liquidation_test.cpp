@@ -72,54 +72,55 @@ Money final_equity(const Run& run) {
 TEST_CASE("An account is liquidated at the first close that exhausts its equity, and loses little more") {
   const Crash place;
   const Config config = place.read();
-  Kept kept(config);
-  kept.over(config);
-  const Money left = final_equity(kept.run);
-  CHECK(left <= Money::whole(600));  // a 1 % move on 15,000 at a leverage of 3, plus the exit costs
-  CHECK(left >= -Money::whole(600));
-  for (const auto& [at, equity] : kept.samples) CHECK(equity >= -Money::whole(600));
+  Kept recorded_run(config);
+  recorded_run.over(config);
+  const Money remaining_equity = final_equity(recorded_run.run);
+  CHECK(remaining_equity <= Money::whole(600));  // a 1 % move on 15,000 at a leverage of 3, plus the exit costs
+  CHECK(remaining_equity >= -Money::whole(600));
+  for (const auto& [at, equity] : recorded_run.samples) CHECK(equity >= -Money::whole(600));
 
-  const std::vector<TradingStop> stops = kept.run.record().stops();
+  const std::vector<TradingStop> stops = recorded_run.run.record().stops();
   const auto liquidation_stop = std::ranges::find(stops, RuleId("LIQUIDATED"), &TradingStop::rule);
   REQUIRE(liquidation_stop != stops.end());
   CHECK(liquidation_stop->reason.find("BTC-USD at ") != std::string::npos);
   CHECK(liquidation_stop->reason.find("SPY at ") != std::string::npos);
-  CHECK(kept.run.record().happened().liquidations == 2);
+  CHECK(recorded_run.run.record().happened().liquidations == 2);
 
   // The account sees the liquidation as a broker event that belongs to none of its orders.
-  const auto facts = kept.all<VenueFactReported>(Symbol("demo"));
+  const auto facts = recorded_run.all<VenueFactReported>(Symbol("demo"));
   REQUIRE(facts.size() == 2);
   CHECK(facts[0].at == liquidation_stop->at);
-  CHECK(kept.all<DriftDetected>(Symbol("demo")).size() >= 2);
-  const auto venue_states = kept.all<VenueStateReported>(Symbol("venue/paper"));
+  CHECK(recorded_run.all<DriftDetected>(Symbol("demo")).size() >= 2);
+  const auto venue_states = recorded_run.all<VenueStateReported>(Symbol("venue/paper"));
   CHECK(venue_states.back().positions.empty());
-  for (const OrderCommanded& order : kept.all<OrderCommanded>(Symbol("demo"))) CHECK(order.commanded_at <= liquidation_stop->at);
+  for (const OrderCommanded& order : recorded_run.all<OrderCommanded>(Symbol("demo")))
+    CHECK(order.commanded_at <= liquidation_stop->at);
 
   // Each investor bears their own loss, and their equities add up to the account's.
   Money together;
-  for (const auto& [name, investor] : kept.run.record().investors()) {
+  for (const auto& [name, investor] : recorded_run.run.record().investors()) {
     // All are flat, so the price is irrelevant.
-    together += kept.run.record().worth(investor, [](ProductId) { return Price::whole(1'000'000); });
+    together += recorded_run.run.record().worth(investor, [](ProductId) { return Price::whole(1'000'000); });
     CHECK(investor.cash < investor.deposit);
   }
-  CHECK(together == left);
-  CHECK(kept.run.record().open_lots().empty());
+  CHECK(together == remaining_equity);
+  CHECK(recorded_run.run.record().open_lots().empty());
 
   for (const Symbol shard : {Symbol("demo"), Symbol("venue/paper")}) {
     const Program& program = shard == Symbol("demo") ? account_program() : venue_program();
-    const ReplayReport again = verify_replay(program, kept.journal, shard, kept.journal.end(shard));
-    CHECK(again.equal());
-    CHECK(again.folded == 0);
+    const ReplayReport replay_report = verify_replay(program, recorded_run.journal, shard, recorded_run.journal.end(shard));
+    CHECK(replay_report.equal());
+    CHECK(replay_report.folded == 0);
   }
 }
 
 TEST_CASE("Liquidation can use a maintenance margin, or be turned off") {
   const Crash early("liquidation: 0.2\n"), never("liquidation: none\n");
   const Config careful = early.read(), careless = never.read();
-  Kept kept(careful), lost(careless);
-  kept.over(careful);
+  Kept recorded_run(careful), lost(careless);
+  recorded_run.over(careful);
   lost.over(careless);
-  CHECK(final_equity(kept.run) > Money::whole(3'000));
+  CHECK(final_equity(recorded_run.run) > Money::whole(3'000));
   CHECK(final_equity(lost.run) < -Money::whole(10'000));
   CHECK(lost.run.record().happened().liquidations == 0);
   const Crash wrong("liquidation: 1\n");

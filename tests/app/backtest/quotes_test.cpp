@@ -1,4 +1,4 @@
-// Bars with bids and asks.
+// Tests of backtests on bars that have bid and ask prices.
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
 #include "tests/app/backtest/daily_run.hpp"
@@ -50,9 +50,9 @@ TEST_CASE("A buy limit fills only if the ask reaches it") {
 TEST_CASE("The journal of a run with quotes replays") {
   const DailyRun place(follow, quotes, quote_columns);
   const Config config = place.config("run.yaml");
-  Kept kept(config);
-  kept.over(config);
+  Kept recorded_run(config);
+  recorded_run.over(config);
   const Symbol venue("venue/paper");
-  CHECK(kept.all<BarQuoted>(venue).size() == 2);
-  CHECK(verify_replay(venue_program(), kept.journal, venue, kept.journal.end(venue)).equal());
+  CHECK(recorded_run.all<BarQuoted>(venue).size() == 2);
+  CHECK(verify_replay(venue_program(), recorded_run.journal, venue, recorded_run.journal.end(venue)).equal());
 }

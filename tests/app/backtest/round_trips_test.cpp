@@ -131,11 +131,11 @@ TEST_CASE("A run's costs match its fills under every fill model, and its statist
     const Config config = place.config();
     std::string before;
     for (const std::size_t chunk : {4'096, 17}) {
-      Kept kept(config);
-      kept.over(config, chunk);
-      const auto figures = kept.run.figures(kept.run.record().equity_report());
+      Kept recorded_run(config);
+      recorded_run.over(config, chunk);
+      const auto figures = recorded_run.run.figures(recorded_run.run.record().equity_report());
       Money spread;  // a tick of 0.01 on every unit that traded
-      for (const FillSplit& split : kept.all<FillSplit>(Symbol("demo")))
+      for (const FillSplit& split : recorded_run.all<FillSplit>(Symbol("demo")))
         spread += notional(Price::parse("0.01"), abs(split.quantity), split.multiplier);
       REQUIRE(spread > Money{});
       CHECK(figure_named(figures, "cost_of_spread") == Approx(number_of(spread)).epsilon(1e-12));

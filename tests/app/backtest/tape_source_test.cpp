@@ -1,4 +1,4 @@
-// A recorded tape as the source of a backtest's bars.
+// Tests of a tape (a recording of live market data) as the source of a backtest's bars.
 #include "node/account/feeds/tape_bars.hpp"
 #include "persistence/tape/tape_writer.hpp"
 #include "tests/app/backtest/daily_run.hpp"

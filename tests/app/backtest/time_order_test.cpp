@@ -91,9 +91,9 @@ TEST_CASE("Only the part of a bar in which a position is held can liquidate it")
 TEST_CASE("A backtest's first entry selects the newest rules") {
   const DailyRun place("long: close > 0", crash);
   const Config config = place.config("run.yaml");
-  Kept kept(config);
-  kept.over(config);
-  const EntryPtr first = kept.journal.read(Symbol("demo"), 1, 1).at(0);
+  Kept recorded_run(config);
+  recorded_run.over(config);
+  const EntryPtr first = recorded_run.journal.read(Symbol("demo"), 1, 1).at(0);
   const auto* started = std::get_if<ShardStarted>(&first->events.at(0).body);
   REQUIRE(started);
   CHECK(started->rules == newest_rules);

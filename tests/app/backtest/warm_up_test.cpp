@@ -51,12 +51,12 @@ TEST_CASE("After a warm-up, a strategy emits the same intents as in a run over a
   const auto intents_after = [&](std::optional<Time> start) {
     Config config = place.config();
     config.from = start;
-    Kept kept(config);
+    Kept recorded_run(config);
     const auto history = MarketFeed(config).history();
-    kept.run.warm_up(*history);
-    kept.over(config);
+    recorded_run.run.warm_up(*history);
+    recorded_run.over(config);
     std::vector<std::pair<std::int64_t, int>> found;
-    for (const StrategyIntent& intent : kept.all<StrategyIntent>(strategies_shard()))
+    for (const StrategyIntent& intent : recorded_run.all<StrategyIntent>(strategies_shard()))
       if (intent.anchor_closed_at > from) found.emplace_back(intent.anchor_closed_at.ns, intent.direction.value);
     return found;
   };

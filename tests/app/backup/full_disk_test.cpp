@@ -44,9 +44,9 @@ struct SmallDisk {
   // The deposits of the first investor in a restored backup.
   std::string deposits_after_backup() const {
     const std::string backup = (root.path() / "backup").string(), restored = " --data " + (root.path() / "restored").string();
-    const Ended made = tally("backup --to " + backup);
-    INFO(made.err);
-    REQUIRE(made.code == exit_done);
+    const Ended backup_result = tally("backup --to " + backup);
+    INFO(backup_result.err);
+    REQUIRE(backup_result.code == exit_done);
     REQUIRE(run("tally restore --from " + backup + restored).code == exit_done);
     return std::string(run("tally statement --json" + restored).parsed().at("investors").at(0).at("deposits").as_string());
   }

@@ -1,4 +1,5 @@
-// The API never presents an earlier state of an account as the current one.
+// Tests that the API never presents an earlier state of an account as the current one. A "mirror" is the console's copy of an
+// account, which follows the node's journal.
 #include "app/gateway/mirror/mirrors.hpp"
 #include "tests/app/gateway/running_console.hpp"
 

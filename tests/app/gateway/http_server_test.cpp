@@ -17,6 +17,7 @@ using std::chrono::steady_clock;
 
 namespace {
 
+// A WebSocket handler that ignores its input and never stops sending.
 class Endless final : public WebSocketHandler {
  public:
   explicit Endless(std::atomic<int>& open) : open_(open) { ++open_; }

@@ -30,7 +30,7 @@ class RunningConsole {
   explicit RunningConsole(const std::string& public_origin = "")
       : data_{directory_.path()},
         control_(data_.socket(), node_operations(story.node(), [] {})),
-        people(data_, quick()),
+        people(data_, cheap_password_hashing()),
         console_(data_, settings(public_origin)) {
     address_ = console_.url().substr(7);
     address_.pop_back();
@@ -67,6 +67,7 @@ class RunningConsole {
     return response;
   }
 
+  // Sends an HTTP request. `head` holds additional header lines.
   HttpReply ask(const std::string& verb, const std::string& path, const std::string& token, const std::string& body = "",
                 const std::string& head = "") const {
     std::string text = verb + ' ' + path + " HTTP/1.1\r\nHost: " + address_ + "\r\nConnection: close\r\n" + head;
@@ -106,7 +107,7 @@ class RunningConsole {
     settings.public_origin = public_origin;
     return settings;
   }
-  static UsersSettings quick() {
+  static UsersSettings cheap_password_hashing() {
     UsersSettings settings;
     settings.cost.log2_n = 4;
     return settings;

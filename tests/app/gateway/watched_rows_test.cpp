@@ -17,12 +17,12 @@ struct Viewer {
   WatchedRows::Place place;
   Plain rows;
 
-  void take_some(const WatchedRows& watched, std::int64_t most) {
+  void apply_changes(const WatchedRows& watched, std::int64_t changes_max) {
     if (!watched.knows(place)) {
       rows.clear();
       place = {watched.place().epoch, 0};
     }
-    while (most-- > 0) {
+    while (changes_max-- > 0) {
       const auto change = watched.after(place.version);
       if (!change) return;
       if (change->row)
@@ -60,10 +60,10 @@ TEST_CASE("A client that applies all changes ends with the current rows") {
       watched.take(rows);
       CHECK_FALSE(watched.take(rows));  // nothing changed
       for (std::size_t i = 0; i < viewers.size(); ++i)
-        viewers[i].take_some(watched, random.below(static_cast<std::int64_t>(i) * 4 + 2));
+        viewers[i].apply_changes(watched, random.below(static_cast<std::int64_t>(i) * 4 + 2));
     }
     for (Viewer& viewer : viewers) {
-      viewer.take_some(watched, 1'000'000);
+      viewer.apply_changes(watched, 1'000'000);
       REQUIRE(viewer.rows == plain(rows));
     }
   }

@@ -20,8 +20,8 @@ struct SignalHistory {
     SignalRow row;
     row.direction = {direction};
     row.key = key_for_alert({"P", row.direction, key, {}}, rows, now);
-    if (const auto known = std::ranges::find(rows, row.key, &SignalRow::key); known != rows.end()) {
-      CHECK(known->direction == row.direction);  // or else the account would deny it
+    if (const auto earlier_signal = std::ranges::find(rows, row.key, &SignalRow::key); earlier_signal != rows.end()) {
+      CHECK(earlier_signal->direction == row.direction);  // or else the account would deny it
       return false;
     }
     row.offset = rows.size() + 1;

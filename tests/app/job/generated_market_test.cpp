@@ -131,12 +131,12 @@ TEST_CASE("Products of one seed move together, those of different seeds do not")
 
 TEST_CASE("Synthetic prices are more volatile at the open than at night") {
   const Series series = generate_bars(product_of("SPY"), 3, 20 * 1'440);
-  double night = 0, opening = 0;
+  double night = 0, range_at_open = 0;
   for (std::size_t i = 0; i < series.bars.size(); ++i) {
     const auto range = static_cast<double>((series.bars[i].high - series.bars[i].low).units());
     const std::size_t hour = i / 60 % 24;
     if (hour == 2) night += range;
-    if (hour == 14) opening += range;
+    if (hour == 14) range_at_open += range;
   }
-  CHECK(opening > 1.5 * night);
+  CHECK(range_at_open > 1.5 * night);
 }

@@ -65,70 +65,71 @@ using Counts = std::vector<std::uint64_t>;
 }  // namespace
 
 TEST_CASE("Repeats of an alert are sent together after the grouping interval, and hold the cursor back until then") {
-  Destination to;
-  to.outbox.add(alert_about("a"), 5);
-  CHECK(to.deliver(0) == Counts{1});
-  to.outbox.add(alert_about("a"), 7);
-  to.outbox.add(alert_about("a"), 8);
-  to.outbox.add(alert_about("b"), 9);
-  CHECK(to.deliver(1) == Counts{1});
-  CHECK(to.deliver(299).empty());
-  CHECK(to.outbox.delivered_through(10) == 6);
-  CHECK(to.deliver(300) == Counts{2});
-  CHECK(to.outbox.delivered_through(10) == 10);
+  Destination destination;
+  destination.outbox.add(alert_about("a"), 5);
+  CHECK(destination.deliver(0) == Counts{1});
+  destination.outbox.add(alert_about("a"), 7);
+  destination.outbox.add(alert_about("a"), 8);
+  destination.outbox.add(alert_about("b"), 9);
+  CHECK(destination.deliver(1) == Counts{1});
+  CHECK(destination.deliver(299).empty());
+  CHECK(destination.outbox.delivered_through(10) == 6);
+  CHECK(destination.deliver(300) == Counts{2});
+  CHECK(destination.outbox.delivered_through(10) == 10);
 
-  to.outbox.add(alert_about("a", Severity::critical), 11);
-  CHECK(to.deliver(301) == Counts{1});
+  destination.outbox.add(alert_about("a", Severity::critical), 11);
+  CHECK(destination.deliver(301) == Counts{1});
 }
 
 TEST_CASE("A failed notification is retried with back-off, and a repeat that arrived meanwhile is not lost") {
-  Destination to;
-  to.outbox.add(alert_about("a"), 5);
+  Destination destination;
+  destination.outbox.add(alert_about("a"), 5);
   std::int64_t now = 0;
   for (const std::int64_t wait : {1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300}) {
-    CHECK(to.fail(now) == (wait == 1 ? 1 : 2));  // the second attempt is a fallback message with only the number of alerts
+    CHECK(destination.fail(now) ==
+          (wait == 1 ? 1 : 2));  // the second attempt is a fallback message with only the number of alerts
     now += wait;
-    CHECK_FALSE(to.take(now - 1));
+    CHECK_FALSE(destination.take(now - 1));
   }
-  to.outbox.add(alert_about("a"), 7);
-  CHECK(to.outbox.delivered_through(10) == 4);
-  CHECK(to.deliver(now) == Counts{1});
-  CHECK(to.outbox.delivered_through(10) == 6);
-  CHECK(to.deliver(now + 300) == Counts{1});
+  destination.outbox.add(alert_about("a"), 7);
+  CHECK(destination.outbox.delivered_through(10) == 4);
+  CHECK(destination.deliver(now) == Counts{1});
+  CHECK(destination.outbox.delivered_through(10) == 6);
+  CHECK(destination.deliver(now + 300) == Counts{1});
 }
 
 TEST_CASE("A critical alert is repeated until an acknowledgement covers it") {
-  Destination to;
-  fold_open_alerts(to.open, alert_about("a", Severity::critical), 5);
-  to.outbox.add(alert_about("a", Severity::critical), 5);
-  CHECK(to.deliver(0) == Counts{1});
-  CHECK(to.deliver(1'799).empty());
-  fold_open_alerts(to.open, AlertAcknowledged{{}, {}, RuleId("RULE"), "b"}, 6);
-  CHECK(to.deliver(1'800) == Counts{1});
-  fold_open_alerts(to.open, AlertAcknowledged{{}, {}, RuleId("RULE"), "a"}, 7);
-  CHECK(to.deliver(3'600).empty());
+  Destination destination;
+  fold_open_alerts(destination.open, alert_about("a", Severity::critical), 5);
+  destination.outbox.add(alert_about("a", Severity::critical), 5);
+  CHECK(destination.deliver(0) == Counts{1});
+  CHECK(destination.deliver(1'799).empty());
+  fold_open_alerts(destination.open, AlertAcknowledged{{}, {}, RuleId("RULE"), "b"}, 6);
+  CHECK(destination.deliver(1'800) == Counts{1});
+  fold_open_alerts(destination.open, AlertAcknowledged{{}, {}, RuleId("RULE"), "a"}, 7);
+  CHECK(destination.deliver(3'600).empty());
 }
 
 TEST_CASE("A flood of alerts takes bounded memory, is counted completely, and does not delay a critical one") {
-  Destination to;
-  to.outbox.add(alert_about("z", Severity::critical), 1);
+  Destination destination;
+  destination.outbox.add(alert_about("z", Severity::critical), 1);
   const std::size_t flood = AlertGroups::groups_max + 500;
-  for (std::size_t at = 1; at < flood; ++at) to.outbox.add(alert_about(std::to_string(at)), at + 1);
-  CHECK(to.take(0).value().alerts.front().newest.subject == "z");
+  for (std::size_t at = 1; at < flood; ++at) destination.outbox.add(alert_about(std::to_string(at)), at + 1);
+  CHECK(destination.take(0).value().alerts.front().newest.subject == "z");
   std::size_t groups = 0, alerts = 0;
-  for (Counts counts; !(counts = to.deliver(0)).empty(); groups += counts.size())
+  for (Counts counts; !(counts = destination.deliver(0)).empty(); groups += counts.size())
     for (const std::uint64_t count : counts) alerts += count;
   CHECK(groups == AlertGroups::groups_max + 1);
   CHECK(alerts == flood);
 }
 
 TEST_CASE("A text has the most severe alert first, and counts the alerts that it has no room for") {
-  Destination to;
+  Destination destination;
   for (Offset at = 1; at <= 10; ++at)
-    to.outbox.add({RuleId("EXIT"), Severity::warning, std::to_string(at), std::string(300, 'x'), second(0)}, at);
-  to.outbox.add({RuleId("FEE"), Severity::info, "", "text", second(0)}, 11);
-  to.outbox.add({RuleId("HALT"), Severity::critical, "", "text", second(0)}, 12);
-  const std::string text = to.receive(0, 1, "nothing");
+    destination.outbox.add({RuleId("EXIT"), Severity::warning, std::to_string(at), std::string(300, 'x'), second(0)}, at);
+  destination.outbox.add({RuleId("FEE"), Severity::info, "", "text", second(0)}, 11);
+  destination.outbox.add({RuleId("HALT"), Severity::critical, "", "text", second(0)}, 12);
+  const std::string text = destination.receive(0, 1, "nothing");
   CHECK(text.starts_with("Tallystick (demo): HALT and 11 more\n\n[critical] HALT"));
   CHECK(occurrences(text, "\n[") == 3);
   CHECK(text.ends_with("\nand 9 more: EXIT, FEE. Run `tally alert list --all`.\n"));
@@ -161,85 +162,85 @@ TEST_CASE("Every text is valid UTF-8 within the limit, and shows or counts each 
 }
 
 TEST_CASE("An investor's alerts are spread over several notifications, so that none is omitted") {
-  Destination to{Outbox({}, false), {}};
+  Destination destination{Outbox({}, false), {}};
   for (Offset at = 1; at <= 10; ++at)
-    to.outbox.add({RuleId("RULE"), Severity::info, std::to_string(at), std::string(200, 'x'), second(0)}, at);
-  CHECK(occurrences(to.receive(0, 1, "nothing"), std::string(200, 'x')) == 10);
+    destination.outbox.add({RuleId("RULE"), Severity::info, std::to_string(at), std::string(200, 'x'), second(0)}, at);
+  CHECK(occurrences(destination.receive(0, 1, "nothing"), std::string(200, 'x')) == 10);
 }
 
 TEST_CASE("An alert that a destination always refuses blocks neither the alerts beside it nor later ones") {
   for (const bool for_operator : {true, false})
     for (const bool is_in_subject : {true, false}) {
       CAPTURE(for_operator, is_in_subject);
-      Destination to{Outbox({.heartbeat_seconds = 0}, for_operator), {}};
-      to.outbox.add({RuleId("BAD"), Severity::critical, is_in_subject ? "poison" : "", "poison", second(0)}, 1);
-      for (Offset at = 2; at <= 5; ++at) to.outbox.add(alert_about(std::to_string(at)), at);
-      const std::string count = to.receive(0, 2, "poison");
+      Destination destination{Outbox({.heartbeat_seconds = 0}, for_operator), {}};
+      destination.outbox.add({RuleId("BAD"), Severity::critical, is_in_subject ? "poison" : "", "poison", second(0)}, 1);
+      for (Offset at = 2; at <= 5; ++at) destination.outbox.add(alert_about(std::to_string(at)), at);
+      const std::string count = destination.receive(0, 2, "poison");
       CHECK(count.starts_with("Tallystick (demo): 5 new alerts (highest severity: critical)\n"));
       CHECK(mentions(count, "tally") == for_operator);
-      CHECK(to.outbox.delivered_through(5) == 0);
-      to.outbox.add(alert_about("later"), 6);
-      const std::string rest = to.receive(2, 60, "poison");
+      CHECK(destination.outbox.delivered_through(5) == 0);
+      destination.outbox.add(alert_about("later"), 6);
+      const std::string rest = destination.receive(2, 60, "poison");
       CHECK(rest.starts_with("Tallystick (demo): RULE\n\n[warning] RULE later"));
       CHECK(occurrences(rest, "[warning] RULE") == 5);
       CHECK(mentions(rest, "[critical] BAD") == !is_in_subject);
-      CHECK(to.outbox.delivered_through(6) == 6);
-      CHECK_FALSE(to.take(1'000));
+      CHECK(destination.outbox.delivered_through(6) == 6);
+      CHECK_FALSE(destination.take(1'000));
     }
 }
 
 TEST_CASE("A refused reminder arrives as a count, and a refused heartbeat delays an alert by ten seconds at most") {
-  Destination to{Outbox({}, true), {}};
-  fold_open_alerts(to.open, alert_about("running", Severity::critical), 1);
-  CHECK(occurrences(to.receive(0, 1'000, "running"), "1 critical alert is not acknowledged") == 1);
-  to.outbox.add(alert_about("later"), 2);
-  CHECK(mentions(to.receive(1'000, 1'011, "running"), "RULE later"));
+  Destination destination{Outbox({}, true), {}};
+  fold_open_alerts(destination.open, alert_about("running", Severity::critical), 1);
+  CHECK(occurrences(destination.receive(0, 1'000, "running"), "1 critical alert is not acknowledged") == 1);
+  destination.outbox.add(alert_about("later"), 2);
+  CHECK(mentions(destination.receive(1'000, 1'011, "running"), "RULE later"));
 }
 
 TEST_CASE("An outage of any length loses no alert, even if it ends just before a message that only counts them") {
   for (const bool ends_before_count : {false, true}) {
-    Destination to;
+    Destination destination;
     for (std::int64_t at = 0; at < 20'000; ++at) {
-      if (at % 5'000 == 0) to.outbox.add(alert_about(std::to_string(at)), static_cast<Offset>(at + 1));
-      to.fail(at);
+      if (at % 5'000 == 0) destination.outbox.add(alert_about(std::to_string(at)), static_cast<Offset>(at + 1));
+      destination.fail(at);
     }
-    CHECK(to.outbox.delivered_through(20'000) == 0);
-    if (ends_before_count) to.outbox.failed(to.take(21'000).value(), second(21'000));
-    const std::string received = to.receive(21'000, 21'001, "nothing");
+    CHECK(destination.outbox.delivered_through(20'000) == 0);
+    if (ends_before_count) destination.outbox.failed(destination.take(21'000).value(), second(21'000));
+    const std::string received = destination.receive(21'000, 21'001, "nothing");
     CHECK(occurrences(received, "[warning] RULE") == 4);
     CHECK(occurrences(received, "Tallystick") == (ends_before_count ? 2U : 1U));
   }
 }
 
 TEST_CASE("An outage that begins after the alerts were counted loses neither them nor their texts") {
-  Destination to;
-  for (Offset at = 1; at <= 3; ++at) to.outbox.add(alert_about(std::to_string(at)), at);
-  to.fail(0);
-  to.outbox.failed(to.take(1).value(), second(1));
-  const Notification count = to.take(1).value();
+  Destination destination;
+  for (Offset at = 1; at <= 3; ++at) destination.outbox.add(alert_about(std::to_string(at)), at);
+  destination.fail(0);
+  destination.outbox.failed(destination.take(1).value(), second(1));
+  const Notification count = destination.take(1).value();
   REQUIRE(count.form == NotificationForm::count_only);
-  to.outbox.delivered(count, second(1));
+  destination.outbox.delivered(count, second(1));
   int attempts = 0;
-  for (std::int64_t at = 1; at < 3'600; ++at) attempts += to.fail(at);
+  for (std::int64_t at = 1; at < 3'600; ++at) attempts += destination.fail(at);
   CHECK(attempts < 3 * (9 + 3'600 / 300));  // three message formats, at doubling intervals up to 300 s
-  CHECK(to.outbox.delivered_through(3) == 0);
-  to.outbox.add(alert_about("later"), 4);
-  CHECK(occurrences(to.receive(3'600, 3'611, "nothing"), "\ntext\n") == 4);
-  CHECK(to.outbox.delivered_through(4) == 4);
+  CHECK(destination.outbox.delivered_through(3) == 0);
+  destination.outbox.add(alert_about("later"), 4);
+  CHECK(occurrences(destination.receive(3'600, 3'611, "nothing"), "\ntext\n") == 4);
+  CHECK(destination.outbox.delivered_through(4) == 4);
 }
 
 TEST_CASE("The follow-up messages for a destination that refuses a flood of alerts are bounded") {
-  Destination to;
+  Destination destination;
   const std::size_t flood = (Outbox::follow_ups_max + 3) * Outbox::alerts_per_notification;
-  for (std::size_t at = 0; at < flood; ++at) to.outbox.add(alert_about(std::to_string(at)), at + 1);
+  for (std::size_t at = 0; at < flood; ++at) destination.outbox.add(alert_about(std::to_string(at)), at + 1);
   std::size_t counts = 0, follow_ups = 0;
-  for (std::int64_t at = 0; const auto due = to.take(at); at += 10) {
+  for (std::int64_t at = 0; const auto due = destination.take(at); at += 10) {
     counts += due->form == NotificationForm::count_only ? 1 : 0;
     follow_ups += due->is_follow_up ? 1 : 0;
     if (due->form == NotificationForm::full && !due->is_follow_up)
-      to.outbox.failed(*due, second(at));
+      destination.outbox.failed(*due, second(at));
     else
-      to.outbox.delivered(*due, second(at));
+      destination.outbox.delivered(*due, second(at));
   }
   CHECK(counts == Outbox::follow_ups_max + 3);
   CHECK(follow_ups == Outbox::follow_ups_max);

@@ -33,15 +33,15 @@ TEST_CASE("Each rule recipe emits the signals of an independent calculation") {
   for (const Recipe& recipe : recipes) {
     CAPTURE(recipe.name);
     const Workplace here;
-    std::string ours =
+    std::string tally_arguments =
         "strategy run " TALLY_SOURCE_DIR "/cfg/strategies/" + recipe.name + ".yaml --out " + here.path("out").string();
     std::string reference = "python3 " TALLY_SOURCE_DIR "/tests/app/recipes/reference.py " + recipe.name;
     for (const auto& [role, symbol] : recipe.symbols) {
       const std::string source = role + '=' + here.file(symbol + ".csv", bars_since(symbol, recipe.from));
-      ours += " --bars " + source;
+      tally_arguments += " --bars " + source;
       reference += ' ' + source;
     }
-    const Ended ran = here.tally(ours);
+    const Ended ran = here.tally(tally_arguments);
     REQUIRE((ran.code == 0 ? "" : ran.err) == "");
     std::string signals;
     for (const auto& row : Csv::read(here.path("out")).rows)

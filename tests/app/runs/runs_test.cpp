@@ -51,8 +51,8 @@ class Console {
   fs::path files() const { return directory_.path() / "prices"; }
   fs::path folder(const std::string& id) const { return data().path / "console/runs" / id; }
   Runs* operator->() { return runs_.get(); }
-  void ends() { runs_.reset(); }
-  void begins() { runs_ = std::make_unique<Runs>(data(), settings()); }
+  void shut_down() { runs_.reset(); }
+  void start_up() { runs_ = std::make_unique<Runs>(data(), settings()); }
 
   Run start(const RunAsked& run_request) { return runs_->start(run_request, "ada", ""); }
   RunDetail until(const std::string& id, const std::function<bool(const Run&)>& there) {
@@ -64,10 +64,10 @@ class Console {
     FAIL("run " << id << " does not come so far: " << runs_->detail(id).run.outcome);
     return {};
   }
-  RunDetail until_over(const std::string& id) {
+  RunDetail wait_until_ended(const std::string& id) {
     return until(id, [](const Run& run) { return run.state != RunState::waiting && run.state != RunState::running; });
   }
-  RunDetail until_runs(const std::string& id) {
+  RunDetail wait_until_running(const std::string& id) {
     return until(id, [](const Run& run) { return run.state == RunState::running; });
   }
 
@@ -86,9 +86,9 @@ std::size_t processes_of(const fs::path& folder) {
   std::size_t count = 0;
   for (const auto& entry : fs::directory_iterator("/proc")) {
     std::ifstream in(entry.path() / "cmdline", std::ios::binary);
-    std::ostringstream words;
-    words << in.rdbuf();  // does not throw if the process ends between opening and reading
-    count += words.str().find(folder.string()) != std::string::npos;
+    std::ostringstream command_line;
+    command_line << in.rdbuf();  // does not throw if the process ends between opening and reading
+    count += command_line.str().find(folder.string()) != std::string::npos;
   }
   return count;
 }
@@ -97,7 +97,7 @@ std::size_t processes_of(const fs::path& folder) {
 
 TEST_CASE("A backtest runs in the background and produces statistics and a report in a private folder") {
   Console console;
-  const RunDetail ended = console.until_over(console.start(backtest()).id);
+  const RunDetail ended = console.wait_until_ended(console.start(backtest()).id);
   CAPTURE(ended.run.outcome);
   CHECK(ended.run.state == RunState::done);
   CHECK(ended.run.title == "quick");
@@ -149,7 +149,7 @@ TEST_CASE("A run's configuration can read only the allowed files") {
   fs::create_symlink(secret, console.files() / "link.csv");
   fs::create_symlink(console.data().path, console.files() / "folder");
   const auto outcome = [&](const std::string& file) {
-    return console.until_over(console.start(backtest("file: " + file)).id).run;
+    return console.wait_until_ended(console.start(backtest("file: " + file)).id).run;
   };
   const Run allowed = outcome("btc.csv");
   CAPTURE(allowed.outcome);
@@ -173,7 +173,7 @@ TEST_CASE("Every example that the console offers runs unchanged") {
   CHECK(choices.configs.front().name == "crossing");
   CHECK(choices.drills.size() > 30);
   for (const ConfigOffered& config : choices.configs) {
-    const Run run = console.until_over(console.start({"backtest", config.text, {}, {}, {}, {}}).id).run;
+    const Run run = console.wait_until_ended(console.start({"backtest", config.text, {}, {}, {}, {}}).id).run;
     CAPTURE(config.name, run.outcome);
     CHECK(run.state == RunState::done);
   }
@@ -182,7 +182,7 @@ TEST_CASE("Every example that the console offers runs unchanged") {
 TEST_CASE("Runs execute one at a time, and a request beyond the queue's limit gets a retry error") {
   Console console;
   const std::string first = console.start(endless()).id;
-  console.until_runs(first);
+  console.wait_until_running(first);
   std::vector<std::string> waiting;
   for (std::size_t n = 0; n < Runs::waiting_max; ++n) waiting.push_back(console.start(backtest()).id);
   CHECK_THROWS_AS(console.start(backtest()), TryAgain);
@@ -192,8 +192,8 @@ TEST_CASE("Runs execute one at a time, and a request beyond the queue's limit ge
   CHECK_NOTHROW(console.start(backtest()));
   for (std::size_t n = 1; n < waiting.size(); ++n) console->remove(waiting[n]);
   console->stop(first);
-  CHECK(console.until_over(first).run.state == RunState::stopped);
-  CHECK(console.until_over(waiting.front()).run.state == RunState::done);
+  CHECK(console.wait_until_ended(first).run.state == RunState::stopped);
+  CHECK(console.wait_until_ended(waiting.front()).run.state == RunState::done);
 }
 
 TEST_CASE("A drill that is stopped leaves none of its processes") {
@@ -202,7 +202,7 @@ TEST_CASE("A drill that is stopped leaves none of its processes") {
   const fs::path folder = console.folder(id);
   console.until(id, [&](const Run&) { return processes_of(folder) >= 3; });  // the drill, a venue, a node
   console->stop(id);
-  CHECK(console.until_over(id).run.state == RunState::stopped);
+  CHECK(console.wait_until_ended(id).run.state == RunState::stopped);
   for (int round = 0; processes_of(folder) > 0 && round < 6'000; ++round)
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   CHECK(processes_of(folder) == 0);
@@ -211,14 +211,14 @@ TEST_CASE("A drill that is stopped leaves none of its processes") {
 TEST_CASE("When the console ends, its active run is terminated and lost, and the next console starts the queued runs") {
   Console console;
   const std::string runs = console.start(endless()).id, waits = console.start(backtest()).id;
-  console.until_runs(runs);
+  console.wait_until_running(runs);
   const std::string as_it_ran = read_file(console.folder(runs) / "run.json");
-  console.ends();
+  console.shut_down();
   CHECK(processes_of(console.folder(runs)) == 0);
   std::ofstream(console.folder(runs) / "run.json") << as_it_ran;  // the state that a killed console leaves behind
-  console.begins();
+  console.start_up();
   CHECK(console->detail(runs).run.state == RunState::lost);
-  CHECK(console.until_over(waits).run.state == RunState::done);
+  CHECK(console.wait_until_ended(waits).run.state == RunState::done);
 }
 
 TEST_CASE("A request that is retried with the same idempotency key returns the same run") {

@@ -47,11 +47,11 @@ TEST_CASE("An imported column with look-ahead is refused with exit code 6, and o
   // Both scripts stamp a value as known at a bar's close. The first uses the previous close, and the second the next close.
   const std::string honest = "awk -F, 'BEGIN {print \"known_at,value\"} NR > 2 {print $1 \",\" last} {last = $5}'";
   const std::string ahead = "awk -F, 'BEGIN {print \"known_at,value\"} NR > 2 {print at \",\" $5} {at = $1}'";
-  const std::string given = "features check " + file + " --bars main=generate:SPY:3000:1 ";
-  CHECK(here.tally(given + "--column mean=").code == 2);
+  const std::string check_command = "features check " + file + " --bars main=generate:SPY:3000:1 ";
+  CHECK(here.tally(check_command + "--column mean=").code == 2);
   const auto column = [&](const std::string& program) {
     const std::string script = here.file("column.sh", program + "\n");
-    return here.tally(given + "--column 'mean=sh " + script + "'");
+    return here.tally(check_command + "--column 'mean=sh " + script + "'");
   };
   CHECK(column(honest).code == 0);
   const Ended refused = column(ahead);
@@ -59,7 +59,7 @@ TEST_CASE("An imported column with look-ahead is refused with exit code 6, and o
   CHECK(refused.err.starts_with("tally: SEES_AHEAD: look-ahead bias in 'mean'. "));
   CHECK(column("exit 3").code == 1);
   CHECK(column("echo at,value").err.find("the header must be known_at,value") != std::string::npos);
-  CHECK(here.tally(given).err.find("--column mean=COMMAND is required") != std::string::npos);
+  CHECK(here.tally(check_command).err.find("--column mean=COMMAND is required") != std::string::npos);
 }
 
 TEST_CASE("train exits with code 6 if it finds no edge, stores the model, and counts each attempt once") {

@@ -15,13 +15,13 @@ namespace {
 // close.
 training::ColumnMaker mean_of(std::size_t before, std::size_t after, std::size_t known_later = 0) {
   return [=](std::span<const AnchorBar> bars) {
-    std::vector<Known> known;
+    std::vector<Known> stamped_values;
     for (std::size_t i = before; i + std::max(after, known_later) < bars.size(); ++i) {
       double sum = 0;
       for (std::size_t k = i - before; k <= i + after; ++k) sum += bars[k].bar.close;
-      known.push_back({bars[i + known_later].closed_at, sum / static_cast<double>(before + after + 1)});
+      stamped_values.push_back({bars[i + known_later].closed_at, sum / static_cast<double>(before + after + 1)});
     }
-    return known;
+    return stamped_values;
   };
 }
 
@@ -31,9 +31,9 @@ std::vector<Known> scaled_at_once(std::span<const AnchorBar> bars) {
   for (const AnchorBar& bar : bars) sum += bar.bar.close, squares += bar.bar.close * bar.bar.close;
   const double mean = sum / static_cast<double>(bars.size());
   const double deviation = std::sqrt(squares / static_cast<double>(bars.size()) - mean * mean);
-  std::vector<Known> known;
-  for (const AnchorBar& bar : bars) known.push_back({bar.closed_at, (bar.bar.close - mean) / deviation});
-  return known;
+  std::vector<Known> stamped_values;
+  for (const AnchorBar& bar : bars) stamped_values.push_back({bar.closed_at, (bar.bar.close - mean) / deviation});
+  return stamped_values;
 }
 
 std::optional<training::SeesAhead> find_column_look_ahead(const training::ColumnMaker& make, std::span<const AnchorBar> bars) {

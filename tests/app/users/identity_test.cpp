@@ -34,8 +34,8 @@ struct Identities {
   }
   void wait(std::int64_t seconds) { now = now + seconds * ns_per_s; }
   std::string code(int steps = 0) const { return totp_code(rfc_key, now.ns / ns_per_s / 30 + steps); }
-  Principal log_in(const std::string& name, const std::string& given = "") {
-    return users.log_in(name, old_password, peer, given).who;
+  Principal log_in(const std::string& name, const std::string& totp = "") {
+    return users.log_in(name, old_password, peer, totp).who;
   }
   Requester as(const std::string& name) { return {log_in(name), peer}; }
   std::vector<std::string> enrol(const Principal& who) {
@@ -235,17 +235,17 @@ TEST_CASE_METHOD(Identities, "A login without an account gets the only candidate
 
 TEST_CASE_METHOD(Identities, "After a partition, a link has worked once and a login without the second factor has ended") {
   const std::string link = users.submit({Change::invite, "cy", "auditor"}, "test").link;
-  const DataDirectory far_data{folder.path() / "b"};
-  replicate(data, far_data);
-  Users far(far_data, settings());
+  const DataDirectory remote_data{folder.path() / "b"};
+  replicate(data, remote_data);
+  Users remote_users(remote_data, settings());
   use(link);
   enrol(log_in("ann"));
   wait(1);
-  far.use_link(link, "", old_password, peer);
-  const Principal session = far.log_in("ann", old_password, peer).who;
-  replicate(data, far_data);
-  CHECK_FALSE(far.still_in(session));
-  CHECK_NOTHROW(far.log_in("cy", new_password, peer));
+  remote_users.use_link(link, "", old_password, peer);
+  const Principal session = remote_users.log_in("ann", old_password, peer).who;
+  replicate(data, remote_data);
+  CHECK_FALSE(remote_users.still_in(session));
+  CHECK_NOTHROW(remote_users.log_in("cy", new_password, peer));
 }
 
 TEST_CASE_METHOD(Identities, "New user records use only the keys and events that release 9127389 reads") {

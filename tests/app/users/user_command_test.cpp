@@ -35,10 +35,10 @@ std::pair<std::string, int> typed(const std::vector<std::string>& arguments, con
   const pid_t child = ::forkpty(&terminal, nullptr, nullptr, nullptr);
   REQUIRE(child >= 0);
   if (child == 0) {
-    std::vector<char*> words;
-    for (const std::string& word : arguments) words.push_back(const_cast<char*>(word.c_str()));
-    words.push_back(nullptr);
-    ::execv(words[0], words.data());
+    std::vector<char*> argument_pointers;
+    for (const std::string& word : arguments) argument_pointers.push_back(const_cast<char*>(word.c_str()));
+    argument_pointers.push_back(nullptr);
+    ::execv(argument_pointers[0], argument_pointers.data());
     ::_exit(127);
   }
   std::string shown;
@@ -78,10 +78,10 @@ TEST_CASE("Users are added and removed by command, and a console sees the change
 TEST_CASE("A new token is the only text on standard output, and works until it is revoked") {
   const UserCommand user;
   CHECK(user("add charts --role provider --of tv-btc --no-password").code == exit_done);
-  const Ended made = user("token charts --what 'alerts of the site' --expires 90");
-  REQUIRE(made.code == exit_done);
-  const std::string secret = made.out.substr(0, made.out.size() - 1);
-  CHECK(made.err.find(secret) == std::string::npos);
+  const Ended token_result = user("token charts --what 'alerts of the site' --expires 90");
+  REQUIRE(token_result.code == exit_done);
+  const std::string secret = token_result.out.substr(0, token_result.out.size() - 1);
+  CHECK(token_result.err.find(secret) == std::string::npos);
   Users console(user.data());
   const auto who = console.by_token(secret);
   REQUIRE(who);

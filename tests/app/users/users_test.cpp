@@ -15,16 +15,16 @@ using namespace tally;
 
 namespace {
 
-constexpr const char* here = "127.0.0.1";
-constexpr const char* away = "10.1.2.3";
-constexpr const char* good = "correct horse";
+constexpr const char* local_client_address = "127.0.0.1";
+constexpr const char* remote_client_address = "10.1.2.3";
+constexpr const char* valid_password = "correct horse";
 
 // A data directory with users, a simulated clock, and access to the audit log.
 class UsersFixture {
  public:
   UsersFixture() : people(open()) {
-    people->add("ada", Role::operator_, "", good, "test");
-    people->add("bea", Role::investor, "bea", good, "test");
+    people->add("ada", Role::operator_, "", valid_password, "test");
+    people->add("bea", Role::investor, "bea", valid_password, "test");
   }
 
   std::unique_ptr<Users> open() {
@@ -60,7 +60,7 @@ unsigned mode_of(const std::filesystem::path& file) {
 
 TEST_CASE("A login with name and password returns the user's identity and role") {
   UsersFixture fixture;
-  const Users::LetIn in = fixture.people->log_in("bea", good, away);
+  const Users::LetIn in = fixture.people->log_in("bea", valid_password, remote_client_address);
   CHECK(in.who.role == Role::investor);
   CHECK(in.who.of == "bea");
   const auto who = fixture.people->by_session(in.cookie);
@@ -82,7 +82,7 @@ TEST_CASE("A wrong name and a wrong password get the same refusal") {
   fixture.people->add("tv", Role::provider, "tv-btc", std::nullopt, "test");
   const auto refusal = [&](const char* name, std::string_view password) {
     try {
-      fixture.people->log_in(name, password, away);
+      fixture.people->log_in(name, password, remote_client_address);
     } catch (const NotLetIn& error) {
       return std::string(error.what());
     }
@@ -90,32 +90,33 @@ TEST_CASE("A wrong name and a wrong password get the same refusal") {
   };
   const std::string wrong = refusal("bea", "wrong horse");
   CHECK(wrong.starts_with("incorrect username or password"));
-  CHECK(refusal("zoe", good) == wrong);
+  CHECK(refusal("zoe", valid_password) == wrong);
   CHECK(refusal("tv", "") == wrong);
   CHECK(refusal("bea", std::string(2'000, 'x')) == wrong);
 }
 
 TEST_CASE("Passwords are hashed with scrypt, each with its own salt") {
   // RFC 7914, section 12: scrypt("pleaseletmein", "SodiumChloride", 16384, 8, 1), its first 32 bytes.
-  const PasswordHash known{
+  const PasswordHash rfc_vector{
       "536f6469756d43686c6f72696465", "7023bdcb3afd7348461c06cd81fd38ebfda8fbba904f8e3ea9b543f6545da1f2", {14, 8, 1}};
-  CHECK(is_password("pleaseletmein", known));
-  CHECK_FALSE(is_password("pleaseletmeim", known));
-  const PasswordHash usual = hash_password(good, {});
+  CHECK(is_password("pleaseletmein", rfc_vector));
+  CHECK_FALSE(is_password("pleaseletmeim", rfc_vector));
+  const PasswordHash usual = hash_password(valid_password, {});
   CHECK(usual.cost.log2_n == 15);
   CHECK(usual.salt.size() == 32);
-  CHECK(is_password(good, usual));
-  CHECK(hash_password(good, {4, 1, 1}).hash != hash_password(good, {4, 1, 1}).hash);
+  CHECK(is_password(valid_password, usual));
+  CHECK(hash_password(valid_password, {4, 1, 1}).hash != hash_password(valid_password, {4, 1, 1}).hash);
 }
 
 TEST_CASE("Neither the user file nor the audit log contains a secret, and only the owner can read the file") {
   UsersFixture fixture;
-  const std::string cookie = fixture.people->log_in("bea", good, away).cookie;
+  const std::string cookie = fixture.people->log_in("bea", valid_password, remote_client_address).cookie;
   const std::string token = fixture.people->make_token("ada", {"backups", 30}, "ada").secret;
-  CHECK_THROWS_AS(fixture.people->log_in("hunter2hunter2", "x", away), NotLetIn);  // a password where the name belongs
+  CHECK_THROWS_AS(fixture.people->log_in("hunter2hunter2", "x", remote_client_address),
+                  NotLetIn);  // a password where the name belongs
   const std::string text = read_file(fixture.file());
   REQUIRE(fixture.audited("login_failed").size() == 1);
-  for (const std::string& secret : {std::string(good), cookie, token, token.substr(6), std::string("hunter2hunter2")})
+  for (const std::string& secret : {std::string(valid_password), cookie, token, token.substr(6), std::string("hunter2hunter2")})
     CHECK(text.find(secret) == std::string::npos);
   CHECK(token.size() == 6 + 64);
   CHECK(mode_of(fixture.file()) == 0600);
@@ -125,7 +126,7 @@ TEST_CASE("Neither the user file nor the audit log contains a secret, and only t
 TEST_CASE("A session has an idle timeout and a maximum lifetime") {
   UsersFixture fixture;
   const std::int64_t hour = 3'600 * ns_per_s;
-  const std::string cookie = fixture.people->log_in("bea", good, away).cookie;
+  const std::string cookie = fixture.people->log_in("bea", valid_password, remote_client_address).cookie;
   for (int i = 0; i < 16; ++i) {
     fixture.now = fixture.now + 10 * hour;
     REQUIRE(fixture.people->by_session(cookie));
@@ -133,7 +134,7 @@ TEST_CASE("A session has an idle timeout and a maximum lifetime") {
   fixture.now = fixture.now + 8 * hour;  // seven days
   CHECK_FALSE(fixture.people->by_session(cookie));
 
-  const std::string other = fixture.people->log_in("bea", good, away).cookie;
+  const std::string other = fixture.people->log_in("bea", valid_password, remote_client_address).cookie;
   fixture.now = fixture.now + 11 * hour;
   const auto who = fixture.people->by_session(other);
   REQUIRE(who);
@@ -147,8 +148,8 @@ TEST_CASE("A session has an idle timeout and a maximum lifetime") {
 TEST_CASE("A console restart keeps valid sessions, and does not revive ended ones") {
   UsersFixture fixture;
   const std::int64_t hour = 3'600 * ns_per_s;
-  const std::string used = fixture.people->log_in("bea", good, away).cookie;
-  const std::string idle = fixture.people->log_in("bea", good, away).cookie;
+  const std::string used = fixture.people->log_in("bea", valid_password, remote_client_address).cookie;
+  const std::string idle = fixture.people->log_in("bea", valid_password, remote_client_address).cookie;
   fixture.now = fixture.now + 10 * hour;
   REQUIRE(fixture.people->by_session(used));
   fixture.people.reset();
@@ -161,7 +162,8 @@ TEST_CASE("A console restart keeps valid sessions, and does not revive ended one
 TEST_CASE("A user who exceeds the session limit loses the oldest session") {
   UsersFixture fixture;
   std::vector<std::string> cookies;
-  for (std::size_t i = 0; i <= Users::sessions_max; ++i) cookies.push_back(fixture.people->log_in("bea", good, away).cookie);
+  for (std::size_t i = 0; i <= Users::sessions_max; ++i)
+    cookies.push_back(fixture.people->log_in("bea", valid_password, remote_client_address).cookie);
   CHECK_FALSE(fixture.people->by_session(cookies[0]));
   CHECK(fixture.people->by_session(cookies[1]));
   CHECK(fixture.people->by_session(cookies.back()));
@@ -170,7 +172,7 @@ TEST_CASE("A user who exceeds the session limit loses the oldest session") {
 TEST_CASE("Changes by another process take effect at once") {
   UsersFixture fixture;
   const auto other = fixture.open();  // `tally user`
-  const auto bea = fixture.people->log_in("bea", good, away);
+  const auto bea = fixture.people->log_in("bea", valid_password, remote_client_address);
   const std::string token = fixture.people->make_token("bea", {"export", 30}, "ada").secret;
   REQUIRE(fixture.people->by_token(token));
 
@@ -179,20 +181,20 @@ TEST_CASE("Changes by another process take effect at once") {
     CHECK_FALSE(fixture.people->by_session(bea.cookie));
     CHECK_FALSE(fixture.people->still_in(bea.who));
     CHECK_FALSE(fixture.people->by_token(token));
-    CHECK_THROWS_AS(fixture.people->log_in("bea", good, away), NotLetIn);
+    CHECK_THROWS_AS(fixture.people->log_in("bea", valid_password, remote_client_address), NotLetIn);
   }
   SECTION("a role change ends sessions and tokens") {
     other->change_role("bea", Role::auditor, "", "root");
     CHECK_FALSE(fixture.people->by_session(bea.cookie));
     CHECK_FALSE(fixture.people->by_token(token));
-    CHECK(fixture.people->log_in("bea", good, away).who.role == Role::auditor);
+    CHECK(fixture.people->log_in("bea", valid_password, remote_client_address).who.role == Role::auditor);
   }
   SECTION("a password change ends sessions, but not tokens") {
     other->set_password("bea", "battery staple", "root");
     CHECK_FALSE(fixture.people->by_session(bea.cookie));
     CHECK(fixture.people->by_token(token));
-    CHECK_THROWS_AS(fixture.people->log_in("bea", good, away), NotLetIn);
-    CHECK_NOTHROW(fixture.people->log_in("bea", "battery staple", away));
+    CHECK_THROWS_AS(fixture.people->log_in("bea", valid_password, remote_client_address), NotLetIn);
+    CHECK_NOTHROW(fixture.people->log_in("bea", "battery staple", remote_client_address));
   }
   SECTION("the change is in the audit log") {
     other->remove("bea", "root");
@@ -220,7 +222,7 @@ TEST_CASE("The last operator cannot be removed or demoted") {
   CHECK_THROWS_WITH(fixture.people->remove("ada", "ada"), ContainsSubstring("last operator"));
   CHECK_THROWS_WITH(fixture.people->change_role("ada", Role::auditor, "", "ada"), ContainsSubstring("last operator"));
   CHECK_NOTHROW(fixture.people->change_role("ada", Role::operator_, "", "ada"));
-  fixture.people->add("eve", Role::operator_, "", good, "ada");
+  fixture.people->add("eve", Role::operator_, "", valid_password, "ada");
   CHECK_NOTHROW(fixture.people->remove("ada", "eve"));
   CHECK_THROWS_WITH(fixture.people->remove("eve", "eve"), ContainsSubstring("last operator"));
 }
@@ -257,13 +259,13 @@ TEST_CASE("The setup link for the first operator works once, only locally, and o
   Users people({fresh.path()}, {{4, 1, 1}});
   const std::string old = people.first_token(), token = people.first_token();
   REQUIRE(token.size() == 64);
-  CHECK_THROWS_AS(people.first(token, "ada", good, away), Denied);
-  CHECK_THROWS_AS(people.first(old, "ada", good, here), NotLetIn);
-  CHECK_THROWS_AS(people.first("", "ada", good, here), NotLetIn);
-  CHECK_THROWS_AS(people.first(token, "ada", "short", here), BadRequest);  // the link stays valid
-  const auto in = people.first(token, "ada", good, "::1");
+  CHECK_THROWS_AS(people.first(token, "ada", valid_password, remote_client_address), Denied);
+  CHECK_THROWS_AS(people.first(old, "ada", valid_password, local_client_address), NotLetIn);
+  CHECK_THROWS_AS(people.first("", "ada", valid_password, local_client_address), NotLetIn);
+  CHECK_THROWS_AS(people.first(token, "ada", "short", local_client_address), BadRequest);  // the link stays valid
+  const auto in = people.first(token, "ada", valid_password, "::1");
   CHECK(people.by_session(in.cookie)->role == Role::operator_);
-  CHECK_THROWS_AS(people.first(token, "eve", good, here), NotLetIn);
+  CHECK_THROWS_AS(people.first(token, "eve", valid_password, local_client_address), NotLetIn);
   CHECK(people.first_token().empty());
 }
 
@@ -271,20 +273,21 @@ TEST_CASE("The setup link becomes invalid when an operator is created another wa
   TemporaryDirectory fresh;
   Users people({fresh.path()}, {{4, 1, 1}});
   const std::string token = people.first_token();
-  Users({fresh.path()}, {{4, 1, 1}}).add("ada", Role::operator_, "", good, "root");
-  CHECK_THROWS_AS(people.first(token, "eve", good, here), Denied);
+  Users({fresh.path()}, {{4, 1, 1}}).add("ada", Role::operator_, "", valid_password, "root");
+  CHECK_THROWS_AS(people.first(token, "eve", valid_password, local_client_address), Denied);
   CHECK(people.list().size() == 1);
 }
 
 TEST_CASE("Changing your own password needs the old one, and ends your other sessions") {
   UsersFixture fixture;
-  const auto desk = fixture.people->log_in("bea", good, away), phone = fixture.people->log_in("bea", good, away);
-  CHECK_THROWS_AS(fixture.people->change_password(desk.who, "wrong horse", "battery staple", away), NotLetIn);
-  CHECK_THROWS_AS(fixture.people->change_password(desk.who, good, "short", away), BadRequest);
-  fixture.people->change_password(desk.who, good, "battery staple", away);
+  const auto desk = fixture.people->log_in("bea", valid_password, remote_client_address),
+             phone = fixture.people->log_in("bea", valid_password, remote_client_address);
+  CHECK_THROWS_AS(fixture.people->change_password(desk.who, "wrong horse", "battery staple", remote_client_address), NotLetIn);
+  CHECK_THROWS_AS(fixture.people->change_password(desk.who, valid_password, "short", remote_client_address), BadRequest);
+  fixture.people->change_password(desk.who, valid_password, "battery staple", remote_client_address);
   CHECK(fixture.people->by_session(desk.cookie));
   CHECK_FALSE(fixture.people->by_session(phone.cookie));
-  CHECK_NOTHROW(fixture.people->log_in("bea", "battery staple", away));
+  CHECK_NOTHROW(fixture.people->log_in("bea", "battery staple", remote_client_address));
 }
 
 TEST_CASE("An invalid user is refused with an explanation") {
@@ -296,15 +299,15 @@ TEST_CASE("An invalid user is refused with an explanation") {
     const char* says;
   };
   const std::vector<Row> rows = {
-      {"", Role::auditor, "", good, "username must not be empty"},
-      {"b a", Role::auditor, "", good, "outside"},
-      {"cyd", Role::investor, "", good, "requires the name of the investor"},
-      {"cyd", Role::provider, "a b", good, "outside"},
-      {"cyd", Role::auditor, "bea", good, "cannot be limited to one investor"},
+      {"", Role::auditor, "", valid_password, "username must not be empty"},
+      {"b a", Role::auditor, "", valid_password, "outside"},
+      {"cyd", Role::investor, "", valid_password, "requires the name of the investor"},
+      {"cyd", Role::provider, "a b", valid_password, "outside"},
+      {"cyd", Role::auditor, "bea", valid_password, "cannot be limited to one investor"},
       {"cyd", Role::operator_, "", std::nullopt, "must have a password"},
       {"cyd", Role::auditor, "", "1234567", "at least 8"},
       {"cyd", Role::auditor, "", std::string(1'025, 'x'), "not exceed 1,024"},
-      {"bea", Role::auditor, "", good, "already"},
+      {"bea", Role::auditor, "", valid_password, "already"},
   };
   UsersFixture fixture;
   for (const Row& row : rows) {
@@ -328,7 +331,9 @@ TEST_CASE("The numbers of users and tokens are bounded") {
 TEST_CASE("Revoking a token revokes the tokens that were created with it, for any user") {
   UsersFixture fixture;
   Users& people = *fixture.people;
-  const auto with = [&](const Users::MadeToken& token) { return Requester(*people.by_token(token.secret), away); };
+  const auto with = [&](const Users::MadeToken& token) {
+    return Requester(*people.by_token(token.secret), remote_client_address);
+  };
   const auto root = people.make_token("ada", {"root", 30}, "test"), other = people.make_token("ada", {"other", 30}, "test");
   const auto child = people.make_token("bea", {"child", 90}, with(root));
   const auto grandchild = people.make_token("bea", {"grandchild", 90}, with(child));
@@ -343,7 +348,7 @@ TEST_CASE("Revoking a token revokes the tokens that were created with it, for an
 
 TEST_CASE("An investor cannot fill the user log, and can always revoke") {
   UsersFixture fixture;
-  const Requester bea(fixture.people->log_in("bea", good, away).who, away);
+  const Requester bea(fixture.people->log_in("bea", valid_password, remote_client_address).who, remote_client_address);
   for (std::size_t i = 0; i < Users::daily_changes_max / 2 - 1; ++i)
     fixture.people->revoke_token("bea", fixture.people->make_token("bea", {"loop", 1}, bea).token.id, bea);
   fixture.people->make_token("bea", {"kept", 1}, bea);
@@ -361,11 +366,11 @@ TEST_CASE("Only many failed logins raise an alert") {
     settings.now = [&] { return Time{seconds * ns_per_s}; };
     settings.record = [&](const AlertTriggered& alert) { alerts.push_back(alert); };
     Users people({directory.path()}, settings);
-    people.add("ada", Role::operator_, "", good, "test");
-    people.log_in("ada", good, here);
+    people.add("ada", Role::operator_, "", valid_password, "test");
+    people.log_in("ada", valid_password, local_client_address);
     for (int i = 0; i < 12; ++i) {
       if (i == 11) seconds += 600;
-      CHECK_THROWS_AS(people.log_in("user" + std::to_string(i), good, "10.0.0." + std::to_string(i)), NotLetIn);
+      CHECK_THROWS_AS(people.log_in("user" + std::to_string(i), valid_password, "10.0.0." + std::to_string(i)), NotLetIn);
     }
   }
   REQUIRE(alerts.size() == 1);
@@ -374,7 +379,7 @@ TEST_CASE("Only many failed logins raise an alert") {
 
 TEST_CASE("A damaged user file blocks all logins, gives a remedy, and is left unchanged") {
   UsersFixture fixture;
-  const std::string cookie = fixture.people->log_in("ada", good, here).cookie;
+  const std::string cookie = fixture.people->log_in("ada", valid_password, local_client_address).cookie;
   const std::string intact = read_file(fixture.file());
   std::string flipped = intact;
   flipped[intact.find("investor")] ^= 1;
@@ -383,8 +388,8 @@ TEST_CASE("A damaged user file blocks all logins, gives a remedy, and is left un
     CAPTURE(damaged.substr(0, 60));
     write_private_file_atomically(fixture.file(), damaged);
     CHECK_THROWS_AS(fixture.people->by_session(cookie), Damaged);
-    CHECK_THROWS_AS(fixture.people->log_in("ada", good, here), Damaged);
-    CHECK_THROWS_AS(fixture.people->add("eve", Role::auditor, "", good, "ada"), Damaged);
+    CHECK_THROWS_AS(fixture.people->log_in("ada", valid_password, local_client_address), Damaged);
+    CHECK_THROWS_AS(fixture.people->add("eve", Role::auditor, "", valid_password, "ada"), Damaged);
     CHECK_THROWS_WITH(fixture.people->first_token(), ContainsSubstring("users.log") && ContainsSubstring("from a backup"));
     CHECK(read_file(fixture.file()) == damaged);
   }
@@ -399,9 +404,9 @@ TEST_CASE("Concurrent logins, logouts, queries and changes each see their own ef
   std::vector<std::thread> threads;
   for (int i = 0; i < 6; ++i)
     threads.emplace_back([&, name = "p" + std::to_string(i)] {
-      busy->add(name, Role::investor, name, good, "test");
+      busy->add(name, Role::investor, name, valid_password, "test");
       for (int round = 0; round < 5; ++round) {
-        const Users::LetIn in = busy->log_in(name, good, here);
+        const Users::LetIn in = busy->log_in(name, valid_password, local_client_address);
         const auto token = busy->make_token(name, {"export", 1}, name);
         const auto who = busy->by_session(in.cookie);
         if (!who || who->of != name || !busy->still_in(*who) || !busy->by_token(token.secret)) ++wrong;
