@@ -13,6 +13,7 @@ struct SmallModel {
   int above = 75, below = 25;  // in percent
   advice::Verdict verdict = advice::Verdict::edge;
   std::string label = "barrier(60m,1.25)";
+  // The end of the training period.
   Time seen_until{0};
   std::vector<std::string> columns{};
 
@@ -39,6 +40,7 @@ struct SmallModel {
     const advice::Tree tree{{0, -1, -1}, {0, static_cast<float>(below), static_cast<float>(above)}, {1, 0, 0}};
     return advice::Model::write(facts, definition, 0, {tree}, steps, deciles);
   }
+  // Stores the model file in `directory` and returns its hash.
   ModelHash kept_in(const std::filesystem::path& directory) const { return keep_model(directory, bytes()); }
   advice::ModelPtr model() const { return advice::Model::read(bytes(), ModelHash(std::string(64, 'a'))); }
 };

@@ -1,6 +1,6 @@
 // Tests of the Binance spot adapter, with one case for each known behaviour of the venue. on_both() runs a case in virtual time
 // without a socket, and over TLS on loopback. It then checks that the books match the venue's exactly, and that no order was
-// duplicated or lost.
+// duplicated or lost. rig.desk() records the adapter's reports, and rig.ask() queries the account's state at the venue.
 #include "tests/lib/binance_spot/rig.hpp"
 #include "tests/support/catch.hpp"
 

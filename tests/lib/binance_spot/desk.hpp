@@ -15,6 +15,7 @@ class MemoryDesk : public BrokerDesk {
  public:
   explicit MemoryDesk(std::function<Time()> now) : now_(std::move(now)) {}
 
+  // Receives the adapter's reports.
   void say(std::vector<Message> reports) override;
   std::optional<DeskOrder> find(const std::string& name) const override;
   std::vector<DeskOrder> open_orders() const override;
@@ -22,7 +23,7 @@ class MemoryDesk : public BrokerDesk {
   std::vector<VenuePosition> positions() const override { return {}; }
   std::vector<ExecutionReported> executions(Time from) const override;
   std::optional<Quantity> expected_position(ProductId) const override { return Quantity::whole(2) + bought(); }
-  void connected(bool yes, const std::string& why) override;
+  void connected(bool is_up, const std::string& why) override;
   void note(std::string_view rule, Severity, std::string subject, std::string text) override;
   void show(std::vector<BarObserved>) override {}
   Time now() const override { return now_(); }
@@ -30,6 +31,7 @@ class MemoryDesk : public BrokerDesk {
   const std::vector<ProductDefined>& products() const override { return products_; }
 
   // ---- Test interface ----
+  // If true, each order gets its client id and deadline in advance, as it does from the account's journal.
   bool fixes_placements = false;
   void record(const OrderCommanded& order);  // call before placing the order
   void record(const OrderChangeCommanded& change);
@@ -40,28 +42,30 @@ class MemoryDesk : public BrokerDesk {
   Quantity filled(const ClientOrderId& order) const;
   std::vector<OrderChangeReported> changes() const;
   std::optional<VenueStateReported> state() const;  // the latest state report
+  // Counts the alerts with this rule code.
   std::size_t noted(std::string_view rule) const;
   std::size_t external_reports() const;  // the number of reports about external orders
   std::optional<InstrumentReported> instrument() const;
   std::size_t cancel_refusals() const;
-  std::size_t count(const std::function<bool(const Message&)>& like) const;
+  std::size_t count(const std::function<bool(const Message&)>& predicate) const;
   // Totals of the reported changes, excluding the initial balances.
   Quantity bought() const;
   Money cash() const;
   Money fees_in(const std::string& asset) const;
 
  private:
-  struct Kept {
+  struct TrackedOrder {
     DeskOrder order;
+    // The final status, which is empty while the order is open, and the venue's message.
     std::string end, text;
   };
-  void take(const ExecutionReported& report, Quantity kept);
-  bool take_trade(const ExecutionReported& trade, Quantity kept);
+  void apply_report(const ExecutionReported& report, Quantity fee_in_kind);
+  bool apply_new_trade(const ExecutionReported& trade, Quantity fee_in_kind);
 
   std::function<Time()> now_;
   mutable std::mutex mutex_;
-  std::map<ClientOrderId, Kept> orders_;
-  std::set<ExecutionId> known_;
+  std::map<ClientOrderId, TrackedOrder> orders_;
+  std::set<ExecutionId> seen_executions_;
   std::vector<ExecutionReported> executions_;
   std::vector<Message> reported_;
   std::vector<std::string> notes_;

@@ -32,9 +32,9 @@ class RandomSpotHistory {
   std::string quantity() { return "0.00" + std::to_string(1 + dice_() % 9); }
 
   void misbehave() {
-    const unsigned what = static_cast<unsigned>(dice_() % 10);
+    const unsigned action = static_cast<unsigned>(dice_() % 10);
     rig_->venue.misbehave([&](Misbehaviour& bad) {
-      switch (what) {
+      switch (action) {
         case 0:
           bad.fail_but_place = 1;
           break;
@@ -69,15 +69,15 @@ class RandomSpotHistory {
   }
 
   void act() {
-    const unsigned what = static_cast<unsigned>(dice_() % 12);
-    if (what < 3) return keep(one_in(2) ? rig_->buy(quantity()) : rig_->sell(quantity()));
-    if (what < 6) return keep(rig_->buy(quantity(), std::to_string(48'000 + dice_() % 1'900)));
-    if (what == 6) return rig_->venue.set_price(std::to_string(48'500 + dice_() % 2'000));
-    if (what == 7) return rig_->venue.end_connections(one_in(2));
-    if (what == 8 && one_in(3)) return rig_->restart();
+    const unsigned action = static_cast<unsigned>(dice_() % 12);
+    if (action < 3) return keep(one_in(2) ? rig_->buy(quantity()) : rig_->sell(quantity()));
+    if (action < 6) return keep(rig_->buy(quantity(), std::to_string(48'000 + dice_() % 1'900)));
+    if (action == 6) return rig_->venue.set_price(std::to_string(48'500 + dice_() % 2'000));
+    if (action == 7) return rig_->venue.end_connections(one_in(2));
+    if (action == 8 && one_in(3)) return rig_->restart();
     if (orders_.empty()) return;
     const ClientOrderId order = orders_[dice_() % orders_.size()];
-    if (what < 11) return rig_->cancel(order);
+    if (action < 11) return rig_->cancel(order);
     rig_->change(order, ++changes_, one_in(2) ? "" : std::to_string(48'000 + dice_() % 1'900));
   }
   void keep(const ClientOrderId& order) { orders_.push_back(order); }

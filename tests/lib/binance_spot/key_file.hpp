@@ -14,12 +14,12 @@ namespace tally::test {
 class KeyFile {
  public:
   explicit KeyFile(const std::filesystem::path& directory) : file_((directory / "binance.key").string()) {
-    EVP_PKEY* made = nullptr;
+    EVP_PKEY* generated = nullptr;
     const std::unique_ptr<EVP_PKEY_CTX, void (*)(EVP_PKEY_CTX*)> context(EVP_PKEY_CTX_new_id(EVP_PKEY_ED25519, nullptr),
                                                                          EVP_PKEY_CTX_free);
     EVP_PKEY_keygen_init(context.get());
-    EVP_PKEY_keygen(context.get(), &made);
-    key_.reset(made);
+    EVP_PKEY_keygen(context.get(), &generated);
+    key_.reset(generated);
     std::FILE* const out = std::fopen(file_.c_str(), "w");
     std::fputs("testkey1\n", out);
     PEM_write_PrivateKey(out, key_.get(), nullptr, nullptr, 0, nullptr, nullptr);

@@ -1,3 +1,4 @@
+// Test fixture that runs the real Binance adapter against the mock venue, over TLS on loopback and in real time.
 #include <spdlog/spdlog.h>
 
 #include <chrono>

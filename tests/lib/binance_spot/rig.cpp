@@ -1,3 +1,5 @@
+// Test fixture for the Binance adapter: the order helpers of Rig, and a variant that runs in virtual time without a socket.
+// desk() records the adapter's reports, and `venue` is the mock exchange.
 #include "tests/lib/binance_spot/rig.hpp"
 
 #include "venues/binance_spot/session.hpp"
@@ -51,24 +53,24 @@ ClientOrderId Rig::sell(const std::string& quantity, const std::string& limit) {
 }
 
 void Rig::cancel(const ClientOrderId& order) {
-  const DeskOrder known = *desk().find(std::string(order.text()));
-  send(OrderCancelCommanded{order, known.command.batch.product, AccountId("demo"), {}}, known);
+  const DeskOrder tracked = *desk().find(std::string(order.text()));
+  send(OrderCancelCommanded{order, tracked.command.batch.product, AccountId("demo"), {}}, tracked);
 }
 
 void Rig::change(const ClientOrderId& order, std::uint32_t number, const std::string& limit) {
-  const DeskOrder known = *desk().find(std::string(order.text()));
+  const DeskOrder tracked = *desk().find(std::string(order.text()));
   OrderChangeCommanded change;
   change.order = order;
   change.number = number;
-  change.product = known.command.batch.product;
-  change.side = known.command.side;
-  change.quantity = known.command.quantity;
+  change.product = tracked.command.batch.product;
+  change.side = tracked.command.side;
+  change.quantity = tracked.command.quantity;
   if (!limit.empty()) {
     change.type = OrderType::limit;
     change.limit = Price::parse(limit);
   }
   desk().record(change);
-  send(change, known);
+  send(change, tracked);
 }
 
 void Rig::pass(int ms) {
@@ -76,22 +78,25 @@ void Rig::pass(int ms) {
   until([&] { return desk().now() >= end; }, ms / 1'000 + 5);
 }
 
-bool Rig::ends(const ClientOrderId& order, const std::string& how) {
+// Waits for the order to end, and checks its final status.
+bool Rig::ends(const ClientOrderId& order, const std::string& expected_status) {
   const bool ended = until([&] { return !desk().end_of(order).empty(); });
   CAPTURE(desk().end_text_of(order));
-  CHECK(desk().end_of(order) == how);
+  CHECK(desk().end_of(order) == expected_status);
   return ended;
 }
 
+// Queries the account's state at the venue through the adapter.
 VenueStateReported Rig::ask() {
-  const std::uint64_t request = ++questions_;
-  VenueStateRequested question;
-  question.request = request;
-  send(question);
+  const std::uint64_t request = ++state_requests_;
+  VenueStateRequested state_request;
+  state_request.request = request;
+  send(state_request);
   REQUIRE(until([&] { return desk().state() && desk().state()->request == request; }, 30));
   return *desk().state();
 }
 
+// Checks that the adapter's reports add up to the venue's balances, which start at 2 BTC and 100,000 USDT.
 void Rig::agree() {
   const VenueStateReported state = ask();
   REQUIRE(state.complete);
@@ -115,7 +120,7 @@ class VirtualRig : public Rig {
   void restart() override {
     for (const unsigned link : links_) venue.gone(link);
     links_.clear();
-    base_ += 1'000;
+    link_offset_ += 1'000;
     desk_.connected(false, "");
     const ApiKey key{"testkey1", [](std::string_view) { return std::string("c2lnbmVk"); }};
     session_ = std::make_unique<Session>(settings_, key, desk_, 1);
@@ -148,13 +153,13 @@ class VirtualRig : public Rig {
         if (text.half || text.end)
           end(text.connection, "end of file");
         else
-          session_->text(text.connection - base_, text.text, now_);
+          session_->text(text.connection - link_offset_, text.text, now_);
       }
     }
   }
 
   void perform(const LinkOrder& order) {
-    const unsigned link = order.link + base_;
+    const unsigned link = order.link + link_offset_;
     if (order.kind == LinkOrder::Kind::ping) return session_->heard(order.link, now_);
     if (order.kind == LinkOrder::Kind::close) return end(link, order.why);
     if (!venue.connected(link)) return session_->lost(order.link, "refused", now_);
@@ -162,7 +167,7 @@ class VirtualRig : public Rig {
     session_->opened(order.link, now_);
   }
   void perform(const WriteText& text) {
-    if (links_.contains(text.link + base_)) venue.receive(text.link + base_, text.text, now_ms());
+    if (links_.contains(text.link + link_offset_)) venue.receive(text.link + link_offset_, text.text, now_ms());
   }
   void perform(const Fetch& fetch) {
     const VenueAnswer answer = venue.http(fetch.request.verb, fetch.request.target, fetch.request.key_name, now_ms());
@@ -173,7 +178,7 @@ class VirtualRig : public Rig {
   void end(unsigned link, const std::string& why) {
     if (links_.erase(link) == 0) return;
     venue.gone(link);
-    session_->lost(link - base_, why, now_);
+    session_->lost(link - link_offset_, why, now_);
   }
 
   BinanceSettings settings_;
@@ -181,7 +186,8 @@ class VirtualRig : public Rig {
   MemoryDesk desk_;
   std::unique_ptr<Session> session_;
   std::set<unsigned> links_;
-  unsigned base_ = 0;
+  // Added to the session's connection numbers, so that they stay unique at the venue across restarts.
+  unsigned link_offset_ = 0;
 
   void send(const OrderCommanded& order) override {
     act([&] { session_->place(order, now_); });
@@ -192,11 +198,11 @@ class VirtualRig : public Rig {
   void send(const OrderChangeCommanded& change, const DeskOrder& order) override {
     act([&] { session_->change(change, order, now_); });
   }
-  void send(const VenueStateRequested& question) override {
-    act([&] { session_->ask(question, now_); });
+  void send(const VenueStateRequested& state_request) override {
+    act([&] { session_->ask(state_request, now_); });
   }
-  void act(const auto& what) {
-    what();
+  void act(const auto& operation) {
+    operation();
     deliver();
   }
 };

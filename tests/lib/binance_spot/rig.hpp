@@ -19,6 +19,7 @@ class Rig {
 
   SpotVenue venue;
 
+  // The recorder of the adapter's reports.
   virtual MemoryDesk& desk() = 0;
   // Simulates a crash and restart of the broker process, which keeps its order records.
   virtual void restart() = 0;
@@ -30,11 +31,14 @@ class Rig {
   ClientOrderId sell(const std::string& quantity, const std::string& limit = {});
   void cancel(const ClientOrderId& order);
   void change(const ClientOrderId& order, std::uint32_t number, const std::string& limit);  // an empty limit means a market order
+  // Lets `ms` milliseconds pass.
   void pass(int ms);
-  bool ends(const ClientOrderId& order, const std::string& how);
+  // Waits for the order to end, and checks its final status.
+  bool ends(const ClientOrderId& order, const std::string& expected_status);
   // Queries the venue's state and checks that it is complete and exactly matches the totals of the adapter's reports. Also checks
   // that no order was placed twice, and that both sides have the same open orders.
   void agree();
+  // Queries the account's state at the venue through the adapter.
   VenueStateReported ask();
   virtual HoursReply hours() { return {}; }
 
@@ -42,11 +46,11 @@ class Rig {
   virtual void send(const OrderCommanded& order) = 0;
   virtual void send(const OrderCancelCommanded& cancel, const DeskOrder& order) = 0;
   virtual void send(const OrderChangeCommanded& change, const DeskOrder& order) = 0;
-  virtual void send(const VenueStateRequested& question) = 0;
+  virtual void send(const VenueStateRequested& state_request) = 0;
 
  private:
   int orders_ = 0;
-  std::uint64_t questions_ = 0;
+  std::uint64_t state_requests_ = 0;
 };
 
 std::unique_ptr<Rig> virtual_rig(const BinanceSettings& settings = quick_settings());

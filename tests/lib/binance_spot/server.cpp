@@ -1,3 +1,4 @@
+// A TLS server on 127.0.0.1 that exposes the mock Binance venue's WebSocket and REST APIs to tests.
 #include "tests/lib/binance_spot/server.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -83,7 +84,7 @@ struct SpotServer::State {
       http::request<http::string_body> request;
       co_await http::async_read(client->stream, buffer, request, use_awaitable);
       if (!websocket::is_upgrade(request)) {
-        co_await answer(*client, request);
+        co_await serve_rest_request(*client, request);
         co_return;
       }
       co_await client->web.async_accept(request, use_awaitable);
@@ -102,12 +103,12 @@ struct SpotServer::State {
     venue.gone(number);
   }
 
-  asio::awaitable<void> answer(Client& client, const http::request<http::string_body>& request) {
-    const VenueAnswer made = venue.http(std::string(request.method_string()), std::string(request.target()),
-                                        std::string(request["X-MBX-APIKEY"]), wall_ms());
-    http::response<http::string_body> response{static_cast<http::status>(made.status), 11};
-    for (const auto& [name, value] : made.headers) response.set(name, value);
-    response.body() = made.body;
+  asio::awaitable<void> serve_rest_request(Client& client, const http::request<http::string_body>& request) {
+    const VenueAnswer venue_response = venue.http(std::string(request.method_string()), std::string(request.target()),
+                                                  std::string(request["X-MBX-APIKEY"]), wall_ms());
+    http::response<http::string_body> response{static_cast<http::status>(venue_response.status), 11};
+    for (const auto& [name, value] : venue_response.headers) response.set(name, value);
+    response.body() = venue_response.body;
     response.prepare_payload();
     co_await http::async_write(client.stream, response, use_awaitable);
   }

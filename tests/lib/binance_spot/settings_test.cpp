@@ -112,33 +112,33 @@ TEST_CASE("The check fails for a lot or tick that the venue does not accept, and
   product.product = ProductId("BTC-USDT");
   product.lot = Quantity::parse("0.000015");
   product.tick = Price::parse("0.01");
-  InstrumentReported known;
-  known.lot = Quantity::parse("0.00001");
-  known.tick = Price::parse("0.01");
-  const auto lot = binance_spot::check_product(product, known, "USDT", "USDT");
+  InstrumentReported instrument;
+  instrument.lot = Quantity::parse("0.00001");
+  instrument.tick = Price::parse("0.01");
+  const auto lot = binance_spot::check_product(product, instrument, "USDT", "USDT");
   CHECK(lot.verdict == Verdict::missing);
   CHECK_THAT(lot.text, ContainsSubstring("0.00001"));
   product.lot = Quantity::parse("0.001");
-  CHECK(binance_spot::check_product(product, known, "USDT", "USDT").verdict == Verdict::good);
-  known.trades = false;
-  CHECK(binance_spot::check_product(product, known, "USDT", "USDT").verdict == Verdict::warning);
-  CHECK(binance_spot::check_product(product, known, "BTC", "USDT").verdict == Verdict::missing);
+  CHECK(binance_spot::check_product(product, instrument, "USDT", "USDT").verdict == Verdict::good);
+  instrument.trades = false;
+  CHECK(binance_spot::check_product(product, instrument, "USDT", "USDT").verdict == Verdict::warning);
+  CHECK(binance_spot::check_product(product, instrument, "BTC", "USDT").verdict == Verdict::missing);
 }
 
 TEST_CASE("An adapter is created from its section, with the key file's path relative to the configuration") {
   const TemporaryDirectory directory;
   const test::KeyFile key(directory.path());
-  const auto made = [&] {
+  const auto create_adapter = [&] {
     return make_binance(YamlSection("binance.yaml", "", yaml_root(example(), "binance.yaml")).section("binance"),
                         directory.path(), test::quick_settings().products, {});
   };
   OrderCommanded order = test::order_of("T1", Side::buy, "0.5", "49000");
-  CHECK(made()->preview(order) ==
+  CHECK(create_adapter()->preview(order) ==
         "order.place symbol=BTCUSDT side=BUY type=LIMIT quantity=0.5 newClientOrderId=T1 newOrderRespType=RESULT "
         "selfTradePreventionMode=EXPIRE_TAKER price=49000 timeInForce=GTC");
-  CHECK(made()->place(order) == "NOT_CONNECTED");
+  CHECK(create_adapter()->place(order) == "NOT_CONNECTED");
   order.time_in_force = TimeInForce::day;
-  CHECK_THAT(*made()->place(order), ContainsSubstring("does not support day orders"));
+  CHECK_THAT(*create_adapter()->place(order), ContainsSubstring("does not support day orders"));
   std::filesystem::permissions(key.file(), std::filesystem::perms::others_read, std::filesystem::perm_options::add);
-  CHECK_THROWS_AS(made(), ProfileError);
+  CHECK_THROWS_AS(create_adapter(), ProfileError);
 }

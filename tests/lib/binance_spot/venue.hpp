@@ -63,9 +63,11 @@ class SpotVenue {
 
   // ---- Transport interface ----
   bool connected(unsigned connection);  // returns false if the connection is refused
+  // Handles a closed connection.
   void gone(unsigned connection);
   void receive(unsigned connection, const std::string& text, std::int64_t now_ms);
   VenueAnswer http(const std::string& verb, const std::string& target, const std::string& key, std::int64_t now_ms);
+  // Removes and returns the messages that are due for delivery.
   std::vector<VenueText> due(std::int64_t now_ms);
   // Verifies a request's signature. If it is not set, any signature is accepted.
   std::function<bool(const std::string& payload, const std::string& signature)> verify;
@@ -88,6 +90,7 @@ class SpotVenue {
   std::size_t placed_more_than_once() const;
   std::size_t orders() const;
   std::size_t open() const;
+  // Counts the requests for this API method.
   std::size_t asked(const std::string& method) const;
   std::size_t connections() const;         // total so far, including closed ones
   std::vector<std::string> texts() const;  // all received messages
@@ -121,32 +124,32 @@ class SpotVenue {
   boost::json::value exchange_info(const std::string& symbol) const;
   boost::json::value trades(const Fields& fields) const;
   Order& order_by(const Fields& fields);
-  void check(const Fields& fields, std::int64_t now_ms) const;
+  void check_timestamp(const Fields& fields, std::int64_t now_ms) const;
   void match(Order& order, std::int64_t now_ms);
   void execute(Order& order, Quantity quantity, Price price, std::int64_t now_ms);
-  void event(const Order& order, const std::string& what, const Trade* trade, std::int64_t now_ms,
+  void event(const Order& order, const std::string& execution_type, const Trade* trade, std::int64_t now_ms,
              const std::string& cancel_name = {});
   void send_event(const std::string& event, std::int64_t now_ms);
   bool crosses(const Order& order) const;
   static boost::json::object json_of(const Order& order);
 
   mutable std::recursive_mutex mutex_;
-  Misbehaviour bad_;
+  Misbehaviour faults_;
   std::map<std::string, Money> balances_;
   std::vector<Order> orders_;
   std::vector<Trade> trades_;
   std::map<std::string, std::size_t> placed_, request_counts_;
   std::set<unsigned> open_, subscribed_, logged_on_;
   std::size_t connections_ = 0;
-  std::vector<VenueText> texts_;
+  std::vector<VenueText> outgoing_;
   std::vector<std::string> received_;
   std::vector<std::string> late_events_;  // events to send after the response
   bool hold_events_ = false;
-  struct Late {
+  struct DelayedOrder {
     std::int64_t at_ms;
     Fields fields;
   };
-  std::vector<Late> late_;
+  std::vector<DelayedOrder> delayed_orders_;
   Price price_;
   Quantity lot_;
   std::string status_ = "TRADING";

@@ -36,6 +36,7 @@ class AccountOfBroker {
     BarShower(address).show({&bar, 1}, "test");
   }
 
+  // Submits a command and requires that it is accepted.
   void say(Message message) {
     const Outcome outcome = node_->command(std::move(message), "test");
     CAPTURE(outcome.refusal);
@@ -55,6 +56,7 @@ class AccountOfBroker {
     add.entry = entry;
     say(add);
   }
+  // Sends a signal: 1 is long, -1 is short and 0 is flat.
   void wish(ProductId product, int direction) {
     SendSignal signal;
     signal.key = fresh_key();
@@ -74,6 +76,7 @@ class AccountOfBroker {
     });
     return found;
   }
+  // Counts the completed reconciliations.
   std::size_t compared() const { return all<ReconciliationCompleted>().size(); }
   // Runs a new reconciliation and returns whether it is clean.
   bool compares_clean() {

@@ -1,4 +1,5 @@
-// Tests of an account that trades through a broker process. Its books must match the broker's exactly.
+// Tests of an account that trades through a broker process. Its books must match the broker's exactly. The "desk" is the core of
+// that process, and say() gives it a broker's report. account.wish() sends a signal.
 #include "examples/own_broker/line_adapter.hpp"
 #include "examples/own_broker/line_exchange.hpp"
 #include "node/broker/broker_process.hpp"

@@ -19,12 +19,12 @@ class PlayedAdapter final : public BrokerAdapter {
   void stop() override {}
   std::string preview(const OrderCommanded& order) const override { return "NEW " + std::string(order.order.text()); }
   std::optional<std::string> place(const OrderCommanded& order) override {
-    const auto act = [&] {
+    const auto callback = [&] {
       std::lock_guard lock(mutex);
       placed.push_back(order);
       return on_place;
     }();
-    return act ? act(order) : std::nullopt;
+    return callback ? callback(order) : std::nullopt;
   }
   void cancel(const OrderCancelCommanded&, const DeskOrder& order) override {
     std::lock_guard lock(mutex);
@@ -34,13 +34,13 @@ class PlayedAdapter final : public BrokerAdapter {
     std::lock_guard lock(mutex);
     changed.emplace_back(change, order);
   }
-  void ask(const VenueStateRequested& question) override {
-    const auto act = [&] {
+  void ask(const VenueStateRequested& state_request) override {
+    const auto callback = [&] {
       std::lock_guard lock(mutex);
-      asked.push_back(question);
+      asked.push_back(state_request);
       return on_ask;
     }();
-    if (act) act(question);
+    if (callback) callback(state_request);
   }
   std::vector<BrokerCheck> check() override { return {}; }
 
@@ -66,13 +66,13 @@ inline std::vector<ProductDefined> desk_products() {
 
 class DeskAtHome {
  public:
-  explicit DeskAtHome(std::shared_ptr<Journal> its_journal = std::make_shared<MemoryJournal>(),
-                      std::vector<OrderCommanded> arrived = {}, VenueTraits traits = {})
-      : journal(std::move(its_journal)),
+  explicit DeskAtHome(std::shared_ptr<Journal> desk_journal = std::make_shared<MemoryJournal>(),
+                      std::vector<OrderCommanded> logged_orders = {}, VenueTraits traits = {})
+      : journal(std::move(desk_journal)),
         node({VenueId("paper"),
               AccountId("demo"),
               desk_products(),
-              std::move(arrived),
+              std::move(logged_orders),
               [this] { return !disk_is_full; },
               {},
               traits},
@@ -85,6 +85,7 @@ class DeskAtHome {
     return desk;
   }
 
+  // Submits a request as the account would, and waits for the outcome.
   Outcome ask(Message message) {
     std::promise<Outcome> answer;
     node.take(std::move(message), "account:demo", [&](const Outcome& outcome) { answer.set_value(outcome); });

@@ -1,5 +1,5 @@
 // Tests of the broker desk, the part of a broker process that tracks orders between the account and the adapter. Its guarantees
-// must hold whatever those two do.
+// must hold whatever those two do. ask() submits a request from the account, and node.say() a report from the adapter.
 #include "files/yaml_section.hpp"
 #include "node/core/failure.hpp"
 #include "tests/lib/broker/desk_at_home.hpp"

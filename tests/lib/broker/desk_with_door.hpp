@@ -6,15 +6,16 @@
 namespace tally {
 
 struct DeskWithDoor {
-  explicit DeskWithDoor(std::unique_ptr<DeskAtHome> its_desk = DeskAtHome::open())
-      : desk(std::move(its_desk)),
+  explicit DeskWithDoor(std::unique_ptr<DeskAtHome> served_desk = DeskAtHome::open())
+      : desk(std::move(served_desk)),
         history(directory.path() / "history.jsonl"),
         server(desk->node, history, LineSocket::listen_tcp("127.0.0.1:0"), [] { return std::string("{}"); }, {}) {
-    desk->adapter.on_ask = [this](const VenueStateRequested& question) {
+    // Respond to each state query from the desk's own records.
+    desk->adapter.on_ask = [this](const VenueStateRequested& state_request) {
       VenueStateReported state;
-      state.request = question.request;
+      state.request = state_request.request;
       state.complete = desk->node.standing_now().connected;
-      state.executions = desk->node.executions(question.executions_from);
+      state.executions = desk->node.executions(state_request.executions_from);
       for (const DeskOrder& order : desk->node.open_orders())
         state.open_orders.push_back(said_of(std::string(order.command.order.text()).c_str(), ExecutionType::status));
       state.positions = desk->node.positions();

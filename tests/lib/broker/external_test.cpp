@@ -1,4 +1,5 @@
-// The pure parts of external adapters: order flags, the protocol's numbers, and the translation of fills and facts.
+// Tests of the I/O-free parts of external broker adapters: order flags, number formats, retry schedules, and the translation of
+// fills and facts (corporate actions and payments).
 #include <boost/json.hpp>
 
 #include "node/broker/external/cancel_schedule.hpp"

@@ -1,4 +1,4 @@
-// Simulated and real trades never mix, and an adapter's directory serves one account.
+// Tests that an account never mixes simulated and real trades, and that a broker process ("desk") serves only one account.
 #include "app/free_address.hpp"
 #include "node/account/venue_guard.hpp"
 #include "node/storage/own_journal.hpp"

@@ -190,19 +190,19 @@ TEST_CASE("Desk and node are killed at random moments: no order is placed twice,
   std::mt19937 random(seed);
   World world;
   fund(world);
-  std::atomic<bool> over{false};
+  std::atomic<bool> is_finished{false};
   std::vector<std::thread> traders;
   for (const std::string& product : products)
     traders.emplace_back([&, product] {
-      for (int n = 0; !over; ++n) {
+      for (int n = 0; !is_finished; ++n) {
         if (n % 20 == 0) world.show_prices();
-        world.submit_with_retry(signal_for(product, n % 3 - 1), &over);
+        world.submit_with_retry(signal_for(product, n % 3 - 1), &is_finished);
       }
     });
   for (long kill = 0; kill < kills; ++kill) {
-    const std::size_t wanted = world.exchange.orders().size() + 1 + random() % 4;
+    const std::size_t orders_before_kill = world.exchange.orders().size() + 1 + random() % 4;
     if (random() % 4 != 0)  // otherwise the kill may hit a process during startup
-      for (int tries = 0; tries < 1'500 && world.exchange.orders().size() < wanted; ++tries)
+      for (int tries = 0; tries < 1'500 && world.exchange.orders().size() < orders_before_kill; ++tries)
         std::this_thread::sleep_for(std::chrono::milliseconds(2));
     std::this_thread::sleep_for(std::chrono::microseconds(random() % 20'000));
     const auto whom = random() % 5;
@@ -211,7 +211,7 @@ TEST_CASE("Desk and node are killed at random moments: no order is placed twice,
     if (whom < 3) world.start_desk();
     if (whom >= 2) world.start_node();
   }
-  over = true;
+  is_finished = true;
   for (std::thread& trader : traders) trader.join();
   bool quiet = false;  // an order that never reached the desk is in doubt for some seconds
   for (int tries = 0; tries < 120 && !(quiet = settled(world)); ++tries) {

@@ -1,4 +1,4 @@
-// The kind, the identity and the parts of a statement's cash rows.
+// Tests of how the cash rows of a broker's statement (fees, interest, transfers) are classified, deduplicated and allocated.
 #include <fstream>
 
 #include "files/statements/comparison.hpp"
@@ -108,8 +108,8 @@ TEST_CASE("A transfer's fee belongs to the only investor whose transfer fits") {
   CashRowBooks account;
   account.books.transfers.push_back({InvestorId("ann"), Money::whole(-300), march("12")});
   account.books.transfers.push_back({InvestorId("cy"), Money::whole(5000), march("12")});
-  const std::string beside = transfer.empty() ? "" : "USD,Deposits/Withdrawals,20240312,DISBURSEMENT," + transfer + ",1\n";
-  REQUIRE(account.compare(beside + "USD,Other Fees,20240312," + description + ",-10,2\n") == status);
+  const std::string transfer_row = transfer.empty() ? "" : "USD,Deposits/Withdrawals,20240312,DISBURSEMENT," + transfer + ",1\n";
+  REQUIRE(account.compare(transfer_row + "USD,Other Fees,20240312," + description + ",-10,2\n") == status);
   CHECK(account.rows[0].fact.investor.value_or(InvestorId{}).text() == investor);
 }
 

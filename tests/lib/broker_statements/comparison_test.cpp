@@ -1,4 +1,5 @@
-// The comparison of a statement with an account's books.
+// Tests of comparing a broker's statement with an account's books. A "fact" is a corporate action or a payment that is not a
+// trade.
 #include "files/statements/comparison.hpp"
 
 #include <fstream>

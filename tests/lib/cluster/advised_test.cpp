@@ -98,7 +98,7 @@ class Cluster {
   void stop() {
     for (auto& [name, node] : nodes_) CHECK(node->stop(20'000) == "exit 0");
   }
-  std::vector<std::string> left() const {
+  std::vector<std::string> surviving_nodes() const {
     std::vector<std::string> names;
     for (const auto& [name, node] : nodes_) names.push_back(name);
     return names;
@@ -163,14 +163,14 @@ TEST_CASE("After the leader is killed, the new leader continues the model's advi
   REQUIRE(expected.intents.size() > 30);
   // The leader evaluates a bar before the records of that bar are committed, and a follower learns of a commit later still. A
   // stopped node reads only what it knew to be committed, so wait for each node first.
-  for (const std::string& name : cluster.left())
+  for (const std::string& name : cluster.surviving_nodes())
     REQUIRE(eventually([&] {
       const AdvisedOutput output = cluster.recorded_output(name);
       return output.advice.size() >= expected.advice.size() && output.intents.size() >= expected.intents.size();
     }));
   cluster.stop();
 
-  for (const std::string& name : cluster.left()) {
+  for (const std::string& name : cluster.surviving_nodes()) {
     CAPTURE(name);
     const AdvisedOutput output = cluster.recorded_output(name);
     CHECK(output.advice == expected.advice);

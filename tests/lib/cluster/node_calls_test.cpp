@@ -32,13 +32,13 @@ class Wire final : public replication::Transport {
   const std::function<void(replication::NodeId, const replication::Frame&)> other_;
 };
 
-struct Two {
-  Two()
+struct ConnectedNodePair {
+  ConnectedNodePair()
       : one(wire_of_one, [](auto, const json::object&) { return json::object{}; }),
         two(wire_of_two, [](auto, const json::object& request) {
           return json::object{{"text", std::string(request.at("size").to_number<std::size_t>(), 'x')}};
         }) {}
-  ~Two() {
+  ~ConnectedNodePair() {
     one.stop();
     two.stop();
   }
@@ -54,7 +54,7 @@ struct Two {
 }  // namespace
 
 TEST_CASE("A response of several megabytes arrives, and one above the size limit gives an error") {
-  Two nodes;
+  ConnectedNodePair nodes;
   CHECK(nodes.ask(10) == 10);
   CHECK(nodes.ask(std::size_t{5} << 20) == std::size_t{5} << 20);
   CHECK_THROWS_WITH(nodes.ask(std::size_t{25} << 20), ContainsSubstring("too large to send between nodes"));
@@ -63,7 +63,7 @@ TEST_CASE("A response of several megabytes arrives, and one above the size limit
 }
 
 TEST_CASE("A disconnected node is unreachable, and its pending calls end with an unknown outcome") {
-  Two nodes;
+  ConnectedNodePair nodes;
   nodes.one.came(2);
   CHECK(nodes.one.reaches(2));
   CHECK(nodes.one.reachable() == std::set<replication::NodeId>{2});
@@ -74,7 +74,7 @@ TEST_CASE("A disconnected node is unreachable, and its pending calls end with an
 TEST_CASE("A node that does not respond declines the leadership") {
   const TemporaryDirectory directory;
   const RocksDbJournal journal(directory.path() / "journal");
-  Two nodes;
+  ConnectedNodePair nodes;
   const PeerClocks clocks(
       "one", [] { return Time{}; }, nodes.one);
   nodes.two.stop();

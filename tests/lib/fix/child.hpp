@@ -12,9 +12,9 @@ namespace tally {
 
 class Child {
  public:
-  explicit Child(std::vector<std::string> words) {
+  explicit Child(std::vector<std::string> command_line) {
     std::vector<char*> arguments;
-    for (std::string& word : words) arguments.push_back(word.data());
+    for (std::string& word : command_line) arguments.push_back(word.data());
     arguments.push_back(nullptr);
     pid_ = fork();
     if (pid_ != 0) return;

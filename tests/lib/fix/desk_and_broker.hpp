@@ -35,16 +35,19 @@ inline FixSettings settings_to(int port) {
 }
 
 struct DeskAndBroker {
-  explicit DeskAndBroker(const std::function<void(FixSettings&)>& set = [](FixSettings&) {}) : set_(set) { broker.line.start(); }
+  explicit DeskAndBroker(const std::function<void(FixSettings&)>& configure = [](FixSettings&) {}) : configure_(configure) {
+    broker.line.start();
+  }
   ~DeskAndBroker() { stop(); }
 
   void start() {
     FixSettings settings = settings_to(relay.port());
-    set_(settings);
+    configure_(settings);
     adapter = std::make_unique<FixAdapter>(settings, std::vector<FixSymbol>{{ProductId("SPY"), "SPY US"}}, directory.path());
     adapter->start(desk);
   }
   void stop() { adapter.reset(); }
+  // Starts the adapter and waits until it is connected.
   void begin() {
     start();
     REQUIRE(desk.up());
@@ -54,7 +57,7 @@ struct DeskAndBroker {
   OrderCommanded place(const char* id, std::int64_t quantity = 10, Side side = Side::buy) {
     OrderCommanded order = desk.add(id, side, quantity, OrderType::limit, "10");
     REQUIRE_FALSE(adapter->place(order));
-    REQUIRE(desk.wait([&] { return broker.came("D", id) == 1; }));
+    REQUIRE(desk.wait([&] { return broker.count_received("D", id) == 1; }));
     return order;
   }
   // Requests the broker's state, as a node does after connecting.
@@ -77,7 +80,7 @@ struct DeskAndBroker {
     for (const char* id : {"T1", "T2", "T3"}) {
       CAPTURE(id);
       if (!desk.find(id)) continue;
-      CHECK(broker.came("D", id) <= 1);
+      CHECK(broker.count_received("D", id) <= 1);
       CHECK((desk.order(id).closed || broker.has(id)));
     }
   }
@@ -91,7 +94,7 @@ struct DeskAndBroker {
   std::uint64_t requests = 0;
 
  private:
-  std::function<void(FixSettings&)> set_;
+  std::function<void(FixSettings&)> configure_;
 };
 
 }  // namespace tally

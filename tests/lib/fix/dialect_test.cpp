@@ -1,4 +1,5 @@
-// Fees, fills, rejects, short sales and positions, in the forms that the standard and real brokers use.
+// Tests of the FIX adapter with fees, fills, rejects, short sales and positions, in the forms that the standard and real brokers
+// use. The fixture's `desk` records the adapter's reports.
 #include "tests/lib/fix/desk_and_broker.hpp"
 #include "venues/doubtful_fills.hpp"
 
@@ -41,73 +42,73 @@ TEST_CASE("A fee is an amount, an amount per unit, or a fraction of the notional
 }
 
 TEST_CASE("Fills with only CumQty and AvgPx are booked once each, at the prices that give the average") {
-  DeskAndBroker both;
-  both.begin();
-  both.place("T1");
+  DeskAndBroker fixture;
+  fixture.begin();
+  fixture.place("T1");
   const auto totals = [&](std::int64_t quantity, const char* average, const std::vector<int>& omitted) {
-    FixMessage fill = without(both.broker.fill("T1", quantity, "0", false), omitted);
+    FixMessage fill = without(fixture.broker.fill("T1", quantity, "0", false), omitted);
     fill.fields.insert(fill.fields.end(), {{6, average}, {12, "0.01"}, {13, "1"}});
     return fill;
   };
   const FixMessage first = totals(4, "10", {17, 31});
   const FixMessage overtaken = totals(1, "10.1", {17, 31});
   const FixMessage last = totals(5, "10.3000000000000007", {17, 31, 32});
-  for (const FixMessage& fill : {first, first, last, overtaken, last}) both.broker.line.send(fill);
-  CHECK(both.ask().complete);
-  const auto fills = both.desk.executions({});
+  for (const FixMessage& fill : {first, first, last, overtaken, last}) fixture.broker.line.send(fill);
+  CHECK(fixture.ask().complete);
+  const auto fills = fixture.desk.executions({});
   REQUIRE(fills.size() == 2);
   CHECK(fills[0].last_price == Price::whole(10));
   CHECK(fills[1].last_quantity == Quantity::whole(6));
   CHECK(fills[1].last_price == Price::parse("10.5"));
   CHECK(fills[1].fee == Money::parse("0.06"));
-  both.settled();
+  fixture.settled();
 }
 
 TEST_CASE("A fill without any price is not booked at zero") {
-  DeskAndBroker both;
-  both.begin();
-  both.place("T1");
-  both.broker.line.send(without(both.broker.fill("T1", 4, "10", false), {31}));
-  CHECK_FALSE(both.ask().complete);
-  CHECK(both.desk.noted("REPORT_UNREADABLE") == 1);
-  CHECK(both.desk.executions({}).empty());
+  DeskAndBroker fixture;
+  fixture.begin();
+  fixture.place("T1");
+  fixture.broker.line.send(without(fixture.broker.fill("T1", 4, "10", false), {31}));
+  CHECK_FALSE(fixture.ask().complete);
+  CHECK(fixture.desk.noted("REPORT_UNREADABLE") == 1);
+  CHECK(fixture.desk.executions({}).empty());
 }
 
 TEST_CASE("A Reject that names only a sequence number ends its order, or its cancel") {
-  DeskAndBroker both;
-  both.broker.answers_statuses = false;
-  both.broker.answers_cancels = false;
-  both.begin();
-  const auto reject = [&](const char* type) { both.broker.line.send({"3", {{45, both.broker.newest(type).text(34)}}}); };
-  const OrderCommanded open = both.place("T1");
-  REQUIRE(both.desk.wait([&] { return both.desk.reports(ExecutionType::accepted, "T1") == 1; }));
+  DeskAndBroker fixture;
+  fixture.broker.answers_statuses = false;
+  fixture.broker.answers_cancels = false;
+  fixture.begin();
+  const auto reject = [&](const char* type) { fixture.broker.line.send({"3", {{45, fixture.broker.newest(type).text(34)}}}); };
+  const OrderCommanded open = fixture.place("T1");
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.reports(ExecutionType::accepted, "T1") == 1; }));
   reject("D");  // contradicts the acceptance
-  both.adapter->cancel({open.order, open.batch.product, open.account}, both.desk.order("T1"));
-  REQUIRE(both.desk.wait([&] { return both.broker.came("F") == 1; }));
+  fixture.adapter->cancel({open.order, open.batch.product, open.account}, fixture.desk.order("T1"));
+  REQUIRE(fixture.desk.wait([&] { return fixture.broker.count_received("F") == 1; }));
   reject("F");
-  both.broker.takes_orders = false;
-  both.place("T2");
+  fixture.broker.takes_orders = false;
+  fixture.place("T2");
   reject("D");
-  REQUIRE(both.desk.wait([&] { return both.desk.reports(ExecutionType::rejected, "T2") == 1; }));
-  CHECK(both.desk.reports(ExecutionType::cancel_rejected, "T1") == 1);
-  CHECK_FALSE(both.desk.order("T1").closed);
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.reports(ExecutionType::rejected, "T2") == 1; }));
+  CHECK(fixture.desk.reports(ExecutionType::cancel_rejected, "T1") == 1);
+  CHECK_FALSE(fixture.desk.order("T1").closed);
 }
 
 TEST_CASE("A short sale has side 5, also in a cancel after a restart, and the sale of a long has side 2") {
-  DeskAndBroker both;
-  both.begin();
-  both.place("T1");
-  both.broker.fill("T1", 10, "10");
-  REQUIRE(both.desk.wait([&] { return both.desk.order("T1").closed; }));
-  both.place("T2", 10, Side::sell);
-  CHECK(both.broker.newest("D").text(54) == "2");
-  const OrderCommanded sale = both.place("T3", 11, Side::sell);
-  CHECK(both.broker.newest("D").text(54) == "5");
-  both.stop();
-  both.begin();
-  both.adapter->cancel({sale.order, sale.batch.product, sale.account}, both.desk.order("T3"));
-  REQUIRE(both.desk.wait([&] { return both.desk.order("T3").closed; }));
-  CHECK(both.broker.newest("F").text(54) == "5");
+  DeskAndBroker fixture;
+  fixture.begin();
+  fixture.place("T1");
+  fixture.broker.fill("T1", 10, "10");
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
+  fixture.place("T2", 10, Side::sell);
+  CHECK(fixture.broker.newest("D").text(54) == "2");
+  const OrderCommanded sale = fixture.place("T3", 11, Side::sell);
+  CHECK(fixture.broker.newest("D").text(54) == "5");
+  fixture.stop();
+  fixture.begin();
+  fixture.adapter->cancel({sale.order, sale.batch.product, sale.account}, fixture.desk.order("T3"));
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T3").closed; }));
+  CHECK(fixture.broker.newest("F").text(54) == "5");
 
   FixSettings settings = settings_to(1);
   settings.products = {{ProductId("ES"), {"167=FUT"}}};
@@ -152,32 +153,32 @@ TEST_CASE("Positions count only if the broker's list is complete and current") {
 }
 
 TEST_CASE("A broker that never reports positions is unverified, and one that stops is incomplete") {
-  DeskAndBroker both;
-  both.broker.reports_positions = false;
-  both.begin();
-  const VenueStateReported state = both.ask();
+  DeskAndBroker fixture;
+  fixture.broker.reports_positions = false;
+  fixture.begin();
+  const VenueStateReported state = fixture.ask();
   CHECK(state.complete);
   CHECK(state.unverified);
-  CHECK(both.ask().unverified);
-  CHECK(both.desk.noted("POSITIONS_UNVERIFIED") == 1);
-  both.broker.reports_positions = true;
-  REQUIRE(both.desk.wait([&] { return !both.ask().unverified; }));
-  both.broker.reports_positions = false;
-  CHECK_FALSE(both.ask().complete);
+  CHECK(fixture.ask().unverified);
+  CHECK(fixture.desk.noted("POSITIONS_UNVERIFIED") == 1);
+  fixture.broker.reports_positions = true;
+  REQUIRE(fixture.desk.wait([&] { return !fixture.ask().unverified; }));
+  fixture.broker.reports_positions = false;
+  CHECK_FALSE(fixture.ask().complete);
 }
 
 TEST_CASE("An order that the broker does not know ends only after the grace time, and only if the position has not moved") {
-  DeskAndBroker both([](FixSettings& settings) { settings.grace_ms = 66'000; });  // the desk's orders are a minute old
-  both.broker.takes_orders = false;
-  both.begin();
-  const OrderCommanded order = both.place("T1");
+  DeskAndBroker fixture([](FixSettings& settings) { settings.grace_ms = 66'000; });  // the desk's orders are a minute old
+  fixture.broker.takes_orders = false;
+  fixture.begin();
+  const OrderCommanded order = fixture.place("T1");
   const bool moves = GENERATE(false, true);
-  if (moves) both.broker.trade_of_somebody_else("1", 10, false);
-  const VenueStateReported state = both.ask();
+  if (moves) fixture.broker.trade_of_somebody_else("1", 10, false);
+  const VenueStateReported state = fixture.ask();
   CHECK(state.complete);
   CHECK(state.since > order.commanded_at);
   CHECK(listed_position(state.positions, order.batch.product) == Quantity{});
-  REQUIRE(both.desk.wait([&] { return both.desk.order("T1").closed || both.desk.noted("ORDER_UNKNOWN") > 0; }));
-  CHECK(both.desk.now() - order.commanded_at >= 66 * ns_per_s);
-  CHECK(both.desk.order("T1").closed != moves);
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed || fixture.desk.noted("ORDER_UNKNOWN") > 0; }));
+  CHECK(fixture.desk.now() - order.commanded_at >= 66 * ns_per_s);
+  CHECK(fixture.desk.order("T1").closed != moves);
 }

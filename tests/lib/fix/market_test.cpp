@@ -57,22 +57,22 @@ TEST_CASE("Quotes are aggregated into mid-price bars while both a bid and an ask
 
 TEST_CASE("A broker's prices arrive as bars over a separate market data session") {
   const int port = free_port();
-  DeskAndBroker both([&](FixSettings& settings) {
+  DeskAndBroker fixture([&](FixSettings& settings) {
     settings.market_data = line_to(port, "PRICES");
     settings.bar_s = 1;
   });
   TestBroker prices(port, "PRICES");
   prices.line.start();
-  both.begin();
-  REQUIRE(both.desk.wait([&] { return prices.came("V") == 1; }));
-  const FixMessage wanted = prices.newest("V");
-  CHECK(wanted.text(55) == "SPY US");
-  CHECK(wanted.text(269) == "2");
+  fixture.begin();
+  REQUIRE(fixture.desk.wait([&] { return prices.count_received("V") == 1; }));
+  const FixMessage data_request = prices.newest("V");
+  CHECK(data_request.text(55) == "SPY US");
+  CHECK(data_request.text(269) == "2");
   // An old trade in the snapshot.
-  prices.line.send({"W", {{262, wanted.text(262)}, {55, "SPY US"}}}, 268, {{269, "2"}, {270, "5"}, {271, "1"}});
-  prices.line.send({"X", {{262, wanted.text(262)}}}, 268, {{279, "0"}, {269, "2"}, {270, "10.5"}, {271, "3"}});
-  REQUIRE(both.desk.wait([&] { return both.desk.bars().size() == 1; }));
-  CHECK(both.desk.bars()[0].open == Price::parse("10.5"));
-  CHECK(both.desk.bars()[0].volume == Quantity::whole(3));
-  both.stop();
+  prices.line.send({"W", {{262, data_request.text(262)}, {55, "SPY US"}}}, 268, {{269, "2"}, {270, "5"}, {271, "1"}});
+  prices.line.send({"X", {{262, data_request.text(262)}}}, 268, {{279, "0"}, {269, "2"}, {270, "10.5"}, {271, "3"}});
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.bars().size() == 1; }));
+  CHECK(fixture.desk.bars()[0].open == Price::parse("10.5"));
+  CHECK(fixture.desk.bars()[0].volume == Quantity::whole(3));
+  fixture.stop();
 }

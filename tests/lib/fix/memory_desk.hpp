@@ -23,13 +23,14 @@ class MemoryDesk final : public BrokerDesk {
   };
 
   // ---- Adapter interface ----
+  // Receives the adapter's reports.
   void say(std::vector<Message> reports) override {
     const std::lock_guard lock(mutex_);
     if (refuses > 0) {
       --refuses;
       throw std::runtime_error("the disk is full");
     }
-    for (const Message& report : reports) take(report);
+    for (const Message& report : reports) apply_message(report);
     changed_.notify_all();
   }
   std::optional<DeskOrder> find(const std::string& name) const override {
@@ -51,7 +52,7 @@ class MemoryDesk final : public BrokerDesk {
   }
   std::vector<VenuePosition> positions() const override {
     const std::lock_guard lock(mutex_);
-    std::map<ProductId, Quantity> sums = others_;
+    std::map<ProductId, Quantity> sums = external_positions_;
     for (const ExecutionReported& one : trades_)
       sums[one.product] += one.side == Side::buy ? one.last_quantity : -one.last_quantity;
     std::vector<VenuePosition> positions;
@@ -69,9 +70,9 @@ class MemoryDesk final : public BrokerDesk {
   OrderFlags flags(const OrderCommanded& order) const override {
     return {false, order.side == Side::sell && order.quantity > position(), {}};
   }
-  void connected(bool yes, const std::string& why) override {
+  void connected(bool is_connected, const std::string& why) override {
     const std::lock_guard lock(mutex_);
-    connected_ = yes;
+    connected_ = is_connected;
     why_ = why;
     changed_.notify_all();
   }
@@ -120,6 +121,7 @@ class MemoryDesk final : public BrokerDesk {
     }
     return condition();
   }
+  // These two wait until the adapter is connected, or disconnected.
   bool up(int seconds = 15) {
     return wait([&] { return is_up(); }, seconds);
   }
@@ -151,6 +153,7 @@ class MemoryDesk final : public BrokerDesk {
     const std::lock_guard lock(mutex_);
     return notes_;
   }
+  // Returns the received reports of type M.
   template <class M>
   std::vector<M> said() const {
     const std::lock_guard lock(mutex_);
@@ -168,11 +171,11 @@ class MemoryDesk final : public BrokerDesk {
   int refuses = 0;  // the number of upcoming say() calls that fail
 
  private:
-  void take(const Message& message) {
+  void apply_message(const Message& message) {
     reported_.push_back(message);
     if (const auto* report = std::get_if<ExecutionReported>(&message)) take_report(*report);
     if (const auto* trade = std::get_if<TradeReported>(&message)) take_report(trade->trade);
-    if (const auto* fact = std::get_if<VenueFactReported>(&message)) others_[fact->product] += fact->quantity;
+    if (const auto* fact = std::get_if<VenueFactReported>(&message)) external_positions_[fact->product] += fact->quantity;
     if (const auto* revision = std::get_if<TradeRevisionReported>(&message)) revise(*revision);
   }
   void take_report(const ExecutionReported& report) {
@@ -204,7 +207,7 @@ class MemoryDesk final : public BrokerDesk {
   std::condition_variable changed_;
   std::map<ClientOrderId, DeskOrder> orders_;
   std::vector<ExecutionReported> trades_;
-  std::map<ProductId, Quantity> others_;
+  std::map<ProductId, Quantity> external_positions_;
   std::vector<Message> reported_;
   std::vector<Note> notes_;
   std::vector<BarObserved> bars_;

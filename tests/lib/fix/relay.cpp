@@ -1,3 +1,4 @@
+// A TCP relay on loopback, with which FIX tests cut the connection between the adapter and the mock broker.
 #include "tests/lib/fix/relay.hpp"
 
 #include <arpa/inet.h>
@@ -43,7 +44,8 @@ int free_port() {
   return std::stoi(address.substr(address.rfind(':') + 1));
 }
 
-Relay::Relay(int to) : to_(to), listener_(listen_on(0)), port_(port_of(listener_)), thread_([this] { work(); }) {}
+Relay::Relay(int to)
+    : broker_port_(to), listener_(listen_on(0)), port_(port_of(listener_)), thread_([this] { serve_connections(); }) {}
 
 Relay::~Relay() {
   stopping_ = true;
@@ -53,35 +55,36 @@ Relay::~Relay() {
 
 void Relay::cut() { cut_ = true; }
 
-// Forwards the available bytes. Returns false if the connection has ended.
-bool Relay::pass(int from, int to, std::atomic<int>& allowance) {
+// Forwards the available bytes. Returns false if the connection has ended. `allowance` is the number of bytes until the cut, or
+// -1 for no cut.
+bool Relay::forward_bytes(int from, int to, std::atomic<int>& allowance) {
   char bytes[4096];
   const ssize_t count = ::recv(from, bytes, sizeof bytes, 0);
   if (count <= 0) return false;
   const int allowed = allowance;
-  const ssize_t handed = allowed < 0 ? count : std::min<ssize_t>(count, allowed);
-  if (handed > 0 && ::send(to, bytes, static_cast<std::size_t>(handed), MSG_NOSIGNAL) != handed) return false;
+  const ssize_t forwarded = allowed < 0 ? count : std::min<ssize_t>(count, allowed);
+  if (forwarded > 0 && ::send(to, bytes, static_cast<std::size_t>(forwarded), MSG_NOSIGNAL) != forwarded) return false;
   if (allowed < 0) return true;
-  allowance = allowed - static_cast<int>(handed);
-  if (handed == count) return true;
+  allowance = allowed - static_cast<int>(forwarded);
+  if (forwarded == count) return true;
   allowance = -1;
   return false;
 }
 
-void Relay::work() {
+void Relay::serve_connections() {
   while (!stopping_) {
     pollfd waiting{listener_, POLLIN, 0};
     if (::poll(&waiting, 1, 20) <= 0) continue;
     const int client = ::accept(listener_, nullptr, nullptr);
     const int broker = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const sockaddr_in address = loopback(to_);
+    const sockaddr_in address = loopback(broker_port_);
     bool alive = open && ::connect(broker, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
     cut_ = false;
     while (alive && !stopping_ && !cut_ && open) {
       pollfd both[2] = {{client, POLLIN, 0}, {broker, POLLIN, 0}};
       if (::poll(both, 2, 10) <= 0) continue;
-      if (both[0].revents) alive = pass(client, broker, to_broker_);
-      if (alive && both[1].revents) alive = pass(broker, client, to_client_);
+      if (both[0].revents) alive = forward_bytes(client, broker, to_broker_);
+      if (alive && both[1].revents) alive = forward_bytes(broker, client, to_client_);
     }
     ::close(client);
     ::close(broker);

@@ -22,12 +22,13 @@ class Relay {
   std::atomic<bool> open{true};  // if false, new connections are refused
 
  private:
-  void work();
-  bool pass(int from, int to, std::atomic<int>& allowance);
+  void serve_connections();
+  bool forward_bytes(int from, int to, std::atomic<int>& allowance);
 
-  int to_;
+  int broker_port_;
   int listener_;
   int port_;
+  // The bytes that may still pass in each direction before the cut, or -1 for no cut.
   std::atomic<int> to_client_{-1};
   std::atomic<int> to_broker_{-1};
   std::atomic<bool> cut_{false};

@@ -1,3 +1,5 @@
+// A mock FIX 4.4 broker for adapter tests. It responds to new orders (D), cancels (F), amendments (G), and requests for order
+// status (H, AF), positions (AN) and trades (AD). Fields are written as {FIX tag, value}.
 #include "tests/lib/fix/test_broker.hpp"
 
 #include <algorithm>
@@ -10,6 +12,7 @@ std::map<std::string, TestBroker::Order>::iterator TestBroker::find(const std::s
   return std::ranges::find_if(orders_, [&](const auto& one) { return one.first == name || one.second.name == name; });
 }
 
+// Builds an ExecutionReport with ExecType `type`. The open statuses are New (0), PartiallyFilled (1) and PendingReplace (E).
 FixMessage TestBroker::report_of(const Order& order, char type) {
   const Quantity leaves =
       order.status == '0' || order.status == '1' || order.status == 'E' ? order.quantity - order.filled : Quantity{};

@@ -41,6 +41,7 @@ class TestBroker {
     if (send_report) line.send(report);
     return report;
   }
+  // Sets the order's OrdStatus, and sends an ExecutionReport with ExecType `type`.
   void say(const std::string& id, char type, char status, std::vector<FixField> more = {}) {
     const std::lock_guard lock(mutex_);
     Order& order = orders_.at(id);
@@ -64,7 +65,8 @@ class TestBroker {
   }
 
   // ---- Queries ----
-  int came(const std::string& type, const std::string& id = "") const {
+  // Counts the received messages of this MsgType, optionally only those with this ClOrdID.
+  int count_received(const std::string& type, const std::string& id = "") const {
     const std::lock_guard lock(mutex_);
     int count = 0;
     for (const FixMessage& one : received_) count += one.type == type && (id.empty() || one.text(11) == id) ? 1 : 0;

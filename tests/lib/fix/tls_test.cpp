@@ -85,5 +85,5 @@ TEST_CASE("The tunnel is encrypted, and connects only to the configured broker")
   FixAdapter adapter(settings_to(near), {{ProductId("SPY"), "SPY US"}}, folder.path() / "adapter");
   adapter.start(desk);
   CHECK(desk.up(reached ? 15 : 5) == reached);
-  CHECK(broker.came("A") == (reached ? 1 : 0));
+  CHECK(broker.count_received("A") == (reached ? 1 : 0));
 }

@@ -1,3 +1,4 @@
+// The broker's side of a FIX 4.4 session in tests: a QuickFIX acceptor that passes every received message to a callback.
 #include "tests/lib/fix/counterparty/counterparty.hpp"
 
 #include <quickfix/FileStore.h>
@@ -12,21 +13,21 @@
 namespace tally {
 
 struct Counterparty::Engine : FIX::Application {
-  Engine(Counterparty& whose, int port, const std::string& directory, const std::string& name, MessageHandler what)
-      : owner(whose), on_message(std::move(what)), id("FIX.4.4", name, "CLIENT"), stores(directory) {
+  Engine(Counterparty& counterparty, int port, const std::string& directory, const std::string& name, MessageHandler handler)
+      : owner(counterparty), on_message(std::move(handler)), id("FIX.4.4", name, "CLIENT"), stores(directory) {
     std::ofstream(directory + "/dictionary.xml") << fix_data_dictionary();
-    FIX::Dictionary all;
-    all.setString(FIX::CONNECTION_TYPE, "acceptor");
-    all.setInt(FIX::SOCKET_ACCEPT_PORT, port);
-    all.setBool(FIX::SOCKET_REUSE_ADDRESS, true);
-    all.setString(FIX::START_DAY, "sunday");
-    all.setString(FIX::END_DAY, "saturday");
-    all.setString(FIX::START_TIME, "00:00:00");
-    all.setString(FIX::END_TIME, "23:59:59");
-    all.setString(FIX::DATA_DICTIONARY, directory + "/dictionary.xml");
-    all.setBool(FIX::ALLOW_UNKNOWN_MSG_FIELDS, true);
+    FIX::Dictionary options;
+    options.setString(FIX::CONNECTION_TYPE, "acceptor");
+    options.setInt(FIX::SOCKET_ACCEPT_PORT, port);
+    options.setBool(FIX::SOCKET_REUSE_ADDRESS, true);
+    options.setString(FIX::START_DAY, "sunday");
+    options.setString(FIX::END_DAY, "saturday");
+    options.setString(FIX::START_TIME, "00:00:00");
+    options.setString(FIX::END_TIME, "23:59:59");
+    options.setString(FIX::DATA_DICTIONARY, directory + "/dictionary.xml");
+    options.setBool(FIX::ALLOW_UNKNOWN_MSG_FIELDS, true);
     FIX::SessionSettings settings;
-    settings.set(id, all);
+    settings.set(id, options);
     acceptor.reset(new FIX::SocketAcceptor(*this, stores, settings));
     session = acceptor->getSession(id);
   }
@@ -36,6 +37,7 @@ struct Counterparty::Engine : FIX::Application {
   void onLogout(const FIX::SessionID&) override {}
   void toAdmin(FIX::Message&, const FIX::SessionID&) override {}
   void toApp(FIX::Message& message, const FIX::SessionID&) throw(FIX::DoNotSend) override {
+    // PossDupFlag (43) marks a resend. Suppressing it makes QuickFIX send a gap fill instead.
     if (message.getHeader().isSetField(43) && !owner.resends) throw FIX::DoNotSend();
   }
   void fromAdmin(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
