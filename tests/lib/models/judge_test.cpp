@@ -13,18 +13,18 @@ using advice::Verdict;
 
 namespace {
 
-double even(Draws& draws) { return static_cast<double>(draws() >> 11) * 0x1p-53; }
+double uniform_draw(Draws& draws) { return static_cast<double>(draws() >> 11) * 0x1p-53; }
 
-// Autocorrelated predictions and outcomes, as with overlapping labels. `known` is the weight of the outcome in the prediction.
-std::vector<Test> slow_tests(std::uint64_t seed, double known) {
+// Autocorrelated predictions and outcomes, as with overlapping labels. `skill` is the weight of the outcome in the prediction.
+std::vector<Test> autocorrelated_folds(std::uint64_t seed, double skill) {
   Draws draws(seed);
   std::vector<Test> tests(5);
   for (Test& test : tests) {
     double prediction = 0, outcome = 0;
     for (int i = 0; i < 400; ++i) {
-      prediction = 0.9 * prediction + even(draws) - 0.5;
-      outcome = 0.9 * outcome + even(draws) - 0.5;
-      test.said.push_back(static_cast<float>(prediction + known * outcome));
+      prediction = 0.9 * prediction + uniform_draw(draws) - 0.5;
+      outcome = 0.9 * outcome + uniform_draw(draws) - 0.5;
+      test.said.push_back(static_cast<float>(prediction + skill * outcome));
       test.yes.push_back(outcome > 0 ? 1 : 0);
     }
   }
@@ -54,10 +54,11 @@ TEST_CASE("Autocorrelated noise is rarely reported as an edge, and a real edge i
   int edges = 0, found = 0;
   double naive = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const Judged luck = advice::shift_test(slow_tests(seed, 0), seed);
+    const Judged luck = advice::shift_test(autocorrelated_folds(seed, 0), seed);
     edges += advice::verdict_of(luck, 1) == Verdict::edge ? 1 : 0;
     naive += luck.auc - 0.5 > 2.33 * 0.0129 ? 1 : 0;  // a naive test that treats the 2,000 rows as independent
-    if (seed <= 20) found += advice::verdict_of(advice::shift_test(slow_tests(seed, 1), seed), 1) == Verdict::edge ? 1 : 0;
+    if (seed <= 20)
+      found += advice::verdict_of(advice::shift_test(autocorrelated_folds(seed, 1), seed), 1) == Verdict::edge ? 1 : 0;
   }
   CHECK(edges <= 4);
   CHECK(naive >= 10);
@@ -67,9 +68,9 @@ TEST_CASE("Autocorrelated noise is rarely reported as an edge, and a real edge i
 TEST_CASE("The correction for multiple testing finds no edge in 100 attempts on the same noise") {
   int edges = 0, uncounted = 0;
   for (std::uint64_t series = 1; series <= 3; ++series) {
-    const std::vector<Test> answers = slow_tests(series, 0);
+    const std::vector<Test> answers = autocorrelated_folds(series, 0);
     for (std::uint64_t attempt = 1; attempt <= 100; ++attempt) {
-      std::vector<Test> tests = slow_tests(1'000 * series + attempt, 0);
+      std::vector<Test> tests = autocorrelated_folds(1'000 * series + attempt, 0);
       for (std::size_t i = 0; i < tests.size(); ++i) tests[i].yes = answers[i].yes;
       const Judged significance = advice::shift_test(tests, attempt);
       edges += advice::verdict_of(significance, 100) == Verdict::edge ? 1 : 0;

@@ -59,18 +59,18 @@ TEST_CASE("Running as root in another user's directory changes no ownership or p
     return;
   }
   TemporaryDirectory directory;
-  const fs::path theirs = directory.path() / "theirs";
-  make_open(theirs);
-  REQUIRE(::chown(theirs.c_str(), 12'345, 12'345) == 0);
-  make_private_directory(theirs);
-  CHECK(mode_of(theirs) == 0755);
+  const fs::path other_users_directory = directory.path() / "theirs";
+  make_open(other_users_directory);
+  REQUIRE(::chown(other_users_directory.c_str(), 12'345, 12'345) == 0);
+  make_private_directory(other_users_directory);
+  CHECK(mode_of(other_users_directory) == 0755);
   fs::permissions(directory.path(), fs::perms(0711), fs::perm_options::replace);
   struct stat facts {};
   {
-    const AsOwnerOf owner(theirs);
-    std::thread([&] { std::ofstream(theirs / "file") << "text"; }).join();
+    const AsOwnerOf owner(other_users_directory);
+    std::thread([&] { std::ofstream(other_users_directory / "file") << "text"; }).join();
   }
-  REQUIRE(::stat((theirs / "file").c_str(), &facts) == 0);
+  REQUIRE(::stat((other_users_directory / "file").c_str(), &facts) == 0);
   CHECK(facts.st_uid == 12'345);
   std::ofstream(directory.path() / "mine") << "text";
   REQUIRE(::stat((directory.path() / "mine").c_str(), &facts) == 0);
@@ -121,7 +121,7 @@ TEST_CASE("Profile copies and editor backup files do not count as accounts") {
     write_file_atomically(data.accounts() / copy, profile);
   write_file_atomically(data.accounts() / "broken.yaml", "account: [");  // an invalid profile still counts as an account
   std::size_t left_out = 0;
-  const auto kept = accounts_kept(data, [&](const fs::path&) { ++left_out; });
-  CHECK(kept == std::vector{Symbol("broken"), Symbol("demo")});
+  const auto listed_accounts = accounts_kept(data, [&](const fs::path&) { ++left_out; });
+  CHECK(listed_accounts == std::vector{Symbol("broken"), Symbol("demo")});
   CHECK(left_out == 4);
 }

@@ -47,13 +47,13 @@ TEST_CASE("A fill's price sets the cost of a position, but does not replace its 
   CHECK(after_fill.unrealizedPnl == Money::whole(50));
   CHECK(after_fill.ts == at(60));
 
-  DriftResolved given;
-  given.kind = DriftKind::position;
-  given.resolution = DriftResolution::assigned;
-  given.product = spy;
-  given.quantity = Quantity::whole(1);
-  given.subscription = SubscriptionId("ada-spy");
-  given.price = Price::whole(200);
-  given.at = at(62);
-  CHECK(valued(tables, given).unrealizedPnl == Money::whole(-50));
+  DriftResolved assignment;
+  assignment.kind = DriftKind::position;
+  assignment.resolution = DriftResolution::assigned;
+  assignment.product = spy;
+  assignment.quantity = Quantity::whole(1);
+  assignment.subscription = SubscriptionId("ada-spy");
+  assignment.price = Price::whole(200);
+  assignment.at = at(62);
+  CHECK(valued(tables, assignment).unrealizedPnl == Money::whole(-50));
 }

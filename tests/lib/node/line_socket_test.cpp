@@ -43,14 +43,14 @@ TEST_CASE("An unencrypted connection to a non-loopback address is refused") {
 
 TEST_CASE("A Unix socket is private from its creation, without affecting files that other threads create") {
   TemporaryDirectory directory;
-  std::atomic<bool> over = false;
+  std::atomic<bool> is_finished = false;
   std::atomic<int> closed = 0;
-  std::thread beside([&] {
-    for (int n = 0; !over; ++n) {
-      const auto made = directory.path() / std::to_string(n);
-      std::filesystem::create_directory(made);
+  std::thread other_thread([&] {
+    for (int n = 0; !is_finished; ++n) {
+      const auto created_path = directory.path() / std::to_string(n);
+      std::filesystem::create_directory(created_path);
       struct stat status {};
-      if (::stat(made.c_str(), &status) == 0 && (status.st_mode & 0100) == 0) ++closed;
+      if (::stat(created_path.c_str(), &status) == 0 && (status.st_mode & 0100) == 0) ++closed;
     }
   });
   for (int n = 0; n < 500; ++n) {
@@ -59,7 +59,7 @@ TEST_CASE("A Unix socket is private from its creation, without affecting files t
     REQUIRE(::stat((directory.path() / "node.sock").c_str(), &status) == 0);
     REQUIRE((status.st_mode & 0777) == 0600);
   }
-  over = true;
-  beside.join();
+  is_finished = true;
+  other_thread.join();
   CHECK(closed == 0);
 }

@@ -1,4 +1,5 @@
-// The rules for overdue bars, quotes, closing marks and the status.
+// Tests of a live account's health checks: overdue bars, stale quotes and closing prices, and the problems, tasks and alerts that
+// the status shows for them.
 #include "files/time_text.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/remedies.hpp"
@@ -33,13 +34,13 @@ BarObserved bar_until(Time close, std::int64_t length_ns = ns_per_day, std::int6
 struct WatchedAccount {
   MarketView market;
   AccountCondition account{120'000, {spy}, {}, {SignalSourceId("trend")}};
-  HealthObservations seen{market, account, {"connected"}, {}, {{SignalSourceId("trend"), StrategyProgress::State::running}},
-                          true,   true};
+  HealthObservations observations{
+      market, account, {"connected"}, {}, {{SignalSourceId("trend"), StrategyProgress::State::running}}, true, true};
 
-  WatchedAccount() { seen.strategies[0].products = {{spy}}; }
+  WatchedAccount() { observations.strategies[0].products = {{spy}}; }
   std::string codes() const {
     std::string all;
-    for (const HealthProblem& problem : assess_health(seen).problems) all += (all.empty() ? "" : " ") + problem.code;
+    for (const HealthProblem& problem : assess_health(observations).problems) all += (all.empty() ? "" : " ") + problem.code;
     return all;
   }
 };
@@ -48,21 +49,21 @@ struct WatchedAccount {
 
 TEST_CASE("A strategy is stalled while the broker's last bar is in the future") {
   WatchedAccount a;
-  a.seen.bars.interval = "1d";
+  a.observations.bars.interval = "1d";
   a.market.show(bar_until(moment(1)), {}, "bar");
-  a.seen.now = moment(0, 23, 58);
+  a.observations.now = moment(0, 23, 58);
   CHECK(a.codes() == "STRATEGY_STALLED");
-  a.seen.now = moment(1);
+  a.observations.now = moment(1);
   CHECK(a.codes().empty());
 }
 
 TEST_CASE("A strategy's warm-up is a problem only on the live clock") {
   WatchedAccount a;
   a.market.show(bar_until(moment(1)), {}, "bar");
-  a.seen.now = moment(1);
-  a.seen.strategies[0].state = StrategyProgress::State::warming_up;
+  a.observations.now = moment(1);
+  a.observations.strategies[0].state = StrategyProgress::State::warming_up;
   CHECK(a.codes() == "STRATEGY_WARMING_UP");
-  a.seen.live_clock = false;
+  a.observations.live_clock = false;
   CHECK(a.codes().empty());
 }
 
@@ -92,7 +93,7 @@ TEST_CASE("Bars are overdue only after the market has been open") {
     WatchedAccount a;
     a.market.show(c.last, {}, "bar");
     for (const int day : c.nights) a.market.set(MarketHoursReported{spy, night_after(day), {}});
-    a.seen.now = c.now;
+    a.observations.now = c.now;
     CHECK(a.codes() == (c.overdue ? "STRATEGY_STALLED PRICES_STALE" : ""));
     a.market.set(MarkCaptured{spy, Price::whole(100), "venue:quote", c.now, {}});
     CHECK(a.codes() == (c.overdue ? "STRATEGY_STALLED" : ""));
@@ -101,32 +102,33 @@ TEST_CASE("Bars are overdue only after the market has been open") {
 
 TEST_CASE("Whatever keeps a stop-loss from firing is a problem") {
   const std::pair<const char*, void (*)(WatchedAccount&)> cases[] = {
-      {"BROKER_DISCONNECTED", [](WatchedAccount& a) { a.seen.broker.connection = "disconnected"; }},
+      {"BROKER_DISCONNECTED", [](WatchedAccount& a) { a.observations.broker.connection = "disconnected"; }},
       {"POSITION_UNPROTECTED", [](WatchedAccount& a) { a.account.unprotected.emplace_back("ann"); }},
       {"PRODUCT_STUCK",
        [](WatchedAccount& a) {
          a.market.set(MarketHoursReported{spy, night_after(0), {}});
          a.account.failed_exits = {spy};
        }},
-      {"DRY_RUN", [](WatchedAccount& a) { a.seen.broker.dry_run = true; }},
-      {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.bars.phase = BarPhase::fetching; }},
-      {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.strategies[0].state = StrategyProgress::State::catching_up; }},
-      {"STRATEGY_PAUSED", [](WatchedAccount& a) { a.seen.strategies[0].state = StrategyProgress::State::paused; }},
-      {"", [](WatchedAccount& a) { a.seen.strategies[0].on = false; }},
+      {"DRY_RUN", [](WatchedAccount& a) { a.observations.broker.dry_run = true; }},
+      {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.observations.bars.phase = BarPhase::fetching; }},
+      {"ACCOUNT_CATCHING_UP",
+       [](WatchedAccount& a) { a.observations.strategies[0].state = StrategyProgress::State::catching_up; }},
+      {"STRATEGY_PAUSED", [](WatchedAccount& a) { a.observations.strategies[0].state = StrategyProgress::State::paused; }},
+      {"", [](WatchedAccount& a) { a.observations.strategies[0].on = false; }},
       {"STRATEGY_PAUSED",
        [](WatchedAccount& a) {
-         a.seen.strategies[0].on = false;
-         a.seen.strategies[0].state = StrategyProgress::State::paused;
+         a.observations.strategies[0].on = false;
+         a.observations.strategies[0].state = StrategyProgress::State::paused;
        }},
       {"PRODUCT_STUCK",
        [](WatchedAccount& a) {
-         a.seen.bars.stuck = {{spy, "503"}};
+         a.observations.bars.stuck = {{spy, "503"}};
        }},
       {"PRODUCT_STUCK", [](WatchedAccount& a) { a.account.blocked[spy] = "halted"; }},
   };
   for (const auto& [code, cause] : cases) {
     WatchedAccount a;
-    a.seen.now = moment(1, 12);
+    a.observations.now = moment(1, 12);
     a.market.show(bar_until(moment(1)), {}, "bar");
     cause(a);
     CHECK(a.codes() == code);
@@ -140,25 +142,25 @@ TEST_CASE("An exchange rate is a problem only if it would deny an entry at the p
   products[0].currency = "USD";
   const ProductId pair = products[0].rate_product = ProductId("USDEUR");
   a.market.define(products[0]);
-  a.seen.products = products;
-  a.seen.rate_age_ms_max = 3'600'000;
-  a.seen.now = moment(1);
+  a.observations.products = products;
+  a.observations.rate_age_ms_max = 3'600'000;
+  a.observations.now = moment(1);
   a.market.show(bar_until(moment(1)), {}, "bar");
   CHECK(a.codes() == "RATE_MISSING");
   a.market.set(MarkCaptured{pair, Price::whole(1), "bar", moment(0, 22), {}});
   CHECK(a.codes() == "RATE_STALE");
-  CHECK(rates_to_quote(a.seen).size() == 1);
+  CHECK(rates_to_quote(a.observations).size() == 1);
   a.market.set(MarkCaptured{pair, Price::whole(1), "bar", moment(1), {}});
-  CHECK(rates_to_quote(a.seen).empty());
-  a.seen.now = moment(1, 23);
+  CHECK(rates_to_quote(a.observations).empty());
+  a.observations.now = moment(1, 23);
   CHECK(a.codes().empty());
 }
 
 TEST_CASE("Low margin never counts as ended if the broker process is too old to report it") {
   WatchedAccount a;
-  CHECK(is_cause_absent(assess_health(a.seen), "MARGIN_LOW", "demo"));
-  a.seen.broker.hides_margin = true;
-  CHECK_FALSE(is_cause_absent(assess_health(a.seen), "MARGIN_LOW", "demo"));
+  CHECK(is_cause_absent(assess_health(a.observations), "MARGIN_LOW", "demo"));
+  a.observations.broker.hides_margin = true;
+  CHECK_FALSE(is_cause_absent(assess_health(a.observations), "MARGIN_LOW", "demo"));
 }
 
 TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
@@ -232,14 +234,15 @@ TEST_CASE("A stale or doubted price blocks exits only if the node watches it") {
   const Code code = GENERATE(Code::PRICES_STALE, Code::PRICE_UNCONFIRMED, Code::DRIFT_OPEN);
   const std::string watched = GENERATE("SPY", "QQQ");
   WatchedAccount a;
-  a.seen.strategies.clear();
+  a.observations.strategies.clear();
   a.market.show(bar_until(moment(1)), {}, "bar");
-  a.seen.now = code == Code::PRICES_STALE ? moment(2, 1) : moment(1);
+  a.observations.now = code == Code::PRICES_STALE ? moment(2, 1) : moment(1);
   if (code != Code::PRICES_STALE) a.account.problems.push_back({std::string(text_of(code)), "warning", "", "SPY"});
   const bool is_loss_limit = GENERATE(false, true);
   (is_loss_limit ? a.account.loss_limited : a.account.guarded) = {ProductId(watched)};
   REQUIRE(a.codes() == text_of(code));
-  CHECK(assess_health(a.seen).problems[0].blocks_exits() == (watched == "SPY" && (!is_loss_limit || code == Code::PRICES_STALE)));
+  CHECK(assess_health(a.observations).problems[0].blocks_exits() ==
+        (watched == "SPY" && (!is_loss_limit || code == Code::PRICES_STALE)));
 }
 
 TEST_CASE("Each lasting problem raises its alert, and another when it ends") {
@@ -278,12 +281,12 @@ TEST_CASE("A stop that does not rest is a problem after a minute of open market"
   PositionStop stop{{}, {}, SignalSourceId("trend"), spy, Quantity::whole(-3), {}, {}, Price::whole(104)};
   stop.unrested_since = moment(0, 21) + -20 * ns_per_s;
   a.account.protection.positions = {stop, stop};
-  a.seen.now = moment(1, 14, 30) + 39 * ns_per_s;
+  a.observations.now = moment(1, 14, 30) + 39 * ns_per_s;
   CHECK(a.codes().empty());
-  const HostedHealth health = assess_health(a.seen);
+  const HostedHealth health = assess_health(a.observations);
   CHECK(health.stops.at(0).distance == "0.04");
   CHECK(health.alert_causes.at(0).rule == "STOP_REFUSED");
-  a.seen.now = a.seen.now + ns_per_s;
+  a.observations.now = a.observations.now + ns_per_s;
   CHECK(a.codes() == "STOP_NOT_RESTING");
 }
 
@@ -292,9 +295,9 @@ TEST_CASE("An exit that needs a node at the open is a problem while the market i
   a.market.show(bar_until(moment(1)), {}, "bar");
   a.market.set(MarketHoursReported{spy, night_after(0), {}});
   a.account.exits_needing_node[spy] = "the broker refused to queue it";
-  a.seen.now = moment(1, 1);
+  a.observations.now = moment(1, 1);
   CHECK(a.codes() == "EXIT_NEEDS_NODE");
-  a.seen.now = moment(1, 14, 30);
+  a.observations.now = moment(1, 14, 30);
   CHECK(a.codes().empty());
 }
 
@@ -304,19 +307,20 @@ TEST_CASE("A position beyond its stop distance gets one warning, once its source
   StopDistanceWatch::Clock::time_point now;
   const auto warnings = [&] {
     std::size_t count = 0;
-    for (int check = 0; check < 3; ++check, now += StopDistanceWatch::exit_delay) count += watch.check(a.seen, now, now).size();
+    for (int check = 0; check < 3; ++check, now += StopDistanceWatch::exit_delay)
+      count += watch.check(a.observations, now, now).size();
     return count;
   };
   const int side = GENERATE(1, -1);
   a.account.crossed = {
       {SubscriptionId("ann"), moment(1), SignalSourceId("trend"), spy, Quantity::whole(side), 1, Money::whole(100 * side - 5)}};
-  a.seen.now = moment(1, 15);
-  a.market.set(MarkCaptured{spy, Price::whole(100 - 6 * side), "quote", a.seen.now, {}});
-  StrategyProgress& strategy = a.seen.strategies[0];
+  a.observations.now = moment(1, 15);
+  a.market.set(MarkCaptured{spy, Price::whole(100 - 6 * side), "quote", a.observations.now, {}});
+  StrategyProgress& strategy = a.observations.strategies[0];
   strategy.evaluated_through = moment(1);
   REQUIRE(warnings() == 0);
   SECTION("a strategy evaluates its next bar") {
-    a.seen.now = strategy.evaluated_through = moment(2);
+    a.observations.now = strategy.evaluated_through = moment(2);
     strategy.state = StrategyProgress::State::catching_up;
     CHECK(warnings() == 0);
     strategy.state = StrategyProgress::State::running;
@@ -326,15 +330,15 @@ TEST_CASE("A position beyond its stop distance gets one warning, once its source
   }
   SECTION("its exit may not have been read yet") {
     strategy.evaluated_through = moment(2);
-    watch.check(a.seen, now, now);
-    CHECK(watch.check(a.seen, now + std::chrono::hours(1), now).empty());
+    watch.check(a.observations, now, now);
+    CHECK(watch.check(a.observations, now + std::chrono::hours(1), now).empty());
   }
   SECTION("a paused strategy or an outside source gets a minute") {
     strategy.state = StrategyProgress::State::paused;
-    if (GENERATE(false, true)) a.seen.strategies.clear();
-    a.seen.now = a.seen.now + 59 * ns_per_s;
+    if (GENERATE(false, true)) a.observations.strategies.clear();
+    a.observations.now = a.observations.now + 59 * ns_per_s;
     CHECK(warnings() == 0);
-    a.seen.now = a.seen.now + ns_per_s;
+    a.observations.now = a.observations.now + ns_per_s;
     CHECK(warnings() == 1);
   }
   SECTION("a price from before a split does not count") {
@@ -352,11 +356,11 @@ TEST_CASE("An order is overdue after five minutes of open market, or one bar lat
     PositionGap gap{kind, {}, moment(0, 20, 58)};
     gap.row.product = spy;
     a.account.gaps = {gap, gap};
-    a.seen.now = moment(1, 14, 32);
+    a.observations.now = moment(1, 14, 32);
     CHECK(a.codes().empty());
-    a.seen.now = moment(1, 14, 33);
+    a.observations.now = moment(1, 14, 33);
     CHECK(a.codes() == code);
-    a.seen.broker.fills_on_bars = true;
+    a.observations.broker.fills_on_bars = true;
     CHECK(a.codes().empty());
   }
 }
@@ -366,9 +370,9 @@ TEST_CASE("A slow connection after a start or a wake is critical only after two 
   const auto at = [](int seconds) { return moment(0) + seconds * ns_per_s; };
   const auto alerts_at = [&](int seconds, bool connected) {
     WatchedAccount a;
-    a.seen.live_clock = false;
-    if (!connected) a.seen.broker.connection = "disconnected";
-    HostedHealth health = assess_health(a.seen);
+    a.observations.live_clock = false;
+    if (!connected) a.observations.broker.connection = "disconnected";
+    HostedHealth health = assess_health(a.observations);
     return tracker.update(health, at(seconds));
   };
   tracker.note_start(at(0));
@@ -534,10 +538,10 @@ TEST_CASE("Without market hours or history, a pause is usual if the recorded bar
       journal->append(venue, entry);
     }
     a.market.show(bar_until(moment(last_day + 1)), {}, "bar");
-    a.seen.now = now;
+    a.observations.now = now;
     JournalBarTape tape(journal, venue);
     UsualPauses pauses;
-    for (int check = 0; check < 3; ++check) a.seen.usual_pauses = pauses.under_way(tape, a.seen);
+    for (int check = 0; check < 3; ++check) a.observations.usual_pauses = pauses.under_way(tape, a.observations);
     return a.codes();
   };
   CHECK(codes_after(18, moment(21, 23)).empty());
@@ -552,11 +556,11 @@ TEST_CASE("Without market hours, the holidays and early closes of a strategy's c
   for (std::size_t day = 0; day < 5; ++day) program->extensions.calendar.push_back({std::string(weekday_names[day]), 570, 960});
   const auto is_green = [&](const BarObserved& last, Time now) {
     WatchedAccount a;
-    a.seen.strategies[0].program = program;
+    a.observations.strategies[0].program = program;
     a.market.show(last, {}, "bar");
-    a.seen.now = now;
+    a.observations.now = now;
     JournalBarTape tape(std::make_shared<MemoryJournal>(), Symbol("venue/fix"));
-    a.seen.usual_pauses = UsualPauses().under_way(tape, a.seen);
+    a.observations.usual_pauses = UsualPauses().under_way(tape, a.observations);
     return a.codes().empty();
   };
   constexpr std::int64_t minute = 60 * ns_per_s;
@@ -577,7 +581,8 @@ TEST_CASE("A subscription is idle if its strategy does not trade its product, or
     FollowedSources followed;
     followed.followers[{SignalSourceId(source), ProductId(product)}] = SubscriptionId("ann");
     if (has_unheeded_signal) followed.unheeded.insert(spy);
-    return !idle_subscription_problems(followed, heard, has_strategy ? a.seen.strategies : std::vector<StrategyProgress>{})
+    return !idle_subscription_problems(followed, heard,
+                                       has_strategy ? a.observations.strategies : std::vector<StrategyProgress>{})
                 .empty();
   };
   CHECK_FALSE(is_idle("trend", "SPY", true));

@@ -104,9 +104,9 @@ TEST_CASE("A name that resembles an existing investor's gets a hint, unless ther
 }
 
 TEST_CASE("A name hint needs a likely typo, not just another short name") {
-  const std::set<InvestorId> known{InvestorId("Ann"), InvestorId("jan"), InvestorId("maria"), InvestorId("client-1")};
+  const std::set<InvestorId> existing_names{InvestorId("Ann"), InvestorId("jan"), InvestorId("maria"), InvestorId("client-1")};
   const std::map<std::string, std::string> hints{{"dan", ""},        {"mark", ""},           {"client-2", ""},
                                                  {"ann", "Ann"},     {"anne", "Ann"},        {"marja", "maria"},
                                                  {"maira", "maria"}, {"clint-1", "client-1"}};
-  for (const auto& row : hints) CHECK(similar_investor(row.first, known) == row.second);
+  for (const auto& row : hints) CHECK(similar_investor(row.first, existing_names) == row.second);
 }

@@ -7,9 +7,9 @@ using namespace tally;
 
 namespace {
 
-class Seen {
+class OrderViewFixture {
  public:
-  Seen() {
+  OrderViewFixture() {
     OrderCommanded command;
     command.order = id_;
     command.quantity = Quantity::whole(10);
@@ -48,13 +48,13 @@ class Seen {
 
 TEST_CASE("A fill that is reported after its order has ended counts, but does not change the final status") {
   for (const bool expired : {false, true}) {
-    Seen seen;
-    CHECK(is_open(seen.fill(3)));
-    CHECK_FALSE(is_open(seen.end(expired)));
-    const OrderView late = seen.fill(5);
+    OrderViewFixture order_view;
+    CHECK(is_open(order_view.fill(3)));
+    CHECK_FALSE(is_open(order_view.end(expired)));
+    const OrderView late = order_view.fill(5);
     CHECK_FALSE(is_open(late));
     CHECK(late.status == (expired ? "expired" : "canceled"));
     CHECK(late.cumulative == Quantity::whole(5));
-    CHECK(seen.fill(10).status == "filled");
+    CHECK(order_view.fill(10).status == "filled");
   }
 }

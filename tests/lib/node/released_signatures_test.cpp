@@ -1,4 +1,5 @@
-// The overloads that only programs written for an earlier release call.
+// Tests of the legacy overloads that only programs written for an earlier release call. The namespace `wishes` holds a
+// subscription's decisions about its intents, and a tape is a recording of market data.
 #include "actors/subscription/wishes.hpp"
 #include "node/account/feeds/feed_outlet.hpp"
 #include "tests/support/catch.hpp"

@@ -1,4 +1,4 @@
-// The events and table rows of an AccountStory's journal.
+// Test helpers that extract events and table rows from the journal of an AccountStory (a scripted in-process account).
 #pragma once
 
 #include "actors/tables/account_tables.hpp"

@@ -63,21 +63,21 @@ TEST_CASE("The latest values are the same from a full read, from the cache, and 
     const auto journal = std::make_shared<MemoryJournal>();
     copy(*story.journal, *journal, first);
     const BarTableResult early = query_bar_table(journal, where, table);
-    const BarTableResult again = query_bar_table(journal, where, table);
+    const BarTableResult from_cache = query_bar_table(journal, where, table);
     REQUIRE_FALSE(early.rows.empty());
-    CHECK(again.rows == early.rows);
+    CHECK(from_cache.rows == early.rows);
     CHECK(early.read > 2'000);
-    CHECK(again.read < early.read / 4);  // reads at most the entries since the last full day
+    CHECK(from_cache.read < early.read / 4);  // reads at most the entries since the last full day
 
     copy(*story.journal, *journal, Time{INT64_MAX});
     const BarTableResult later = query_bar_table(journal, where, table);
     const auto fresh = std::make_shared<MemoryJournal>();
     copy(*story.journal, *fresh, Time{INT64_MAX});
     std::filesystem::remove_all(directory.path() / "journal");
-    const BarTableResult whole = query_bar_table(fresh, where, table);
-    CHECK(later.rows == whole.rows);
+    const BarTableResult full_read = query_bar_table(fresh, where, table);
+    CHECK(later.rows == full_read.rows);
     CHECK(later.rows != early.rows);
-    CHECK(later.read < whole.read);
+    CHECK(later.read < full_read.read);
   }
 }
 
@@ -126,12 +126,12 @@ TEST_CASE("A history of bars continues from its cache, also within a merged bar"
     const BarTableResult later = query_bar_table(journal, where, table);
     const BarTableResult newest = query_bar_table(journal, where, table, 2);
     std::filesystem::remove_all(directory.path() / "journal");
-    const BarTableResult whole = query_bar_table(journal, where, table);
+    const BarTableResult full_read = query_bar_table(journal, where, table);
     REQUIRE_FALSE(early.history.empty());
-    REQUIRE(whole.history.size() > early.history.size());
-    CHECK(later.history == whole.history);
-    CHECK(later.read < whole.read);
-    CHECK(newest.history == std::vector(whole.history.end() - 2, whole.history.end()));
-    CHECK(newest.read < whole.read / 4);
+    REQUIRE(full_read.history.size() > early.history.size());
+    CHECK(later.history == full_read.history);
+    CHECK(later.read < full_read.read);
+    CHECK(newest.history == std::vector(full_read.history.end() - 2, full_read.history.end()));
+    CHECK(newest.read < full_read.read / 4);
   }
 }

@@ -28,6 +28,7 @@ struct PaperStory {
     node->settle();
   }
 
+  // Sends a signal: 1 is long, -1 is short and 0 is flat.
   void say(const char* source, const char* product, int direction) {
     SendSignal signal;
     signal.key = IdempotencyKey("s" + std::to_string(++keys));

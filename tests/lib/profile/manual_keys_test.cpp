@@ -1,4 +1,4 @@
-// The profile's readers against docs/configuration.md.
+// Tests that the keys which the profile (the node's configuration file) accepts match docs/configuration.md.
 #include <boost/algorithm/string/split.hpp>
 
 #include "node/config/profile.hpp"
@@ -56,15 +56,15 @@ signals: {entryExpiryMs: 0}
 strategies: [{file: s.yaml, bind: {}}]
 feeds: [{feed: f, tape: t, begin: now, latenessMs: 0, products: [{product: SAP, seenAs: S, bars: 1m, from: venue}]}]
 )");
-  std::set<std::string> known{"CODE"}, documented{"EUR"};
-  for (const std::string& key : keys) known.insert(split(key, ".").back());
-  REQUIRE(known.size() > 120);
+  std::set<std::string> accepted_keys{"CODE"}, documented{"EUR"};
+  for (const std::string& key : keys) accepted_keys.insert(split(key, ".").back());
+  REQUIRE(accepted_keys.size() > 120);
   for (const std::string& line : split(manual(), "\n")) {
     documented.merge(code_words(line));
     if (!line.starts_with("| `")) continue;
     for (const std::string& word : code_words(split(line, "|")[1])) {
       CAPTURE(word);
-      CHECK(known.contains(word));
+      CHECK(accepted_keys.contains(word));
     }
   }
   for (const std::string& key : keys) {

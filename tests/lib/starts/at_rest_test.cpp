@@ -49,7 +49,7 @@ void make(const fs::path& directory, Offset entries = many) {
   RocksDbJournal(directory, small());
 }
 
-bool all_there(const Journal& journal, Offset entries = many) {
+bool reads_every_entry(const Journal& journal, Offset entries = many) {
   Offset next = 1;
   bool equal = true;
   for_each_entry(journal, shard, 1, journal.end(shard),
@@ -84,7 +84,7 @@ std::map<std::string, std::string> rights_in(const fs::path& directory) {
   return rights;
 }
 
-void give_to(const fs::path& directory, uid_t user, fs::perms of_folders) {
+void set_owner_and_mode(const fs::path& directory, uid_t user, fs::perms of_folders) {
   for (const auto& entry : fs::recursive_directory_iterator(directory)) {
     REQUIRE(::lchown(entry.path().c_str(), user, user) == 0);
     fs::permissions(entry.path(), entry.is_directory() ? of_folders : fs::perms(0644));
@@ -100,8 +100,8 @@ TEST_CASE("A closed journal allows any number of readers, but none while a write
   make(directory.path());
   {
     const ReadOnlyJournal one(directory.path()), other(directory.path());
-    CHECK(all_there(one));
-    CHECK(all_there(other));
+    CHECK(reads_every_entry(one));
+    CHECK(reads_every_entry(other));
     CHECK(one.shards() == std::vector{shard});
     CHECK(one.committed(shard) == many);
     CHECK(one.read(shard, many, 5).size() == 1);
@@ -129,7 +129,7 @@ TEST_CASE("Damage to old entries is detected by verify, by a running node and by
   {
     const auto journal = std::make_shared<RocksDbJournal>(directory.path(), small());  // opens, because it was verified earlier
     CHECK(journal->end(shard) == many);
-    CHECK_THROWS_AS(all_there(*journal), JournalDamaged);
+    CHECK_THROWS_AS(reads_every_entry(*journal), JournalDamaged);
 
     std::promise<Offset> reported;
     int times = 0;
@@ -201,14 +201,14 @@ TEST_CASE("Read permission is enough to read a journal, and a read by root chang
   fs::remove_all(journal / "cache");  // so that a reader writes new cache files
   fs::create_directory(journal / "cache");
   fs::permissions(directory.path(), fs::perms(0755));
-  give_to(journal, owner, fs::perms(0755));
+  set_owner_and_mode(journal, owner, fs::perms(0755));
   const auto before = rights_in(journal);
 
   const pid_t somebody_else = ::fork();
   if (somebody_else == 0) {
     int code = 1;
     if (::setgroups(0, nullptr) == 0 && ::setgid(other_user) == 0 && ::setuid(other_user) == 0) try {
-        code = all_there(ReadOnlyJournal(journal)) ? 0 : 2;
+        code = reads_every_entry(ReadOnlyJournal(journal)) ? 0 : 2;
       } catch (...) {
         code = 3;
       }
@@ -220,7 +220,7 @@ TEST_CASE("Read permission is enough to read a journal, and a read by root chang
   CHECK(WEXITSTATUS(ended) == 0);
   CHECK(rights_in(journal) == before);
 
-  CHECK(all_there(ReadOnlyJournal(journal)));
+  CHECK(reads_every_entry(ReadOnlyJournal(journal)));
   const auto after = rights_in(journal);
   for (const auto& [path, rights] : before) CHECK(after.at(path) == rights);
   CHECK(after.size() > before.size());  // the new cache files

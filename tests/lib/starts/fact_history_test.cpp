@@ -1,4 +1,4 @@
-// Queries about one fact use a cached index instead of reading the whole journal.
+// Tests that queries about one fact (a corporate action or payment) use a cached index instead of reading the whole journal.
 #include "node/account/fact_history.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/support/catch.hpp"

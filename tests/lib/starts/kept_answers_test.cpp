@@ -142,17 +142,17 @@ TEST_CASE("Queries on random histories give the same results with an empty, a pa
       while (history.rig.journal().end(shard) < entries) history.step();
       const Journal& journal = history.rig.journal();
       write(data, journal, shard, journal.end(shard));
-      const QueryResults kept = run_queries(data, shard);  // uses and extends the cache of earlier rounds
-      const QueryResults again = run_queries(data, shard);
+      const QueryResults partly_cached = run_queries(data, shard);  // uses and extends the cache of earlier rounds
+      const QueryResults fully_cached = run_queries(data, shard);
       clear_cache(data);
       const QueryResults uncached = run_queries(data, shard);
-      REQUIRE(kept.statement == uncached.statement);
-      REQUIRE(kept.tree == uncached.tree);
-      REQUIRE(kept.open_orders == uncached.open_orders);
-      REQUIRE(kept.tables == uncached.tables);
-      REQUIRE(kept.orders == orders_folded(journal, shard));
-      REQUIRE(kept.histories == histories_folded(journal, shard));
-      REQUIRE(again == uncached);
+      REQUIRE(partly_cached.statement == uncached.statement);
+      REQUIRE(partly_cached.tree == uncached.tree);
+      REQUIRE(partly_cached.open_orders == uncached.open_orders);
+      REQUIRE(partly_cached.tables == uncached.tables);
+      REQUIRE(partly_cached.orders == orders_folded(journal, shard));
+      REQUIRE(partly_cached.histories == histories_folded(journal, shard));
+      REQUIRE(fully_cached == uncached);
       REQUIRE(uncached.tables.size() > 1'000);
     }
   }
@@ -188,7 +188,7 @@ TEST_CASE("Cached orders stay current through many changes, and their file stays
     command.quantity = Quantity::whole(1'000'000);
     append(command);
   }
-  std::uintmax_t most = 0;
+  std::uintmax_t largest_size = 0;
   for (int round = 1; round <= 20; ++round) {
     for (int i = 0; i < 1'100; ++i) {
       OrderFilled fill;
@@ -201,9 +201,9 @@ TEST_CASE("Cached orders stay current through many changes, and their file stays
     }
     REQUIRE(text_of_orders(orders(journal, shard, directory.path())) == orders_folded(journal, shard));
     REQUIRE(text_of_orders(orders(journal, shard, directory.path())) == orders_folded(journal, shard));
-    most = std::max(most, fs::file_size(directory.path() / "cache" / "rows" / "orders-acme"));
+    largest_size = std::max(largest_size, fs::file_size(directory.path() / "cache" / "rows" / "orders-acme"));
   }
-  CHECK(most < 8'000);
+  CHECK(largest_size < 8'000);
 }
 
 TEST_CASE("An intent's trace from its subscription's entries equals its trace from the whole journal") {
@@ -214,13 +214,13 @@ TEST_CASE("An intent's trace from its subscription's entries equals its trace fr
   const std::vector<IntentTrace> all = traces(journal, shard, std::nullopt);
   REQUIRE(all.size() > 100);
   EntityHistory past(journal);
-  for (const IntentTrace& wanted : all) {
-    CAPTURE(text_of(wanted.intent));
-    const auto offsets = past.newest(shard, {EntityKind::subscription, wanted.intent.subscription.symbol()}, SIZE_MAX);
-    const auto found = trace_of(journal, shard, wanted.intent, offsets);
+  for (const IntentTrace& expected_trace : all) {
+    CAPTURE(text_of(expected_trace.intent));
+    const auto offsets = past.newest(shard, {EntityKind::subscription, expected_trace.intent.subscription.symbol()}, SIZE_MAX);
+    const auto found = trace_of(journal, shard, expected_trace.intent, offsets);
     REQUIRE(found.size() == 1);
     REQUIRE(json::serialize(state_json(found.front())) ==
-            json::serialize(state_json(traces(journal, shard, wanted.intent).front())));
+            json::serialize(state_json(traces(journal, shard, expected_trace.intent).front())));
   }
   IntentId unknown_intent = all.front().intent;
   unknown_intent.number = 1'000'000;

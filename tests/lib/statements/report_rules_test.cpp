@@ -109,8 +109,8 @@ TEST_CASE("Returns follow the worked examples, and an undefined return is never 
 TEST_CASE("The money-weighted return of an investor who has left ends on the day of leaving") {
   std::vector<CashFlow> points{flow_on("2025-03-03", "0", "100000"), flow_on("2025-03-13", "105350", "-105000"),
                                flow_on("2025-06-13", "350", "-350"), flow_on("2025-09-13", "0")};
-  const Time left = points[1].at;
-  CHECK(rate_text(returns_of(points, left).money_weighted) == "0.0535");
+  const Time departure = points[1].at;
+  CHECK(rate_text(returns_of(points, departure).money_weighted) == "0.0535");
 
   SECTION("but not if the remainder was still invested") {
     CHECK(rate_text(returns_of(points, points[2].at).money_weighted) == "0.6802271");
@@ -118,7 +118,7 @@ TEST_CASE("The money-weighted return of an investor who has left ends on the day
   SECTION("nor if they came back") {
     points[2] = flow_on("2025-06-13", "350", "20000");
     points[3] = flow_on("2025-09-13", "20350");
-    CHECK(rate_text(returns_of(points, left).money_weighted) == rate_text(returns_of(points).money_weighted));
+    CHECK(rate_text(returns_of(points, departure).money_weighted) == rate_text(returns_of(points).money_weighted));
   }
   SECTION("and a shortfall after the investor was closed does not extend it") {
     points[1].role = FlowRole::last;

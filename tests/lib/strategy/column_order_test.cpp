@@ -42,7 +42,7 @@ TEST_CASE("The SIMD and the portable comparison of two columns agree") {
 
 TEST_CASE("A comparison of sums agrees with that of their means, or is declined") {
   const Comparer best, plain(true);
-  std::size_t known = 0, refused = 0, equal = 0;
+  std::size_t decided = 0, refused = 0, equal = 0;
   CHECK(rc::check("order of means", [&] {
     const auto x = *rc::gen::inRange<std::uint32_t>(1, 300), y = *rc::gen::inRange<std::uint32_t>(1, 300);
     const int bits = *rc::gen::inRange(1, 55);  // magnitude of the price; large prices have means that are hard to distinguish
@@ -60,7 +60,7 @@ TEST_CASE("A comparison of sums agrees with that of their means, or is declined"
     ColumnOrder order, same;
     const bool exact = best(means_a, means_b, order);
     RC_ASSERT(plain(means_a, means_b, same) == exact);
-    ++(exact ? known : refused);
+    ++(exact ? decided : refused);
     if (!exact) return;
     const auto mean = [](std::int64_t sum, std::uint32_t of) { return static_cast<double>(sum) / (of * 1e9); };
     RC_ASSERT(order.less == bits_where([&](std::size_t i) { return mean(a[i], x) < mean(b[i], y); }));
@@ -69,17 +69,17 @@ TEST_CASE("A comparison of sums agrees with that of their means, or is declined"
     RC_ASSERT(same.greater == order.greater);
     equal += (order.less | order.greater) != Bits::first(width);
   }));
-  CHECK(known > 30);
+  CHECK(decided > 30);
   CHECK(refused > 0);
   CHECK(equal > 10);
 }
 
 TEST_CASE("Shifting a bit column by one time step carries across word boundaries") {
-  const Bits some = bits_where([](std::size_t i) { return i % 64 == 63 || i % 5 == 0; });
+  const Bits pattern = bits_where([](std::size_t i) { return i % 64 == 63 || i % 5 == 0; });
   for (const bool first : {false, true}) {
-    const Bits before = some.before(first);
+    const Bits before = pattern.before(first);
     CHECK(before[0] == first);
-    for (std::size_t i = 1; i < width; ++i) CHECK(before[i] == some[i - 1]);
+    for (std::size_t i = 1; i < width; ++i) CHECK(before[i] == pattern[i - 1]);
   }
   for (const std::size_t count : {0, 1, 63, 64, 65, 255, 256})
     CHECK(Bits::first(count) == bits_where([&](std::size_t i) { return i < count; }));

@@ -1,5 +1,5 @@
-// The state machine of a strategy role that trades futures or options: single steps, and invariants over random histories of
-// intents, rolls, rejections and restarts.
+// Tests of ContractRole, the state machine that maps a strategy's signals on an underlying to futures or options. They cover
+// single steps, and invariants over random histories of intents, rolls, rejections and restarts.
 #include <rapidcheck.h>
 
 #include <algorithm>
@@ -161,10 +161,10 @@ TEST_CASE("An entry goes to the selected contract once every subscription has mo
   CHECK(account.signals == Signals{"ES-2013-12-20 1"});
   CHECK(account.subscribers[0].product == december);
   CHECK(account.subscribers[1].product == december);
-  const auto& opening = std::get<StrategyIntent>(account.recorded.back());
-  CHECK(opening.rule == "long");
-  CHECK(opening.stop_loss_ratio == Ratio::parse("0.01"));
-  CHECK(opening.evidence.back().value == "ES-2013-12-20");
+  const auto& entry_intent = std::get<StrategyIntent>(account.recorded.back());
+  CHECK(entry_intent.rule == "long");
+  CHECK(entry_intent.stop_loss_ratio == Ratio::parse("0.01"));
+  CHECK(entry_intent.evidence.back().value == "ES-2013-12-20");
 }
 
 TEST_CASE("A roll exits the old contract, waits until all are flat, and repeats the signal in the next contract") {

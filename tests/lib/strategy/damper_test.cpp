@@ -1,5 +1,5 @@
-// The damper, which lets a model withhold a strategy's entries. The invariants in strategy/engine/damping.hpp are checked with
-// random advice and bars.
+// Tests of the damper, an entry filter that withholds a strategy's entries if a model's confidence ("advice") is too low. The
+// invariants in strategy/engine/damping.hpp are checked with random advice and bars. told() lists intents as "BAR:DIRECTION".
 #include <rapidcheck.h>
 
 #include "tests/support/catch.hpp"
@@ -87,17 +87,17 @@ TEST_CASE("With any advice, a damped strategy is either flat or on the same side
     const StrategyDefinition definition = some_rules();
     const auto bars = random_walk(length);
     Strategy plain = started(definition), twin = damped(definition, random_advice(length));
-    std::int8_t wanted = 0, emitted = 0;
+    std::int8_t undamped_direction = 0, emitted = 0;
     for (const AnchorBar& bar : bars) {
       plain.advance({&bar, 1});
-      for (const StrategyIntent& intent : plain.intents()) wanted = intent.direction.value;
+      for (const StrategyIntent& intent : plain.intents()) undamped_direction = intent.direction.value;
       twin.advance({&bar, 1});
       for (const StrategyIntent& intent : twin.intents()) {
         RC_ASSERT(intent.direction.value != emitted);  // every intent changes the direction
         emitted = intent.direction.value;
         allowed += emitted != 0;
       }
-      RC_ASSERT(emitted == 0 || emitted == wanted);
+      RC_ASSERT(emitted == 0 || emitted == undamped_direction);
     }
     withheld += twin.damping()->counts().withheld;
     limited += twin.counts().withheld_rate_limit;
@@ -109,7 +109,7 @@ TEST_CASE("With any advice, a damped strategy is either flat or on the same side
 }
 
 TEST_CASE("Without advice, or with a model in shadow mode, a damper changes no intent") {
-  std::uint64_t would = 0;
+  std::uint64_t would_withhold = 0;
   CHECK(rc::check("no model, no change", [&] {
     const StrategyDefinition definition = some_rules();
     const auto bars = random_walk(length);
@@ -118,9 +118,9 @@ TEST_CASE("Without advice, or with a model in shadow mode, a damper changes no i
     const std::string expected = keys(run(plain, bars));
     RC_ASSERT(keys(run(unadvised, bars)) == expected);
     RC_ASSERT(keys(run(looked_at, bars)) == expected);
-    would += looked_at.damping()->counts().would_withhold;
+    would_withhold += looked_at.damping()->counts().would_withhold;
   }));
-  CHECK(would > 500);
+  CHECK(would_withhold > 500);
 }
 
 TEST_CASE("A damped strategy emits the same intents in one run, after any checkpoint, and in a replay") {

@@ -1,4 +1,5 @@
-// A strategy whose time steps go to an evaluator: emission, failures, and the comparison of a replay with the journal.
+// Tests of a strategy that is driven by an Evaluator (the interface to a strategy program) instead of rules: its signals, its
+// failures, and the comparison of a replay with the journal.
 #include "tests/support/catch.hpp"
 #include "tests/lib/strategy/stage.hpp"
 

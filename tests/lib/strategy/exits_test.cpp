@@ -1,4 +1,5 @@
-// Stop-loss, take-profit, trailing stop and time limit, and the position variables.
+// Tests of a strategy's stop-loss, take-profit, trailing stop, time limit and position variables. Expected signals are written as
+// "BAR:DIRECTION", so "0:+1 7:0" means long at bar 0 and flat at bar 7. A "role" is one of the strategy's products.
 #include <random>
 
 #include "tests/support/catch.hpp"

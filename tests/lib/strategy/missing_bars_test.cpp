@@ -1,4 +1,4 @@
-// Rotations in time steps that lack a product's bar.
+// Tests of rotation strategies in time steps that lack a product's bar. A "role" is the strategy's name for a product.
 #include "tests/support/catch.hpp"
 #include "tests/lib/strategy/stage.hpp"
 

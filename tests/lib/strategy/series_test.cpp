@@ -1,4 +1,5 @@
-// Indicators of expressions, functions, ranks, the clock, weeks and months, and what a split does to all of them.
+// Tests of the series in strategy rules: indicators of expressions, functions, ranks, the clock, weekly and monthly bars, and
+// their adjustment for splits. A "role" is the strategy's name for a product, and the "anchor" is its base timeframe.
 #include <cmath>
 #include <random>
 

@@ -1,4 +1,4 @@
-// A strategy role that trades futures in a running node. It rolls automatically, and continues a roll after a restart.
+// Tests of a strategy that trades futures in a running node. It rolls automatically, and continues a roll after a restart.
 #include <fstream>
 
 #include "node/account/account_node.hpp"

@@ -1,4 +1,5 @@
-// The runner on a live clock, with a broker whose process may lose its directory: catch-up, warm-up and failover.
+// Tests of the strategy runner on a live clock: catch-up, warm-up and failover. A "role" is a strategy's name for a product, and
+// the "anchor" is its base timeframe.
 #include <spdlog/spdlog.h>
 
 #include <boost/json.hpp>
@@ -26,6 +27,7 @@ const Symbol account("demo"), venue("venue/paper");
 constexpr std::int64_t minute = 60 * ns_per_s;
 constexpr Time monday{19'723 * ns_per_day};  // 2024-01-01
 
+// A mock of the broker process's recorded bars and history. It can lose the recording, as after a failover to another machine.
 class BrokerTape final : public BarTape {
  public:
   Symbol shard() const override { return venue; }

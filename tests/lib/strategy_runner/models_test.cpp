@@ -172,7 +172,7 @@ TEST_CASE("Advice is recorded when it changes, in the same entry as the resultin
   world.adopt(hash, "adopt");
   world.show(bars, 0, length);
   std::optional<Ratio> last;
-  std::size_t beside = 0;
+  std::size_t in_same_entry = 0;
   for_each_entry(*world.log, account, 1, world.log->end(account), [&](const Entry& entry) {
     const StrategyIntent* intent = nullptr;
     for (const Event& event : entry.events) {
@@ -182,10 +182,10 @@ TEST_CASE("Advice is recorded when it changes, in the same entry as the resultin
       CHECK(given->confidence != last);
       CHECK(given->hash == hash);
       last = given->confidence;
-      beside += intent && given->anchor_closed_at == intent->anchor_closed_at;
+      in_same_entry += intent && given->anchor_closed_at == intent->anchor_closed_at;
     }
   });
-  CHECK(beside > 5);
+  CHECK(in_same_entry > 5);
 }
 
 TEST_CASE("After a failover at any point, a leader with the model emits the same intents, each once") {

@@ -116,19 +116,21 @@ class PlayedVenue {
       auto received = hear();
       if (!received) throw std::runtime_error("the node disconnected before it sent the expected message");
       auto& send = std::get<protocol::Send>(*received);
-      if (auto* wanted = std::get_if<M>(&send.message)) {
+      if (auto* expected = std::get_if<M>(&send.message)) {
         number_ = send.number;
-        return *wanted;
+        return *expected;
       }
-      if (const auto* question = std::get_if<VenueStateRequested>(&send.message)) answer(*question, send.number, {}, {});
+      if (const auto* state_request = std::get_if<VenueStateRequested>(&send.message))
+        answer(*state_request, send.number, {}, {});
     }
   }
-  void answer(const VenueStateRequested& question, std::uint64_t number, std::vector<ExecutionReported> executions,
+  // Responds to a state query, and acknowledges the request with this number.
+  void answer(const VenueStateRequested& state_request, std::uint64_t number, std::vector<ExecutionReported> executions,
               std::vector<VenuePosition> positions) {
     VenueStateReported state;
-    state.request = question.request;
+    state.request = state_request.request;
     state.complete = true;
-    state.account = question.account;
+    state.account = state_request.account;
     state.executions = std::move(executions);
     state.positions = std::move(positions);
     send_to_node(protocol::Report{++reports_, state});
@@ -136,6 +138,7 @@ class PlayedVenue {
   }
   void send_to_node(const protocol::FromVenue& line) { socket_.write_line(protocol::text_of(line)); }
   void cut() { socket_.close(); }
+  // The number of the request that wait_for() returned last.
   std::uint64_t number() const { return number_; }
 
  private:

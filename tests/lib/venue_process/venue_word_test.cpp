@@ -26,7 +26,7 @@ TEST_CASE("If the venue busts a trade that was assigned as a drift, a new drift 
     held = quantity;
     venue.send_to_node(protocol::Report{0, fill});
   };
-  std::thread playing([&] {
+  std::thread venue_thread([&] {
     venue.welcome();
     try {
       while (const auto received = venue.hear()) {
@@ -58,14 +58,14 @@ TEST_CASE("If the venue busts a trade that was assigned as a drift, a new drift 
     account.node->settle();
     CAPTURE(account.story());
 
-    ResolveDrift given;
-    given.key = IdempotencyKey("r-1");
-    given.by = OperatorId("ada");
-    given.drift = drift().drift;
-    given.reason = "a test";
-    given.subscription = SubscriptionId("ada-spy");
-    given.price = Price::parse("475.31");
-    account.submit_command(given);
+    ResolveDrift assignment;
+    assignment.key = IdempotencyKey("r-1");
+    assignment.by = OperatorId("ada");
+    assignment.drift = drift().drift;
+    assignment.reason = "a test";
+    assignment.subscription = SubscriptionId("ada-spy");
+    assignment.price = Price::parse("475.31");
+    account.submit_command(assignment);
     account.node->settle();
     CHECK(account.all<ReconciliationCompleted>().back().clean);
 
@@ -78,14 +78,14 @@ TEST_CASE("If the venue busts a trade that was assigned as a drift, a new drift 
     venue.send_to_node(protocol::Report{0, bust});
     CHECK(eventually([&] { return drift().difference == Quantity::whole(-7); }));
   }
-  playing.join();
+  venue_thread.join();
 }
 
 TEST_CASE("While the venue is unreachable, an investor with a position cannot withdraw, because its value is unknown") {
   PlayedVenue venue;
   std::atomic<bool> leave{false};
-  std::promise<void> back;
-  std::thread playing([&] {
+  std::promise<void> venue_returns;
+  std::thread venue_thread([&] {
     std::vector<VenuePosition> held;
     const auto play = [&] {
       venue.welcome();
@@ -110,7 +110,7 @@ TEST_CASE("While the venue is unreachable, an investor with a position cannot wi
       }
     };
     play();
-    back.get_future().wait();
+    venue_returns.get_future().wait();
     try {
       play();
     } catch (const SocketError&) {  // the account disconnected during the response
@@ -143,17 +143,17 @@ TEST_CASE("While the venue is unreachable, an investor with a position cannot wi
     CHECK(withdraw("ada", "before").accepted);  // a retry of a paid withdrawal has no effect
     CHECK(withdraw("bob", "w").accepted);       // bob has no position
 
-    back.set_value();
+    venue_returns.set_value();
     CHECK(eventually([&] { return withdraw("ada", "after").accepted; }));
   }
-  playing.join();
+  venue_thread.join();
 }
 
 TEST_CASE("Drills and fault injection are refused unless the venue reports that it is simulated") {
   for (const bool is_simulated : {false, true}) {
     PlayedVenue venue;
     std::promise<void> queried;
-    std::thread playing([&] {
+    std::thread venue_thread([&] {
       venue.welcome(is_simulated);
       try {
         for (bool first = true; auto received = venue.hear();) {
@@ -182,13 +182,13 @@ TEST_CASE("Drills and fault injection are refused unless the venue reports that 
     CHECK(account.all<AlertTriggered>().size() == (is_simulated ? 1u : 0u));
     operations.clear();  // their health monitor has a thread that uses the node
     account.node.reset();
-    playing.join();
+    venue_thread.join();
   }
 }
 
 TEST_CASE("A trade with an invalid price is not booked, and is recovered from the venue's records") {
   PlayedVenue venue;
-  std::thread playing([&] {
+  std::thread venue_thread([&] {
     venue.welcome();
     const auto sent = venue.wait_for<OrderCommanded>();
     ExecutionReported fill;
@@ -220,12 +220,12 @@ TEST_CASE("A trade with an invalid price is not booked, and is recovered from th
   for (const AlertTriggered& alert : account.all<AlertTriggered>()) alerts += alert.rule == RuleId("IMPOSSIBLE_PRICE");
   CHECK(alerts == 1);
   account.node.reset();
-  playing.join();
+  venue_thread.join();
 }
 
 TEST_CASE("A venue that sends unreadable messages is recorded once, retried rarely, and used again when it recovers") {
   const LineSocket listener = LineSocket::listen_tcp("127.0.0.1:0");
-  std::atomic<bool> understood{false}, over{false};
+  std::atomic<bool> understood{false}, is_finished{false};
   std::atomic<int> logins{0};
   const auto play = [&](LineSocket socket) {
     while (const auto line = socket.read_line(protocol::request_bytes_max)) {
@@ -249,8 +249,8 @@ TEST_CASE("A venue that sends unreadable messages is recorded once, retried rare
       answer_with(protocol::Taken{send->number, true, ""});
     }
   };
-  std::thread playing([&] {
-    while (!over) {
+  std::thread venue_thread([&] {
+    while (!is_finished) {
       pollfd waits{listener.fd(), POLLIN, 0};
       if (::poll(&waits, 1, 20) != 1) continue;
       LineSocket socket(::accept4(listener.fd(), nullptr, nullptr, SOCK_CLOEXEC));
@@ -278,6 +278,6 @@ TEST_CASE("A venue that sends unreadable messages is recorded once, retried rare
     REQUIRE(eventually([&] { return !account.all<ReconciliationCompleted>().empty(); }));
     CHECK(account.all<ReconciliationCompleted>().front().clean);
   }
-  over = true;
-  playing.join();
+  is_finished = true;
+  venue_thread.join();
 }

@@ -1,4 +1,4 @@
-// The point on a tape at which a feed resumes its bars.
+// Tests of the point at which a feed resumes its bars on a tape (a recording of market data).
 #include "node/account/feeds/tape_end.hpp"
 
 #include "persistence/tape/tape_writer.hpp"
