@@ -1,3 +1,4 @@
+// Tests of boxed message fields, which are stored on the heap but behave like values.
 #include "messages/boxed.hpp"
 
 #include "messages/earlier_versions.hpp"

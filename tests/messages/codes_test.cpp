@@ -1,4 +1,4 @@
-// The catalogue of codes, and the tables that are generated from it.
+// Tests of the catalogue of alert, problem and denial codes, and of the documentation tables that are generated from it.
 #include "messages/codes.hpp"
 
 #include <algorithm>

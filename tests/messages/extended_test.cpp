@@ -1,4 +1,4 @@
-// Nested structs that have gained an optional field.
+// Tests of the stored encoding of nested structs that gained an optional field in a later format, such as a fee's hurdle rate.
 #include <boost/json/serialize.hpp>
 
 #include "messages/formats.hpp"

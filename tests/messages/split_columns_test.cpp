@@ -62,9 +62,9 @@ FillSplit read(std::span<const std::byte> bytes) {
 
 void check_read_back(const FillSplit& split) {
   const auto bytes = bytes_of(split);
-  const FillSplit again = read(bytes);
-  REQUIRE(same(split, again));
-  REQUIRE(bytes_of(again) == bytes);
+  const FillSplit decoded = read(bytes);
+  REQUIRE(same(split, decoded));
+  REQUIRE(bytes_of(decoded) == bytes);
 }
 
 // The encoded fields that precede the rows and their format tag.

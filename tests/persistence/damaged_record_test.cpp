@@ -18,6 +18,7 @@ void damage_second_record(const fs::path& directory, const std::string& name_par
   for (const auto& file : fs::directory_iterator(directory))
     if (file.path().filename().string().find(name_part) != std::string::npos) newest = std::max(newest, file.path());
   std::string bytes = read_file(newest);
+  // A record's header has 7 bytes: a checksum (4), the payload's length (2) and the type (1).
   const std::size_t second = 7U + static_cast<std::uint8_t>(bytes.at(4)) + 256U * static_cast<std::uint8_t>(bytes.at(5));
   REQUIRE(bytes.at(second + 6) == 1);
   bytes[second + 6] = 5;

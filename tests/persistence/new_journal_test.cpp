@@ -46,7 +46,7 @@ TEST_CASE("child: makes a journal", "[.child]") {
 }
 
 TEST_CASE("A process that is killed while creating a journal leaves either a complete journal or none") {
-  std::size_t whole = 0, none = 0;
+  std::size_t complete_journals = 0, absent_journals = 0;
   for (int round = 0; round < 40; ++round) {
     const TemporaryDirectory data;
     const fs::path journal = data.path() / "journal";
@@ -56,21 +56,21 @@ TEST_CASE("A process that is killed while creating a journal leaves either a com
     child.kill_hard();
     CAPTURE(round);
     if (!fs::exists(journal)) {
-      ++none;
+      ++absent_journals;
       // Leftover files do not block another attempt.
       make_journal(journal, [](Journal& again) { samples::append_up_to(again, shard(), 5); });
       CHECK(files_in(data.path()) == 1);
       CHECK(verify(journal).sound());
       continue;
     }
-    ++whole;
+    ++complete_journals;
     const VerifyReport report = verify(journal);
     CHECK(report.sound());
     REQUIRE(report.shards.size() == 2);
     for (const ShardReport& one : report.shards) CHECK(one.end == entries);
   }
-  CHECK(none > 0);
-  CHECK(whole > 0);
+  CHECK(absent_journals > 0);
+  CHECK(complete_journals > 0);
 }
 
 TEST_CASE("A refused import leaves no files behind and changes no existing ones") {

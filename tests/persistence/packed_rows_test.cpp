@@ -30,7 +30,7 @@ class Rows final : public LogRows, public RowBatch {
     if (family == Family::entries) batch_.emplace_back(key, value);
   }
   void erase(Family, std::string_view key) override { batch_.emplace_back(key, std::nullopt); }
-  void land() {
+  void commit_batch() {
     for (auto& [key, value] : batch_) {
       if (value)
         rows[key] = *value;
@@ -93,7 +93,7 @@ struct Log {
   }
   bool write(bool packs) {
     const bool packed = add_rows(round, disk, disk, packs);
-    disk.land();
+    disk.commit_batch();
     round.clear();
     return packed;
   }

@@ -1,5 +1,5 @@
-// The share of a long test's seeds that one CI run takes. TALLY_TURN selects it, and .ci/run derives that from the commit.
-// Without the variable, all seeds run.
+// Divides a long test's seeds among CI runs. The number in TALLY_TURN (the "turn") selects one share of them, and .ci/run derives
+// it from the commit. Without the variable, all seeds run.
 #pragma once
 
 #include <cstdint>
