@@ -1,3 +1,5 @@
+// The simulated broker of the randomized accounting tests, and the products that it lists. It keeps the true positions and cash,
+// against which the account's books are checked. The currency "" is the account's own, USD.
 #include "tests/system/account_simulation/accounting_broker.hpp"
 
 #include <algorithm>
@@ -88,6 +90,7 @@ ExecutionReported AccountingBroker::report_on(const Order& order, ExecutionType 
   return report;
 }
 
+// Applies an event from the account: an order, a cancel, a state query, or a deposit or withdrawal.
 void AccountingBroker::take_effect(const Message& event) {
   if (const auto* command = std::get_if<OrderCommanded>(&event)) {
     const auto [placed, is_new] = orders_.try_emplace(command->order, Order{*command});
@@ -121,6 +124,7 @@ void AccountingBroker::fill(const ClientOrderId& id, Quantity quantity, Random& 
   const ProductId product = order.command.batch.product;
   const Price at = price(product);
   const Money value = traded_value(product, at, quantity);
+  // Some fills pay a fee of 0.075 % in a third asset instead.
   const Quantity coins = Quantity::from_units(value.units() / price(fee_coin).units() * 75 / 100'000);
   const bool in_coin = product == acme && order.filled == Quantity{} && quantity == order.command.quantity &&
                        position(fee_coin) > coins && random.chance(40);

@@ -42,6 +42,7 @@ class AccountingBroker {
   Quantity position(ProductId product) const { return positions_.at(product); }
   Money equity() const;
 
+  // Applies an event from the account: an order, a cancel, a state query, or a deposit or withdrawal.
   void take_effect(const Message& event);
   std::vector<ClientOrderId> open_orders() const;
   const Order& order(const ClientOrderId& id) const { return orders_.at(id); }

@@ -320,6 +320,7 @@ void repeat_command(AccountingWorld& world, Random& random) {
 
 }  // namespace
 
+// Each row has a name, a relative weight, the message types that the step covers, and its function.
 std::vector<AccountingGenerator> all() {
   return {
       {"deposit", 3, {}, deposit},
@@ -376,11 +377,12 @@ Scenario accounting_scenario_of(std::uint64_t seed) {
     const auto index = std::ranges::find(all, std::string_view(name), &AccountingGenerator::name) - all.begin();
     for (int i = 0; i < count; ++i) scenario.steps.push_back({static_cast<std::size_t>(index), random()});
   }
-  std::vector<std::size_t> urn;
+  // Each enabled generator appears as often as its weight. A quarter of the rarer ones are disabled for this seed.
+  std::vector<std::size_t> weighted_choices;
   for (std::size_t i = 0; i < all.size(); ++i)
     if (all[i].weight >= 10 || (all[i].weight > 0 && random.chance(75)))
-      urn.insert(urn.end(), static_cast<std::size_t>(all[i].weight), i);
-  for (int i = 0; i < random_steps; ++i) scenario.steps.push_back({random.one_of(urn), random()});
+      weighted_choices.insert(weighted_choices.end(), static_cast<std::size_t>(all[i].weight), i);
+  for (int i = 0; i < random_steps; ++i) scenario.steps.push_back({random.one_of(weighted_choices), random()});
   return scenario;
 }
 

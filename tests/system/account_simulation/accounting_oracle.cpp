@@ -1,3 +1,5 @@
+// An independent ledger that checks the account's bookings in the randomized accounting tests. It recomputes each holder's share
+// of every fill and fact (a corporate action or payment). violate() fails the test with the named invariant.
 #include "tests/system/account_simulation/accounting_oracle.hpp"
 
 #include <algorithm>
@@ -52,6 +54,7 @@ Money AccountingOracle::total_equity() const {
 
 // ---- events
 
+// Applies one journal event to the ledger.
 void AccountingOracle::take(const Message& event, Time at) {
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event))
     investors_.try_emplace(transfer->investor, Holding{transfer->investor}).first->second.cash += transfer->amount;
@@ -163,9 +166,9 @@ void AccountingOracle::take_cash(const CashAttributed& attributed) {
 // ---- positions that change without a trade
 
 const AccountFact& AccountingOracle::fact_of(ProductId product, Time effective_at) const {
-  const auto known = facts_.find({product, effective_at});
-  if (known == facts_.end()) violate("positions change only by a fact that happened", "in", product);
-  return known->second.fact;
+  const auto found = facts_.find({product, effective_at});
+  if (found == facts_.end()) violate("positions change only by a fact that happened", "in", product);
+  return found->second.fact;
 }
 
 Quantity AccountingOracle::position_before(SubscriptionId subscription, Time at) const {
@@ -181,30 +184,30 @@ void AccountingOracle::check_conversion(const AccountFact& fact, const Converted
   const long double before = approximately(held), after = approximately(held + row.after - row.before);
   const long double delivered = approximately(row.delivered);
   long double cash = 0;
-  bool fits = true;
+  bool quantities_match = true;
   if (fact.kind == FactKind::cash_offer || (fact.kind == FactKind::share_exchange && fact.per_unit)) {
-    const long double given = before - after, price = approximately(*fact.price);
+    const long double surrendered = before - after, price = approximately(*fact.price);
     const long double ratio =
         static_cast<long double>(fact.new_shares) / static_cast<long double>(std::max<std::int64_t>(fact.old_shares, 1));
-    cash = given * price - (fact.per_unit ? delivered * (price - approximately(*fact.per_unit)) / ratio : 0);
-    fits =
-        std::abs(given * ratio - delivered) < 1 && (fact.quantity ? given >= 0 && given <= std::max(before, 0.0L) : after == 0);
+    cash = surrendered * price - (fact.per_unit ? delivered * (price - approximately(*fact.per_unit)) / ratio : 0);
+    quantities_match = std::abs(surrendered * ratio - delivered) < 1 &&
+                       (fact.quantity ? surrendered >= 0 && surrendered <= std::max(before, 0.0L) : after == 0);
   } else if (fact.new_shares > 0) {
     const long double ratio = static_cast<long double>(fact.new_shares) / static_cast<long double>(fact.old_shares);
     const long double fraction = before * ratio - (fact.kind == FactKind::split ? after : delivered);
     const bool is_spin_off = fact.kind == FactKind::spin_off;
     cash = fraction * approximately(*fact.price) / (is_spin_off ? 1 : ratio);
-    fits = std::abs(fraction) < 1 && before * after >= 0 && before * delivered >= 0 &&
-           (fact.kind == FactKind::split || after == (is_spin_off ? before : 0));
+    quantities_match = std::abs(fraction) < 1 && before * after >= 0 && before * delivered >= 0 &&
+                       (fact.kind == FactKind::split || after == (is_spin_off ? before : 0));
   } else {
     const ProductDefined& option = accounting_universe().definition(fact.product);
     const auto shares =
         static_cast<long double>(option.contract->kind == ContractKind::call ? option.multiplier : -option.multiplier);
     cash = -delivered * approximately(option.contract->strike);
-    fits = delivered == (before - after) * shares &&
-           (fact.quantity ? before <= after && after <= std::max(before, 0.0L) : after == 0);
+    quantities_match = delivered == (before - after) * shares &&
+                       (fact.quantity ? before <= after && after <= std::max(before, 0.0L) : after == 0);
   }
-  if (!fits || std::abs(approximately(row.cash + row.residual) - cash) > rounded_within)
+  if (!quantities_match || std::abs(approximately(row.cash + row.residual) - cash) > rounded_within)
     violate("each holder is converted as if alone at the broker", kind_name(fact.kind), "takes", row.subscription, "from",
             row.before, "to", row.after, "and", row.delivered, "for", row.cash + row.residual, "instead of",
             std::to_string(cash));

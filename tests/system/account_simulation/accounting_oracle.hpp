@@ -36,6 +36,7 @@ class AccountingOracle {
   // Announces a fact that the account is about to book.
   void expect(const AccountFact& fact) { facts_[{fact.product, fact.effective_at}].fact = fact; }
   void see_price(ProductId product, Price price, Time at) { marks_[product] = {price, at}; }
+  // Applies one journal event to the ledger.
   void take(const Message& event, Time at);
 
   // Call once the account knows all about the fact. `fact` has the broker's final amounts.

@@ -1,3 +1,5 @@
+// Checks that the account's statements, tables, published topics and ledger export agree with the oracle (the simulation's
+// independent ledger). `mirror_` is the console's copy of the account, which supplies the current statement.
 #include "tests/system/account_simulation/accounting_views.hpp"
 
 #include "node/views/statements/closing.hpp"

@@ -1,4 +1,5 @@
-// Checks that the statements, the tables, the topics and the ledger export of an accounting history agree with the oracle.
+// Checks that the statements, tables, published topics and ledger export of a simulated account agree with the oracle (the
+// simulation's independent ledger).
 #pragma once
 
 #include "actors/tables/account_tables.hpp"
@@ -14,6 +15,7 @@ class AccountingViews {
   AccountingViews(const Journal& journal, const AccountingOracle& oracle)
       : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()) {}
 
+  // Applies one journal entry to the positions that the tables and topics show.
   void take(const Entry& entry);
   const AccountStatement& statement() { return mirror_.statement(); }  // as of the last check
 

@@ -1,3 +1,5 @@
+// Runs one random history of the accounting simulation: a node and a simulated broker over several weeks. Every journal event
+// goes to independent models ("oracles") and invariant checks. A "fact" is a corporate action or a non-trade payment.
 #include "tests/system/account_simulation/accounting_world.hpp"
 
 #include <algorithm>
@@ -50,7 +52,7 @@ void AccountingWorld::run() {
   }
   finish();
   if (scenario_.seed % 8 != 0) return;
-  const ReplayReport replay = verify_replay(account_program(), node_.journal(), node_.shard(), observed_);
+  const ReplayReport replay = verify_replay(account_program(), node_.journal(), node_.shard(), checked_through_);
   if (replay.first)
     violate("a replay makes the same decisions", replay.first->recorded, "was replayed as", replay.first->decided);
 }
@@ -179,13 +181,13 @@ void AccountingWorld::advance(std::int64_t ns) {
   if (ns > 60 * ns_per_s) log_.note("hours pass:", std::to_string(ns / 3'600 / ns_per_s));
   for (;;) {
     const Time midnight{(now_.ns / ns_per_day + 1) * ns_per_day};
-    const bool acts = !schedule_.empty() && schedule_.begin()->first < midnight;
-    const Time next = acts ? schedule_.begin()->first : midnight;
+    const bool has_scheduled_action = !schedule_.empty() && schedule_.begin()->first < midnight;
+    const Time next = has_scheduled_action ? schedule_.begin()->first : midnight;
     if (next + -lead_ns > until) return run_deadlines(until, true);
     run_deadlines(next + -lead_ns, true);
     deliver_reports();
     show_all_prices();
-    if (acts) {
+    if (has_scheduled_action) {
       const std::function<void()> action = std::move(schedule_.extract(schedule_.begin()).mapped());
       run_deadlines(next + -1, true);
       now_ = std::max(now_, next);
@@ -235,6 +237,7 @@ bool AccountingWorld::has_open_withdrawal() {
   return std::ranges::any_of(views_.statement().investors, waits);
 }
 
+// Reserves the present time for a fact. Returns false if the product has ended, or had this kind of fact within `spacing_ns`.
 bool AccountingWorld::begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns) {
   Time& newest = newest_facts_[{kind, product}];
   if (oracle_.has_ended(product) || now_ - newest < spacing_ns) return false;
@@ -245,8 +248,8 @@ bool AccountingWorld::begin_fact(FactKind kind, ProductId product, std::int64_t 
 // ---- checks
 
 bool AccountingWorld::observe() {
-  const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), observed_ + 1, 1'000'000);
-  observed_ += entries.size();
+  const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), checked_through_ + 1, 1'000'000);
+  checked_through_ += entries.size();
   bool accepted = true;
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) log_.take_event(event);
@@ -257,7 +260,7 @@ bool AccountingWorld::observe() {
       oracle_.take(event.body, entry->at);
       accruals_.take(event.body, entry->at);
       check_event(event.body);
-      entries_.take(event.body, entry->at);
+      entry_checks_.take(event.body, entry->at);
       broker_.take_effect(event.body);
       accepted = accepted && !std::holds_alternative<CommandDenied>(event.body);
     }
@@ -265,7 +268,7 @@ bool AccountingWorld::observe() {
   for (const EntryPtr& entry : entries) views_.take(*entry);
   views_.check_statement(node_.marks(), !prices_unsettled_);
   check_slots();
-  entries_.check_at_rest(node_);
+  entry_checks_.check_at_rest(node_);
   plans_.check_at_rest();
   return accepted;
 }
@@ -351,8 +354,8 @@ void AccountingWorld::check_transfer(const InvestorLedgerUpdated& transfer) {
     violate("no withdrawal leaves a currency debt to the others", transfer.investor, "owes", debts, "and keeps", paid_in_cash);
   const auto request = needs_approval_.find(transfer.key);
   if (request == needs_approval_.end()) return;
-  for (const auto& [number, known] : transfers_)
-    if (known.key == transfer.key &&
+  for (const auto& [number, tracked] : transfers_)
+    if (tracked.key == transfer.key &&
         std::ranges::any_of(approvers_[number], [&](OperatorId by) { return by != request->second; }))
       return log_.coverage.count("withdrawal approved by a second operator");
   violate("a large withdrawal needs a second operator", transfer.investor, "was paid", -transfer.amount);

@@ -89,11 +89,11 @@ class AccountingWorld {
   AccrualOracle accruals_{broker_, accrues()};
   FeeChecks fees_;
   AccountingViews views_;
-  EntryChecks entries_{log_};
+  EntryChecks entry_checks_{log_};
   PlanChecks plans_;
 
   Time reconciles_until_;
-  Offset observed_ = 0;
+  Offset checked_through_ = 0;
   std::uint64_t keys_ = 0;
   std::uint64_t orders_ = 0;
   std::multimap<Time, std::function<void()>> schedule_;

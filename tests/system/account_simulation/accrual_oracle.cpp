@@ -1,3 +1,5 @@
+// An independent model of daily interest, borrow fees and lending income, against which the accounting simulation checks the
+// account's bookings. Rates use a 360-day year. A "posting" is the broker's actual charge or credit for a period.
 #include "tests/system/account_simulation/accrual_oracle.hpp"
 
 #include <algorithm>
@@ -18,6 +20,7 @@ long double sum_of_holders(const HolderAmounts& amounts) {
 
 long double to_whole_cents(long double amount) { return std::round(amount * (100 + 1e-13L)) / 100; }
 
+// Divides `amount` pro rata among the holders whose weight has the sign of the total, and adds the parts to `shares`.
 void share_by_net_side(long double amount, const HolderAmounts& weights, HolderAmounts& shares) {
   const long double net = sum_of_holders(weights);
   long double side = 0;
@@ -36,6 +39,7 @@ HolderAmounts interest_of_day(const HolderAmounts& balances, const InterestTerms
   return amounts;
 }
 
+// The fee is charged on the net short position's collateral: 102 % of the price, rounded up to a whole unit.
 HolderAmounts borrow_fee_of_day(const HolderAmounts& positions, Price price, Ratio rate) {
   const long double collateral = std::ceil(approximately(price) * 1.02L - 1e-12L) * std::min(sum_of_holders(positions), 0.0L);
   HolderAmounts amounts;

@@ -10,7 +10,8 @@ namespace tally::account_simulation {
 
 class AccrualOracle {
  public:
-  using Cost = std::pair<ProductId, std::string>;  // interest has no product, and dollars have no currency
+  // Identifies an accrual by product (empty for interest) and currency (empty for USD).
+  using Cost = std::pair<ProductId, std::string>;
 
   AccrualOracle(const AccountingBroker& broker, bool has_rates) : broker_(broker), has_rates_(has_rates) {}
 
@@ -20,6 +21,7 @@ class AccrualOracle {
     return change.kind == FactKind::interest || change.kind == FactKind::borrow_fee;
   }
 
+  // Records the cash and position changes of one journal event.
   void take(const Message& event, Time at);
   void end_day(Time midnight);
   // The broker's lines for the unposted days of one month. Their amounts are `percent` of the accruals.

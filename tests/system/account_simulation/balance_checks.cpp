@@ -1,7 +1,9 @@
+// Simulation checks that the books plus the open drifts (reconciliation breaks) equal the broker's cash and positions.
 #include "tests/system/account_simulation/balance_checks.hpp"
 
 namespace tally::account_simulation {
 
+// Notes the events after which the difference between the books and the broker's reports may legitimately change.
 void BalanceChecks::take(const Message& event) {
   if (std::holds_alternative<EntityStopped>(event)) cause_for_drift_ = true;
   if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
@@ -28,16 +30,16 @@ Balances BalanceChecks::books_and_drifts() const {
 void BalanceChecks::check_against_reports() {
   constexpr std::string_view invariant = "books plus open drift equal what the broker has reported";
   const bool inputs_complete = !oracle_.input_was_quarantined();
-  const Balances ours = books_and_drifts();
+  const Balances booked = books_and_drifts();
   for (const ProductDefined& definition : universe().products) {
     const ProductId product = definition.product;
-    const Quantity difference = ours.position(product) - broker_.reported().position(product);
+    const Quantity difference = booked.position(product) - broker_.reported().position(product);
     Quantity& before = difference_.positions[product];
     if (difference != before && !positions_may_move_ && inputs_complete)
       violate(invariant, "the position in", product, "is off by", difference - before);
     before = difference;
   }
-  const Money difference = ours.cash - broker_.reported().cash;
+  const Money difference = booked.cash - broker_.reported().cash;
   if (difference != difference_.cash && !cash_may_move_ && inputs_complete)
     violate(invariant, "the cash is off by", difference - difference_.cash);
   difference_.cash = difference;
@@ -46,22 +48,22 @@ void BalanceChecks::check_against_reports() {
 
 void BalanceChecks::check_against_truth(bool with_cash) const {
   constexpr std::string_view invariant = "books plus open drift equal the broker's balances after a reconciliation";
-  const Balances ours = books_and_drifts();
-  const Balances& truth = broker_.balances();
+  const Balances booked = books_and_drifts();
+  const Balances& at_broker = broker_.balances();
   for (const ProductDefined& definition : universe().products) {
     const ProductId product = definition.product;
-    if (ours.position(product) != truth.position(product))
-      violate(invariant, "the position in", product, "is", ours.position(product), "instead of", truth.position(product));
+    if (booked.position(product) != at_broker.position(product))
+      violate(invariant, "the position in", product, "is", booked.position(product), "instead of", at_broker.position(product));
     with_cash = with_cash && !oracle_.has_position_drift(product);
   }
   // Less than a cent opens no drift. Such a difference still needs a cause, or it is a booking error.
   const bool has_cause = cause_for_drift_ || broker_.has_cause_for_drift() || oracle_.input_was_quarantined();
-  const Money excess = truth.cash - ours.cash;
+  const Money excess = at_broker.cash - booked.cash;
   const bool is_in_range = -transfers_.pending_deposits() - one_cent < excess && excess < transfers_.pending_payouts() + one_cent;
   Money in_transit;
   for (const auto& [booking, amount] : broker_.in_transit()) in_transit += amount;
   if (with_cash && (!is_in_range || (!has_cause && excess != -in_transit)))
-    violate(invariant, "the cash is", ours.cash, "instead of", truth.cash);
+    violate(invariant, "the cash is", booked.cash, "instead of", at_broker.cash);
 }
 
 }  // namespace tally::account_simulation

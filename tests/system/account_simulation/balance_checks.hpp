@@ -15,6 +15,7 @@ class BalanceChecks {
   BalanceChecks(const ModelBroker& broker, const Oracle& oracle, const TransferChecks& transfers)
       : broker_(broker), oracle_(oracle), transfers_(transfers) {}
 
+  // Call with every journal event.
   void take(const Message& event);
   // The account could not apply a bust or correction, so only a reconciliation will find its effect.
   void miss_revision() { missed_revision_ = cause_for_drift_ = positions_may_move_ = cash_may_move_ = true; }
@@ -22,6 +23,7 @@ class BalanceChecks {
 
   // Call between inputs, while no entity is stopped.
   void check_against_reports();
+  // Compares with the broker's actual balances. Call after a reconciliation.
   void check_against_truth(bool with_cash) const;
 
  private:

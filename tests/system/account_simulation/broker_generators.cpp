@@ -1,4 +1,4 @@
-// The broker's actions, and the delivery of its reports.
+// Random steps of the account simulation: the broker's actions, and the delivery of its reports.
 #include "tests/system/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {
@@ -25,6 +25,7 @@ void end_order(World& world, Random& random) {
                                                : ExecutionType::expired);
 }
 
+// Corrects or busts a random trade. With `by_notice`, an operator enters the revision, and otherwise the broker reports it.
 void revise_trade(World& world, Random& random, bool by_notice) {
   ModelBroker& broker = world.broker();
   if (broker.trades().empty()) return;
@@ -178,6 +179,7 @@ void open_every_market(World& world) {
   }
 }
 
+// Each row has a name, a relative weight, the scenarios that use the step, the message types that it covers, and its function.
 std::vector<Generator> broker_generators() {
   return {
       {"fill", 14, Usage::always, {"ExecutionReported", "TradeReported"}, fill_order},

@@ -1,3 +1,4 @@
+// Simulation checks of the margin close-out (forced liquidation), against the independent ledger in `oracle_`.
 #include "tests/system/account_simulation/close_out_checks.hpp"
 
 #include <algorithm>
@@ -9,7 +10,7 @@ void CloseOutChecks::take(const Message& event) {
       updated && oracle_.owns(updated->investor, updated->subscription)) {
     Holding& holding = holdings_[updated->subscription];
     holding.leverage_max = std::max(updated->terms.leverage_max, Ratio::whole(1));
-    holding.closing = holding.closing && !updated->terms.active;
+    holding.is_being_closed = holding.is_being_closed && !updated->terms.active;
   }
   for (auto& [subscription, holding] : holdings_) {
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
@@ -20,19 +21,21 @@ void CloseOutChecks::take(const Message& event) {
   if (!margin || oracle_.entity_has_stopped()) return;
   statuses_[margin->investor] = margin->status;
   if (margin->status != MarginStatus::closed_out) return;
-  if (const Cover cover = cover_of(margin->investor); cover.excess > cover.tolerance)
+  if (const MarginCover cover = cover_of(margin->investor); cover.excess > cover.tolerance)
     violate("a close-out acts only below its level", margin->investor, "is above it by", cover.excess);
   for (const SubscriptionId subscription : margin->subscriptions) {
     if (!oracle_.owns(margin->investor, subscription)) violate("a close-out concerns one investor", subscription);
-    holdings_.at(subscription).closing = true;
+    holdings_.at(subscription).is_being_closed = true;
   }
 }
 
-CloseOutChecks::Cover CloseOutChecks::cover_of(InvestorId investor) const {
+// Computes the investor's equity in excess of the close-out level, which is `level_percent` of the margin at the entry's
+// leverage.
+CloseOutChecks::MarginCover CloseOutChecks::cover_of(InvestorId investor) const {
   Money cash = oracle_.investors().at(investor).cash;
   for (const auto& [subscription, book] : oracle_.subscriptions())
     if (book.investor == investor) cash += book.balances.cash;
-  Cover cover{oracle_.equity(investor), one_cent};
+  MarginCover cover{oracle_.equity(investor), one_cent};
   for (const auto& [subscription, holding] : holdings_) {
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
     if (book.investor != investor || holding.side == 0) continue;
@@ -43,7 +46,7 @@ CloseOutChecks::Cover CloseOutChecks::cover_of(InvestorId investor) const {
     if (holding.side > 0 && !borrows) continue;
     cover.excess -= fraction_of(market_value(book.product, broker_.price(book.product), size),
                                 Ratio::whole(level_percent).units() / 100, holding.entry_leverage.units());
-    cover.has_position_to_close = cover.has_position_to_close || !holding.closing;
+    cover.has_position_to_close = cover.has_position_to_close || !holding.is_being_closed;
   }
   return cover;
 }
@@ -52,7 +55,7 @@ void CloseOutChecks::check_at_rest() const {
   if (oracle_.entity_has_stopped()) return;
   for (const auto& [investor, book] : oracle_.investors()) {
     if (statuses_.contains(investor) && statuses_.at(investor) == MarginStatus::awaits_price) continue;
-    if (const Cover cover = cover_of(investor); cover.has_position_to_close && cover.excess < -cover.tolerance)
+    if (const MarginCover cover = cover_of(investor); cover.has_position_to_close && cover.excess < -cover.tolerance)
       violate("a close-out acts at once, or reports that it waits", investor, "is below the level by", -cover.excess);
   }
 }
@@ -60,7 +63,7 @@ void CloseOutChecks::check_at_rest() const {
 bool CloseOutChecks::has_open_exit() const {
   return std::ranges::any_of(holdings_, [&](const auto& holding) {
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(holding.first);
-    return holding.second.closing && abs(book.balances.position(book.product)) >= universe().definition(book.product).lot;
+    return holding.second.is_being_closed && abs(book.balances.position(book.product)) >= universe().definition(book.product).lot;
   });
 }
 

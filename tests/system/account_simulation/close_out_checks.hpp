@@ -1,4 +1,5 @@
-// Checks the close-out against the oracle's books: it acts only below its level, it acts at once, and its exits complete.
+// Checks the margin close-out (forced liquidation) against the simulation's independent ledger: it acts only below its level, it
+// acts at once, and its exits complete.
 #pragma once
 
 #include "tests/system/account_simulation/oracle.hpp"
@@ -7,7 +8,7 @@ namespace tally::account_simulation {
 
 class CloseOutChecks {
  public:
-  // Higher than the default, so that more histories reach it.
+  // The close-out level, in percent of the required margin. It is higher than the default, so that more histories reach it.
   static constexpr int level_percent = 70;
 
   CloseOutChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
@@ -24,15 +25,15 @@ class CloseOutChecks {
     Ratio leverage_max{};
     Ratio entry_leverage{};
     int side = 0;
-    bool closing = false;
+    bool is_being_closed = false;
   };
-  struct Cover {
+  struct MarginCover {
     Money excess{};     // equity above the close-out level
     Money tolerance{};  // the account may value a position at its last fill
     bool has_position_to_close = false;
   };
 
-  Cover cover_of(InvestorId investor) const;
+  MarginCover cover_of(InvestorId investor) const;
 
   const ModelBroker& broker_;
   const Oracle& oracle_;

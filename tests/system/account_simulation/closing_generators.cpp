@@ -1,5 +1,5 @@
-// Market hours, and days whose closing marks arrive after prices have moved and orders have filled. The fee checks know nothing
-// of the delay, so the fees must be those of a punctual close.
+// A step of the accounting simulation in which a day's closing marks (end-of-day prices) arrive after prices have moved and
+// orders have filled. The fee checks know nothing of the delay, so the fees must be those of a punctual close.
 #include "tests/system/account_simulation/accounting_world.hpp"
 
 namespace tally::account_simulation {

@@ -1,3 +1,5 @@
+// Simulation checks of pending entries (position entries that wait for a retry after a temporary obstacle): which may be retried,
+// when they must end, and that none is forgotten. A Follower is the checker's model of one subscription.
 #include "tests/system/account_simulation/entry_checks.hpp"
 
 #include <algorithm>
@@ -65,19 +67,19 @@ void EntryChecks::take_signal(const SignalReceived& signal, SubscriptionId subsc
   if (follower.terms.product != signal.product) return;
   if (signal.roll && signal.direction.value != 0) {  // a roll moves the entry of an earlier signal, or is ignored
     Time latest;
-    for (const auto& [key, until] : follower.may_wait) latest = std::max(latest, until);
-    follower.may_wait[signal.key] = latest;
+    for (const auto& [key, until] : follower.wait_deadlines) latest = std::max(latest, until);
+    follower.wait_deadlines[signal.key] = latest;
     return;
   }
   const bool repeats = std::exchange(follower.direction, signal.direction) == signal.direction;
   if (!repeats || !follower.purchases.contains(follower.signal)) follower.ended.insert(follower.signal);
   follower.signal = signal.key;
-  if (signal.window) follower.may_wait[signal.key] = signal.window->until;
-  if (follower.terms.group) follower.may_wait[signal.key] = signal.received_at + 4 * ns_per_day;
+  if (signal.window) follower.wait_deadlines[signal.key] = signal.window->until;
+  if (follower.terms.group) follower.wait_deadlines[signal.key] = signal.received_at + 4 * ns_per_day;
   for (const IdempotencyKey& key : follower.purchases)  // a repeated signal does not end their wait
-    follower.may_wait[signal.key] = std::max(follower.may_wait[signal.key], follower.may_wait[key]);
+    follower.wait_deadlines[signal.key] = std::max(follower.wait_deadlines[signal.key], follower.wait_deadlines[key]);
   if (follower.deferred && follower.deferred->obstacle == Code::DAILY_LOSS_PAUSE)  // a repeated signal inherits the wait
-    follower.may_wait[signal.key] = std::max(follower.may_wait[signal.key], follower.deferred->expires_at);
+    follower.wait_deadlines[signal.key] = std::max(follower.wait_deadlines[signal.key], follower.deferred->expires_at);
 }
 
 // A purchase with new money outlasts a halt, so each of its attempts is a new entry.
@@ -93,7 +95,7 @@ void EntryChecks::take_resizes(const Message& event) {
   for (const SubscriptionId subscription : due->signal->subscriptions) {
     Follower& follower = followers_.at(subscription);
     for (const IdempotencyKey& key : follower.purchases) {
-      follower.may_wait[key] = due->signal->window->until;
+      follower.wait_deadlines[key] = due->signal->window->until;
       follower.ended.erase(key);
       if (follower.deferred && follower.deferred->signal == key) follower.deferred.reset();
     }
@@ -134,7 +136,7 @@ void EntryChecks::extend_wait(const EntryDeferred& deferred) {
   Follower& follower = followers_.at(deferred.subscription);
   const std::string obstacle(deferred.obstacle.text());
   const auto allow = [&](Time until) {
-    follower.may_wait[deferred.signal] = std::max(follower.may_wait[deferred.signal], until);
+    follower.wait_deadlines[deferred.signal] = std::max(follower.wait_deadlines[deferred.signal], until);
     log_.coverage.count("entry waits: " + obstacle);
   };
   if (obstacle == Code::DAILY_LOSS_PAUSE) allow(deferred.at + 8 * ns_per_day);
@@ -157,13 +159,13 @@ void EntryChecks::check_cash(const IntentCreated& intent, Time at) {
 void EntryChecks::check_deferral(const EntryDeferred& deferred) {
   extend_wait(deferred);
   Follower& follower = followers_.at(deferred.subscription);
-  const auto allowed = follower.may_wait.find(deferred.signal);
-  if (allowed != follower.may_wait.end() && deferred.obstacle == Code::STOCK_SPLIT && deferred.at >= allowed->second) {
+  const auto allowed = follower.wait_deadlines.find(deferred.signal);
+  if (allowed != follower.wait_deadlines.end() && deferred.obstacle == Code::STOCK_SPLIT && deferred.at >= allowed->second) {
     follower.renewed.insert(deferred.signal);
     log_.coverage.count("expired entry renewed by a split");
   }
   const std::int64_t closure_ns = follower.renewed.contains(deferred.signal) ? 7 * ns_per_day : 0;
-  if (allowed == follower.may_wait.end() || deferred.expires_at > allowed->second + closure_ns)
+  if (allowed == follower.wait_deadlines.end() || deferred.expires_at > allowed->second + closure_ns)
     violate("an entry waits no longer than its signal allows", deferred.subscription, deferred.signal);
   follower.deferred = deferred;
 }
@@ -182,7 +184,7 @@ void EntryChecks::check_intent(const IntentCreated& intent, Time at) {
   if (!earlier.empty()) violate("only a quantity that cannot fill is retried", subscription, earlier.begin()->second);
   // In a group or with currency conversion, a retry that starts in time may still wait for its slot or its currency.
   const bool staged = follower.terms.group || follower.terms.auto_convert;
-  if (!staged && follower.renewed.contains(intent.signal) && intent.price_at > follower.may_wait.at(intent.signal))
+  if (!staged && follower.renewed.contains(intent.signal) && intent.price_at > follower.wait_deadlines.at(intent.signal))
     violate("an expired entry is renewed only if the market has not traded", subscription, intent.signal);
   if (!staged && at > deferred->expires_at) violate("an expired entry is not retried", subscription, intent.signal);
 }

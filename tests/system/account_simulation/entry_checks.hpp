@@ -1,4 +1,5 @@
-// Checks of pending entries: which ones may be retried, when they must end, and that none is forgotten.
+// Simulation checks of pending entries (position entries that wait for a retry after a temporary obstacle): which may be retried,
+// when they must end, and that none is forgotten.
 #pragma once
 
 #include <set>
@@ -12,20 +13,23 @@ class EntryChecks {
  public:
   explicit EntryChecks(HistoryLog& log) : log_(log) {}
 
+  // Call with every journal event.
   void take(const Message& event, Time at);
   // Call between inputs, while no entity is stopped.
   void check_at_rest(SimulatedNode& node) const;
+  // Checks that each subscription that lacks its source's position is listed with a reason.
   void check_mismatch_list(SimulatedNode& node) const;
 
  private:
+  // The checker's model of one subscription.
   struct Follower {
     SubscriptionUpdated terms{};
-    IdempotencyKey signal{};                       // the latest signal
-    std::map<IdempotencyKey, Time> may_wait{};     // signals, with their latest expiry
-    std::set<IdempotencyKey> ended{};              // signals whose entries must not be retried
-    std::optional<EntryDeferred> deferred{};       // set until the next attempt
-    std::map<std::uint64_t, Quantity> unfilled{};  // by intent
-    std::set<IdempotencyKey> renewed{};            // signals whose expired entries a split has renewed
+    IdempotencyKey signal{};                          // the latest signal
+    std::map<IdempotencyKey, Time> wait_deadlines{};  // signals, with their latest expiry
+    std::set<IdempotencyKey> ended{};                 // signals whose entries must not be retried
+    std::optional<EntryDeferred> deferred{};          // set until the next attempt
+    std::map<std::uint64_t, Quantity> unfilled{};     // by intent
+    std::set<IdempotencyKey> renewed{};               // signals whose expired entries a split has renewed
     BrokerQuote quote{};
     Time quoted_at{};
     Direction direction{};                 // the direction of `signal`

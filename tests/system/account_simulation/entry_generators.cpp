@@ -1,4 +1,4 @@
-// Signals whose entries may be pending, temporary obstacles, and late entries.
+// Random steps of the account simulation: signals whose entry orders meet a temporary obstacle, and an operator's late entries.
 #include "tests/system/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {
@@ -68,6 +68,7 @@ void signal_during_clock_check(World& world, Random& random) {
 
 }  // namespace
 
+// Each row has a name, a relative weight, the scenarios that use the step, the message types that it covers, and its function.
 std::vector<Generator> entry_generators() {
   return {
       {"signal that meets an obstacle", 10, Usage::sometimes, {"SendSignal"}, send_obstructed_signal},

@@ -1,3 +1,4 @@
+// Simulation checks of the exit orders in each product's netting book.
 #include "tests/system/account_simulation/exit_checks.hpp"
 
 #include <algorithm>
@@ -8,6 +9,8 @@
 namespace tally::account_simulation {
 namespace {
 
+// An unassigned trade at the broker (`book.drift`) may already have closed a position. Exits in its direction must be held back
+// by that quantity, and by no more.
 void check_held_exits(ProductId product, const NettingBook::State& book, HistoryLog& log, Time now) {
   Quantity held;
   for (const netting::HeldExit& exit : netting::held_exits(book, now)) held += abs(exit.quantity);
@@ -27,6 +30,7 @@ void check_held_exits(ProductId product, const NettingBook::State& book, History
   if (sent > Quantity{} && unsent + book.lot <= abs(book.drift)) violate("no exit repeats an unassigned trade", product);
 }
 
+// Exits must bypass an order whose status is unknown ("in doubt"), and must not be crossed internally when they do.
 void check_bypass(ProductId product, const NettingBook::State& book, HistoryLog& log) {
   for (const Batch& batch : book.open) {
     if (batch.bypasses) log.coverage.count("exit beside a stalled order");

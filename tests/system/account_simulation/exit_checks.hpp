@@ -1,4 +1,5 @@
-// Checks that no exit repeats an unassigned trade, and that none waits for another subscription's order in doubt.
+// Simulation checks of exit orders. No exit may close again what an unassigned trade at the broker has already closed, and none
+// may wait for another subscription's order whose status is unknown.
 #pragma once
 
 #include "tests/system/account_simulation/history_log.hpp"

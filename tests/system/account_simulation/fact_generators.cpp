@@ -171,8 +171,9 @@ void split_shares(AccountingWorld& world, Random& random) {
   if (!world.begin_fact(FactKind::split, product, 8 * ns_per_day)) return;
   world.deliver_reports();
   world.show_all_prices();
-  const std::int64_t way = random.below(4);
-  const bool cancels_first = way == 3;
+  // 0: booked in advance, 1: booked on time, 2: the new price comes first, 3: the broker cancels open orders first.
+  const std::int64_t timing = random.below(4);
+  const bool cancels_first = timing == 3;
   if (cancels_first) queue_entry(world, product);
   const std::array<std::pair<int, int>, 4> ratios{{{7, 1}, {3, 2}, {21, 20}, {10, 3}}};
   AccountFact fact{FactKind::split, world.now() + 20 * ns_per_ms, product};
@@ -180,14 +181,14 @@ void split_shares(AccountingWorld& world, Random& random) {
   fact.price = world.broker().price(product);
   if (*fact.price < Price::whole(40) || (*fact.price < Price::whole(150) && random.chance(40)))
     std::swap(fact.new_shares, fact.old_shares);
-  if (way == 0) world.book(fact, false);
+  if (timing == 0) world.book(fact, false);
   if (cancels_first) {
     world.broker().cancel_orders(product);
     world.deliver_reports();
   }
   world.advance(fact.effective_at - world.now() - 1);
   fact.broker_amount = convert_at_broker(world.broker(), fact);
-  const bool is_late = way == 2 && world.is_quiet();
+  const bool is_late = timing == 2 && world.is_quiet();
   world.set_splitting(!is_late);
   world.skip_to(fact.effective_at);
   if (is_late) trade_unaware(world, product, random);
@@ -227,10 +228,10 @@ void tender_part(AccountingWorld& world, Random& random) {
   world.deliver_reports();
   world.advance(ns_per_ms);
   AccountingBroker& broker = world.broker();
-  const Quantity given = multiple_of(fraction_of(broker.position(acme), 1, 3), Quantity::whole(1));
-  if (given <= Quantity{}) return;
+  const Quantity tendered = multiple_of(fraction_of(broker.position(acme), 1, 3), Quantity::whole(1));
+  if (tendered <= Quantity{}) return;
   AccountFact fact{FactKind::cash_offer, world.now(), acme};
-  fact.quantity = given;
+  fact.quantity = tendered;
   fact.price = broker.price(acme);
   if (random.chance(40)) {
     fact.kind = FactKind::share_exchange;
@@ -238,10 +239,10 @@ void tender_part(AccountingWorld& world, Random& random) {
     fact.new_shares = 2;
     fact.old_shares = 1;
     fact.per_unit = Money::whole(-1);
-    broker.book(newco, given + given, {});
+    broker.book(newco, tendered + tendered, {});
   }
   broker.cancel_orders(acme);
-  broker.book(acme, -given, nearest_cent(traded_value(acme, fact.per_unit ? Price::whole(-1) : *fact.price, given)));
+  broker.book(acme, -tendered, nearest_cent(traded_value(acme, fact.per_unit ? Price::whole(-1) : *fact.price, tendered)));
   world.book(fact, random.chance(50));
   world.show_all_prices();
 }
@@ -337,6 +338,7 @@ void schedule_expiries(AccountingWorld& world) {
     if (product.contract) world.schedule(product.contract->expires_at, [&world, &product] { expire(world, product); });
 }
 
+// Each row has a name, a relative weight, the message types that the step covers, and its function.
 std::vector<AccountingGenerator> fact_generators() {
   return {
       {"dividend", 9, {"BookFact", "FactReported"}, declare_dividend},

@@ -1,3 +1,5 @@
+// An independent model of management and performance fees for the accounting simulation. It records each investor's equity at
+// every day end, transfer and charge, replays these valuations to get the expected fees, and compares them with the booked ones.
 #include "tests/system/account_simulation/fee_checks.hpp"
 
 #include <algorithm>
@@ -12,23 +14,23 @@ struct FeeChecks::Expected {
   long double performance = 0;  // the performance fee charged so far
   long double management = 0;   // the management fee accrued or charged so far
   long double management_charged = 0;
-  long double last_day = 0;   // the last day's management fee
-  long double mark_days = 0;  // the sum of the period's daily high-water marks, of the money that is still invested
-  long double last_mark = 0;  // the last day's part of `mark_days`
+  long double last_day_fee = 0;          // the last day's management fee
+  long double high_water_mark_days = 0;  // the sum of the period's daily high-water marks, of the money that is still invested
+  long double last_mark = 0;             // the last day's part of `high_water_mark_days`
   bool charged_above_hurdle = false;
   int roundings = 1;
 
   long double net(const Valuation& value) const { return value.equity - management - performance; }
   long double accrued(const Valuation& value) const {
     return value.terms.performance_rate *
-           std::max(net(value) - high_water_mark - mark_days * value.terms.hurdle_rate / 365, 0.0L);
+           std::max(net(value) - high_water_mark - high_water_mark_days * value.terms.hurdle_rate / 365, 0.0L);
   }
 
   void charge(const Valuation& value) {
     const long double fee = accrued(value);
     performance += fee;
-    charged_above_hurdle = charged_above_hurdle || fee * mark_days * value.terms.hurdle_rate > 0;
-    mark_days = last_mark = 0;
+    charged_above_hurdle = charged_above_hurdle || fee * high_water_mark_days * value.terms.hurdle_rate > 0;
+    high_water_mark_days = last_mark = 0;
     if (value.occasion != Occasion::new_hurdle) management_charged = management;
     if (value.terms != Terms{}) high_water_mark = std::max(high_water_mark, net(value));
     // The first terms start from the present equity, even if it is negative.
@@ -37,34 +39,34 @@ struct FeeChecks::Expected {
   }
 
   void end_day(const Valuation& value) {
-    last_day = std::max(value.equity - performance - management_charged, 0.0L) * value.terms.management_rate / 365;
-    management += last_day;
+    last_day_fee = std::max(value.equity - performance - management_charged, 0.0L) * value.terms.management_rate / 365;
+    management += last_day_fee;
     if (value.withdrawn > 0) {
-      const long double own_fee = last_day;
+      const long double own_fee = last_day_fee;
       withdraw({Occasion::withdrawal, value.at, value.terms, value.equity + value.withdrawn, -value.withdrawn});
-      last_day = own_fee;
+      last_day_fee = own_fee;
     }
     last_mark = std::max(high_water_mark, 0.0L);
-    mark_days += last_mark;
+    high_water_mark_days += last_mark;
     const CivilDay next = civil_day(value.at.ns / ns_per_day);
     if (next.day == 1 && value.terms.months > 0 && (next.month - 1) % value.terms.months == 0) charge(value);
   }
 
   // A withdrawal of a part of the net equity charges that part of the accrued fee, and shrinks the high-water mark by it.
   void withdraw(const Valuation& value) {
-    const long double unassessed = value.day_waits ? last_day : 0;  // that day is assessed on the equity that remains
+    const long double unassessed = value.day_waits ? last_day_fee : 0;  // that day is assessed on the equity that remains
     management -= unassessed;
     if (!value.day_waits) last_mark = 0;
-    mark_days -= last_mark;
-    const long double fee = accrued(value), left = net(value) - fee + value.amount;
-    const long double part = left < 0.01L ? 1 : -value.amount / (net(value) - fee);
+    high_water_mark_days -= last_mark;
+    const long double fee = accrued(value), remaining_equity = net(value) - fee + value.amount;
+    const long double part = remaining_equity < 0.01L ? 1 : -value.amount / (net(value) - fee);
     const bool keeps_loss = value.leaves && high_water_mark > net(value);
     performance += part * fee;
-    high_water_mark = keeps_loss ? high_water_mark + value.amount : part == 1 ? left : high_water_mark * (1 - part);
+    high_water_mark = keeps_loss ? high_water_mark + value.amount : part == 1 ? remaining_equity : high_water_mark * (1 - part);
     last_mark = keeps_loss && value.day_waits ? high_water_mark : last_mark * (1 - part);
-    mark_days = (keeps_loss ? 0 : mark_days * (1 - part)) + last_mark;
-    last_day = unassessed * (1 - part);
-    management += last_day;
+    high_water_mark_days = (keeps_loss ? 0 : high_water_mark_days * (1 - part)) + last_mark;
+    last_day_fee = unassessed * (1 - part);
+    management += last_day_fee;
     ++roundings;
   }
 
@@ -81,6 +83,7 @@ FeeChecks::Terms FeeChecks::terms_of(InvestorId investor) const {
   return found == terms_.end() ? Terms{} : found->second;
 }
 
+// Records a valuation of the investor's equity before the manager's fees.
 void FeeChecks::value(InvestorId investor, Occasion occasion, Time at, Money amount) {
   Payer& payer = payers_[investor];
   const Money equity = oracle_.investors().contains(investor) ? oracle_.equity(investor) : Money{};

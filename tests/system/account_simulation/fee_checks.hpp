@@ -14,6 +14,7 @@ class FeeChecks {
   FeeChecks(const AccountingOracle& oracle, const AccrualOracle* accruals) : oracle_(oracle), accruals_(accruals) {}
 
   static InvestorId recipient() { return InvestorId("manager"); }
+  // Whether a day has ended whose closing prices have not arrived yet.
   bool day_waits() const { return awaited_ != Time{}; }
   bool has_terms() const { return !terms_.empty(); }
   bool has_charged_above_hurdle() const { return charged_above_hurdle_; }
@@ -40,10 +41,12 @@ class FeeChecks {
     Time at{};
     Terms terms{};
     long double equity = 0;  // before `amount` and the accruals, and as if the manager had never charged a fee
+    // The deposit (positive) or withdrawal (negative).
     long double amount = 0;
     bool day_waits = false;  // the last day still waits for its closing marks
     long double euro_rate = 0;
     std::map<ProductId, long double> unit_values{};
+    // Whether the investor withdraws everything that can be paid.
     bool leaves = false;
     long double withdrawn = 0;  // withdrawals with this day as their value date; `equity` excludes them
   };

@@ -1,3 +1,4 @@
+// The table of all random steps of the account simulation, and the random choices that they share.
 #include "tests/system/account_simulation/generators.hpp"
 
 #include "tests/system/account_simulation/plan_generators.hpp"

@@ -1,4 +1,5 @@
-// The steps that a history is drawn from. Every command and every venue report needs a generator here; a test enforces it.
+// The random steps from which the account simulation draws a history. Every command and every venue report needs a generator
+// here, which a test enforces.
 #pragma once
 
 #include "tests/system/account_simulation/world.hpp"
