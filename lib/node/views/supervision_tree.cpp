@@ -1,3 +1,4 @@
+// Builds the rows of `tally tree`: cluster, nodes, processes, accounts, supervisors and actors, each with its health.
 #include "node/views/supervision_tree.hpp"
 
 #include <algorithm>

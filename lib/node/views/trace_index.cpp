@@ -1,3 +1,5 @@
+// Builds the sparse journal index for tracing an intent. For each block of journal entries, it records the oldest intents and
+// netting batches that the block refers to, so that a trace can skip the other blocks.
 #include "node/views/trace_index.hpp"
 
 #include <algorithm>
@@ -19,11 +21,12 @@ class BlockFold {
  public:
   explicit BlockFold(Offset entries_per_block) : entries_per_block_(entries_per_block) {}
 
+  // tell_history restores the state from its cache with know(), and reads it with known().
   void know(BlockFoldState state) { state_ = std::move(state); }
   const BlockFoldState& known() const { return state_; }
 
   void fold(const Entry& entry, std::vector<TraceBlock>& complete) {
-    for (const Event& event : entry.events) visit_message([&](const auto& body) { take(body); }, event.body);
+    for (const Event& event : entry.events) visit_message([&](const auto& body) { index_event(body); }, event.body);
     add_traced_deposits(entry, state_.block.deposits);
     state_.block.last = entry.offset;
     if (entry.offset % entries_per_block_ != 0) return;
@@ -33,66 +36,66 @@ class BlockFold {
   }
 
  private:
-  void name(const IntentId& intent) {
+  void add_reference(const IntentId& intent) {
     std::uint64_t& oldest = state_.block.subscriptions[intent.subscription].oldest_named;
     if (intent.number != 0) oldest = std::min(oldest, intent.number);  // a stop's rows have no intent
   }
-  void name(const BatchId& batch) {
+  void add_reference(const BatchId& batch) {
     std::uint64_t& oldest =
         state_.block.oldest_batches.try_emplace({batch.product, batch.kind}, TraceBlock::unnumbered).first->second;
     if (batch.number != 0) oldest = std::min(oldest, batch.number);  // batch numbers start at 1
   }
-  void name(const SubscriptionId& subscription) { state_.block.subscriptions.try_emplace(subscription); }
-  void name(const ProductId& product) { name(BatchId{product, BatchKind::shared, 0}); }
+  void add_reference(const SubscriptionId& subscription) { state_.block.subscriptions.try_emplace(subscription); }
+  void add_reference(const ProductId& product) { add_reference(BatchId{product, BatchKind::shared, 0}); }
 
   // Detects intent and batch ids by member name, so that event types added to traces later are indexed too.
   template <class T>
-  void name_members(const T& value) {
-    if constexpr (requires { IntentId{value.intent}; }) name(IntentId{value.intent});
-    if constexpr (requires { BatchId{value.batch}; }) name(BatchId{value.batch});
+  void add_member_references(const T& value) {
+    if constexpr (requires { IntentId{value.intent}; }) add_reference(IntentId{value.intent});
+    if constexpr (requires { BatchId{value.batch}; }) add_reference(BatchId{value.batch});
     if constexpr (requires { IntentId{value.intents.front()}; })
-      for (const auto& intent : value.intents) name(IntentId{intent});
+      for (const auto& intent : value.intents) add_reference(IntentId{intent});
     if constexpr (requires { value.rows.front(); })
-      for (const auto& row : value.rows) name_members(row);
+      for (const auto& row : value.rows) add_member_references(row);
   }
 
   template <class M>
-  void take(const M& event) {
-    name_members(event);
+  void index_event(const M& event) {
+    add_member_references(event);
   }
-  void take(const IntentCreated& created) {
-    name(created.intent);
-    name(created.product);
+  void index_event(const IntentCreated& created) {
+    add_reference(created.intent);
+    add_reference(created.product);
     std::uint64_t& newest = state_.block.subscriptions[created.intent.subscription].newest_created;
     newest = std::max(newest, created.intent.number);
   }
-  void take(const OrderCommanded& order) {
-    name(order.batch);
+  void index_event(const OrderCommanded& order) {
+    add_reference(order.batch);
     state_.newest_orders[{order.batch.product, order.batch.kind}] = order;
   }
   // This event has only an order id. Unless that matches one of the newest orders, it may belong to any batch.
-  void take(const OrderChangeCommanded& change) {
+  void index_event(const OrderChangeCommanded& change) {
     for (const auto& [key, order] : state_.newest_orders)
-      if (order.order == change.order) return name(order.batch);
-    for (const BatchKind kind : {BatchKind::shared, BatchKind::withdrawal}) name(BatchId{change.product, kind, 1});
+      if (order.order == change.order) return add_reference(order.batch);
+    for (const BatchKind kind : {BatchKind::shared, BatchKind::withdrawal}) add_reference(BatchId{change.product, kind, 1});
   }
-  void take(const PositionsConverted& converted) {
-    for (const ConvertedRow& row : converted.rows) name(row.subscription);
+  void index_event(const PositionsConverted& converted) {
+    for (const ConvertedRow& row : converted.rows) add_reference(row.subscription);
   }
-  void take(const PositionsSettled& settled) {
-    for (const SettledRow& row : settled.rows) name(row.subscription);
+  void index_event(const PositionsSettled& settled) {
+    for (const SettledRow& row : settled.rows) add_reference(row.subscription);
   }
-  void take(const StopTriggered& stop) {
-    for (const SubscriptionId subscription : stop.subscriptions) name(subscription);
+  void index_event(const StopTriggered& stop) {
+    for (const SubscriptionId subscription : stop.subscriptions) add_reference(subscription);
   }
-  void take(const AlertTriggered& alert) {
+  void index_event(const AlertTriggered& alert) {
     const auto at = std::ranges::lower_bound(state_.block.alert_subjects, alert.subject);
     if (at == state_.block.alert_subjects.end() || *at != alert.subject) state_.block.alert_subjects.insert(at, alert.subject);
   }
-  void take(const DriftDetected& drift) { name(drift.product); }
-  void take(const DriftResolved& /*resolved*/) { state_.block.resolves_drift = true; }
-  void take(const ReconciliationCompleted& /*completed*/) { state_.block.completes_reconciliation = true; }
-  void take(const AccountConfigured& configured) { state_.block.venue = configured.venue; }
+  void index_event(const DriftDetected& drift) { add_reference(drift.product); }
+  void index_event(const DriftResolved& /*resolved*/) { state_.block.resolves_drift = true; }
+  void index_event(const ReconciliationCompleted& /*completed*/) { state_.block.completes_reconciliation = true; }
+  void index_event(const AccountConfigured& configured) { state_.block.venue = configured.venue; }
 
   const Offset entries_per_block_;
   BlockFoldState state_;

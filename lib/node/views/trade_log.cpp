@@ -1,3 +1,5 @@
+// Reconstructs round-trip trades (flat to flat) from ledger changes, for each investor and each signal source. A follower is a
+// subscription, and a source's trade is the sum of its followers' trades.
 #include "node/views/trade_log.hpp"
 
 #include <algorithm>
@@ -32,11 +34,11 @@ void split_logged_trade(LoggedTrade& trade, const PositionsConverted& split) {
 
 }  // namespace
 
-void AverageFill::add(Quantity filled, Price at) {
-  const auto more = static_cast<double>(abs(filled).units());
-  if (more == 0) return;
-  quantity += more;
-  price += more / quantity * (static_cast<double>(at.units()) - price);
+void AverageFill::add(Quantity filled, Price fill_price) {
+  const auto added = static_cast<double>(abs(filled).units());
+  if (added == 0) return;
+  quantity += added;
+  price += added / quantity * (static_cast<double>(fill_price.units()) - price);
 }
 
 std::optional<statistics::TradeTotals> ClosedTrades::totals(Offset through) const {
@@ -55,7 +57,7 @@ void TradeLog::begin(const Message& event, const AccountBooks& books) {
   } else if (const auto* decided = std::get_if<StrategyIntent>(&event)) {
     last_rules_[{decided->strategy, decided->product}] = decided->rule;
   } else if (const auto* intent = std::get_if<IntentCreated>(&event); intent && intent->close != Quantity{}) {
-    take_exit(*intent);
+    record_exit_reason(*intent);
   } else if (intent) {
     last_rules_.erase({intent->source, intent->product});
   } else if (const auto* converted = std::get_if<PositionsConverted>(&event)) {
@@ -68,16 +70,16 @@ void TradeLog::begin(const Message& event, const AccountBooks& books) {
 }
 
 // A strategy's built-in exits, such as its stop-loss, also arrive as signals. The name of the triggering rule identifies them.
-void TradeLog::take_exit(const IntentCreated& intent) {
-  constexpr std::pair<std::string_view, std::string_view> own_exits[] = {
+void TradeLog::record_exit_reason(const IntentCreated& intent) {
+  constexpr std::pair<std::string_view, std::string_view> builtin_exits[] = {
       {"stop", "stop_loss"}, {"take", "take_profit"}, {"trail", "trailing_stop"}, {"bars", "time_limit"}};
   std::string_view reason = exit_reason_of(intent);
   Follower& follower = followers_[intent.intent.subscription];
   if (std::exchange(follower.exit_cause, intent.signal) == intent.signal && reason == "signal") return;  // a retry
   const auto rule = last_rules_.find({intent.source, intent.product});
   if (reason == "signal" && rule != last_rules_.end())
-    for (const auto& [name, own] : own_exits)
-      if (name == rule->second) reason = own;
+    for (const auto& [name, builtin_reason] : builtin_exits)
+      if (name == rule->second) reason = builtin_reason;
   follower.exit_reason = Symbol(reason);
 }
 
@@ -121,13 +123,14 @@ void TradeLog::take(const LedgerChange& change, const AccountBooks& books) {
   if (holding.position == Quantity{}) holdings_.erase({change.subscription, change.product});
 }
 
-// `part` does not take the position through zero.
-void TradeLog::trade(Open& own, const LedgerChange& part, const AccountBooks& books) {
+// Applies `part` to the open trades of the follower and of its source. It must not take the position through zero.
+void TradeLog::trade(Open& follower_trade, const LedgerChange& part, const AccountBooks& books) {
   const SignalSourceId source = followers_.at(part.subscription).source;
-  const bool buys = part.quantity > Quantity{}, is_long = own.position == Quantity{} ? buys : own.trade.is_long;
+  const bool buys = part.quantity > Quantity{},
+             is_long = follower_trade.position == Quantity{} ? buys : follower_trade.trade.is_long;
   const bool is_split = part.converted && part.kind == FactKind::split;
   const Price rate = books.rate_of(std::string(part.currency));
-  const auto ends = [&](Open& open, SubscriptionId subscription) {
+  const auto apply_and_close_if_flat = [&](Open& open, SubscriptionId subscription) {
     LoggedTrade& logged = open.trade;
     if (open.position == Quantity{}) open = {{subscription, source, part.product, is_long, part.at}};
     open.position += part.quantity;
@@ -142,11 +145,12 @@ void TradeLog::trade(Open& own, const LedgerChange& part, const AccountBooks& bo
     logged.exit_reason = exit_reason(part);
     return true;
   };
-  if (ends(own, part.subscription)) keep_closed_trade(by_investor_[part.investor], own.trade, per_investor_max);
-  const auto shared = open_by_source_.try_emplace({{source, part.product}, is_long}).first;
-  if (!ends(shared->second, {})) return;
-  keep_closed_trade(by_source_[source], shared->second.trade, per_source_max);
-  open_by_source_.erase(shared);
+  if (apply_and_close_if_flat(follower_trade, part.subscription))
+    keep_closed_trade(by_investor_[part.investor], follower_trade.trade, per_investor_max);
+  const auto source_trade = open_by_source_.try_emplace({{source, part.product}, is_long}).first;
+  if (!apply_and_close_if_flat(source_trade->second, {})) return;
+  keep_closed_trade(by_source_[source], source_trade->second.trade, per_source_max);
+  open_by_source_.erase(source_trade);
 }
 
 // A late dividend or a corrected price belongs to the last trade that had begun by its effective time.
@@ -161,14 +165,16 @@ void TradeLog::add_profit(const LedgerChange& change, Money amount) {
     return found == closed.newest.rend() || (!change.intent && found->closed_at < at) ? nullptr : &*found;
   };
   const auto holding = holdings_.find({change.subscription, change.product});
-  LoggedTrade* own = newest(holding == holdings_.end() ? nullptr : &holding->second.open, by_investor_[change.investor],
-                            [&](const LoggedTrade& one) { return one.subscription == change.subscription; });
-  if (!own) return;
-  own->profit += amount;
-  const auto open = open_by_source_.find({{own->source, own->product}, own->is_long});
-  if (LoggedTrade* shared = newest(open == open_by_source_.end() ? nullptr : &open->second, by_source_[own->source],
-                                   [&](const LoggedTrade& one) { return one.is_long == own->is_long; }))
-    shared->profit += amount;
+  LoggedTrade* follower_trade =
+      newest(holding == holdings_.end() ? nullptr : &holding->second.open, by_investor_[change.investor],
+             [&](const LoggedTrade& one) { return one.subscription == change.subscription; });
+  if (!follower_trade) return;
+  follower_trade->profit += amount;
+  const auto open = open_by_source_.find({{follower_trade->source, follower_trade->product}, follower_trade->is_long});
+  if (LoggedTrade* source_trade =
+          newest(open == open_by_source_.end() ? nullptr : &open->second, by_source_[follower_trade->source],
+                 [&](const LoggedTrade& one) { return one.is_long == follower_trade->is_long; }))
+    source_trade->profit += amount;
 }
 
 }  // namespace tally

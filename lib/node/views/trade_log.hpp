@@ -18,7 +18,7 @@ struct AverageFill {
   double quantity = 0;
   double price = 0;
 
-  void add(Quantity filled, Price at);
+  void add(Quantity filled, Price fill_price);
 };
 BOOST_DESCRIBE_STRUCT(AverageFill, (), (quantity, price))
 
@@ -34,15 +34,15 @@ struct LoggedTrade {
   Money invested{};  // the value of the entries. This and the next are in the account's currency
   Money profit{};
   Symbol exit_reason{};
-  Offset closed_in = 0;
+  Offset closed_in = 0;  // the journal entry that closed the trade
 };
 BOOST_DESCRIBE_STRUCT(LoggedTrade, (),
                       (subscription, source, product, is_long, opened_at, closed_at, entry, exit, invested, profit, exit_reason,
                        closed_in))
 
 struct ClosedTrades {
-  std::deque<LoggedTrade> newest{};  // oldest first
-  statistics::TradeTotals dropped{};
+  std::deque<LoggedTrade> newest{};   // oldest first
+  statistics::TradeTotals dropped{};  // totals of the older trades that no longer fit in `newest`
 
   // The totals of the trades closed up to journal entry `through`. Returns nullopt if later trades may already be merged into
   // `dropped`.
@@ -81,9 +81,9 @@ class TradeLog {
   };
   using Market = std::pair<SignalSourceId, ProductId>;
 
-  void take_exit(const IntentCreated& intent);
+  void record_exit_reason(const IntentCreated& intent);
   Symbol exit_reason(const LedgerChange& change) const;
-  void trade(Open& own, const LedgerChange& part, const AccountBooks& books);
+  void trade(Open& follower_trade, const LedgerChange& part, const AccountBooks& books);
   void add_profit(const LedgerChange& change, Money amount);
 
   std::map<SubscriptionId, Follower> followers_;

@@ -1,3 +1,4 @@
+// Opens the venue's recorded bars (a BarTape) from the local archive, the local journal or a remote venue process.
 #include "node/views/venue_bars.hpp"
 
 #include "node/core/failure.hpp"
@@ -43,18 +44,21 @@ bool VenueBars::was_replaced() {
 namespace {
 
 // The fingerprint of an entry, or 0 if the tape does not have it.
-std::uint64_t mark_of(BarTape& tape, Offset entry) {
+std::uint64_t tape_entry_fingerprint(BarTape& tape, Offset entry) {
   const auto end = tape.end();
   if (entry == 0 || !end || entry > *end) return 0;
   const BarTape::Piece piece = tape.read(entry);
-  const bool there = !piece.entries.empty() && piece.entries.front()->offset == entry;
-  return there ? place_mark(*piece.entries.front()) : 0;
+  const bool exists = !piece.entries.empty() && piece.entries.front()->offset == entry;
+  return exists ? place_mark(*piece.entries.front()) : 0;
 }
 
 }  // namespace
 
-BarsPlace place_in(BarTape& tape, Offset next, Offset last) { return {next, last, mark_of(tape, last)}; }
+// A reader's position, with a fingerprint from which is_in() later verifies that the tape still has the same bars.
+BarsPlace place_in(BarTape& tape, Offset next, Offset last) { return {next, last, tape_entry_fingerprint(tape, last)}; }
 
-bool is_in(BarTape& tape, const BarsPlace& place) { return place.last > 0 && mark_of(tape, place.last) == place.mark; }
+bool is_in(BarTape& tape, const BarsPlace& place) {
+  return place.last > 0 && tape_entry_fingerprint(tape, place.last) == place.mark;
+}
 
 }  // namespace tally

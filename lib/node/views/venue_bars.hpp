@@ -18,7 +18,7 @@ class VenueBars {
   BarTape& upto_now(const OpenedJournal& opened);
   // Whether the venue's journal was replaced since the last call. The reader then continues at offset 1.
   bool was_replaced();
-  bool elsewhere() const { return remote_ != nullptr; }
+  bool elsewhere() const { return remote_ != nullptr; }  // whether the bars come from a remote venue process
   std::filesystem::path journal_directory() const;
 
  private:
@@ -36,6 +36,7 @@ struct BarsPlace {
 };
 BOOST_DESCRIBE_STRUCT(BarsPlace, (), (next, last, mark))
 
+// place_in() records a position, and is_in() checks that `tape` still has the entry that was read last.
 BarsPlace place_in(BarTape& tape, Offset next, Offset last);
 bool is_in(BarTape& tape, const BarsPlace& place);
 
@@ -47,10 +48,10 @@ bool is_in(BarTape& tape, const BarsPlace& place);
 struct NoHistory {};
 BOOST_DESCRIBE_STRUCT(NoHistory, (), ())
 
-template <class State, class R, class Settings, class Resume, class Advance, class Now>
+template <class State, class R, class Settings, class Resume, class Advance, class CurrentState>
 void read_bar_table(const OpenedJournal& opened, const VenueBars& bars, BarTape& tape, const std::string& name,
                     const Settings& settings, const NewestRows<R>& newest, const TableSource::Visit& visit, Resume resume,
-                    Advance advance, Now state) {
+                    Advance advance, CurrentState state) {
   constexpr bool has_rows = !std::is_same_v<R, NoHistory>;
   const RowProducer<State, R> producer{.accepts = [&](const State& cached) { return is_in(tape, cached.bars); },
                                        .resume = [&](State cached, Offset) { resume(std::move(cached)); },
@@ -69,11 +70,12 @@ void read_bar_table(const OpenedJournal& opened, const VenueBars& bars, BarTape&
                });
 }
 
-// The older way to cache a small state, kept for compatibility. New code uses read_bar_table. `State` has a BarsPlace `bars`.
+// kept_of_bars() loads a small cached state, and keep_of_bars() saves it. Both remain for compatibility, and new code uses
+// read_bar_table. `State` has a BarsPlace `bars`.
 template <class State>
-std::optional<State> kept_of_bars(const OpenedJournal& opened, BarTape& tape, std::string what) {
-  kept_fold::add_layout<State>(what += '/');
-  if (const auto row = kept_fold::find(*opened.journal, opened.account, what)) try {
+std::optional<State> kept_of_bars(const OpenedJournal& opened, BarTape& tape, std::string cache_name) {
+  kept_fold::add_layout<State>(cache_name += '/');
+  if (const auto row = kept_fold::find(*opened.journal, opened.account, cache_name)) try {
       auto state = read_state<State>(row->state);
       if (is_in(tape, state.bars)) return state;
     } catch (const StoredError&) {
@@ -81,13 +83,13 @@ std::optional<State> kept_of_bars(const OpenedJournal& opened, BarTape& tape, st
   return std::nullopt;
 }
 template <class State>
-void keep_of_bars(const OpenedJournal& opened, std::string what, const State& state) {
-  kept_fold::add_layout<State>(what += '/');
+void keep_of_bars(const OpenedJournal& opened, std::string cache_name, const State& state) {
+  kept_fold::add_layout<State>(cache_name += '/');
   constexpr std::size_t size_max = 2 << 20;  // the whole cache is read on every open, so a larger state is recomputed instead
   const Offset end = opened.journal->committed(opened.account);
   if (end == 0 || state.bars.last == 0) return;
   if (Bytes stored = store_state(state); stored.size() <= size_max)
-    kept_fold::keep(*opened.journal, opened.account, what, {end, std::move(stored)});
+    kept_fold::keep(*opened.journal, opened.account, cache_name, {end, std::move(stored)});
 }
 
 }  // namespace tally

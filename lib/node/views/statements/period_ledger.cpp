@@ -1,5 +1,8 @@
-// PeriodLedger's pass over the journal. period_folds.cpp books each event, and period_statement.cpp turns the result into
-// statements.
+// PeriodLedger builds all investors' books for one reporting period in a single pass over the journal. period_folds.cpp books
+// each event, and period_statement.cpp turns the result into statements.
+//
+// `index` is the account's books as of the end of the journal. A period's seal records its bounds, its last journal entry and its
+// layout, which is the version of the statement format.
 #include "node/views/statements/period_ledger.hpp"
 
 #include <algorithm>
@@ -174,7 +177,7 @@ void PeriodLedger::start_from_last_close() {
 void PeriodLedger::read_later_bookings() {
   account_.end = {{}, account_.flows.size(), seal_.to};
   for (auto& [investor, book] : investors_) book.end = {{}, book.flows.size(), seal_.to};
-  const auto take_change = [this](const LedgerChange& change) {
+  const auto record_late_change = [this](const LedgerChange& change) {
     const auto book = investors_.find(change.investor);
     if (book == investors_.end() || change.cause == ChangeCause::transfer) return;
     if (change.moves_position()) book->second.flat_since.reset();
@@ -188,7 +191,7 @@ void PeriodLedger::read_later_bookings() {
       if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && investors_.contains(flow->investor))
         for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->restate_flow(*flow);
       late_.begin(event, entry.offset);
-      for_each_ledger_change(event, take_change);
+      for_each_ledger_change(event, record_late_change);
       late_.finish(account_);
     }
     return true;
@@ -228,6 +231,7 @@ bool PeriodLedger::cross_boundaries(Time until) {
   return true;
 }
 
+// Records a valuation at the value date of each backdated cash flow before `until`.
 void PeriodLedger::pass_value_dates(Time until) {
   for_each_value_date(index_.value_dates, through_, start_, now_, until, [this](Time at, InvestorId investor) {
     update_prices(at, false);
@@ -271,14 +275,15 @@ Time PeriodLedger::boundary_after(Time at) const {
 
 bool PeriodLedger::is_closed_end(Time at) const { return read_through_.contains(at); }
 
+// Values all investors at a boundary, and records their opening values if a year or the period starts there.
 void PeriodLedger::cross(Time at) {
   if (at == settled_end_ && at != cached_end_) cache_close(settled_ - 1);
-  const bool new_year = at == year_start(at, zone_), bound = at == seal_.from || at == seal_.to;
-  if (bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
+  const bool new_year = at == year_start(at, zone_), is_period_bound = at == seal_.from || at == seal_.to;
+  if (is_period_bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
   now_ = at;
-  update_prices(at, bound || at == year_start(seal_.from, zone_));
+  update_prices(at, is_period_bound || at == year_start(seal_.from, zone_));
   add_fee_flows();
-  if (bound || new_year) late_.keep_prices(at, true);
+  if (is_period_bound || new_year) late_.keep_prices(at, true);
   const auto restart = [&](PeriodBound PeriodBook::*start) {
     account_.*start = {account_.portfolio.value(prices_), account_.flows.size(), at};
     for (auto& [investor, book] : investors_) book.*start = {book.portfolio.value(prices_), book.flows.size(), at};
@@ -301,6 +306,7 @@ Offset PeriodLedger::horizon_at(Time at) const {
   return closed_end == read_through_.end() ? through_ : closed_end->second;
 }
 
+// Reads ahead for accruals that were booked after the boundary `at` but cover the time before it, and applies them now.
 void PeriodLedger::pull_accruals(Time at) {
   AccrualWindow window(at, std::min(seal_.layout, layout_at(earlier_, at)));
   bool is_open = true;

@@ -1,8 +1,8 @@
 // All investors' books for one period, from a single pass over the account's journal since the last close before it.
 //
-// An entry belongs to the period in which it was booked, so a late fact appears in a later statement. The exception is the
-// accrual of a period's last day. It is booked just after midnight, and counts for the day that it covers. Returns follow
-// the time at which an amount was earned (late_amounts.hpp).
+// A journal entry belongs to the period in which it was booked, so a late dividend appears in a later statement. The exception is
+// the accrual of a period's last day. It is booked just after midnight, and counts for the day that it covers. Returns follow the
+// time at which an amount was earned (late_amounts.hpp).
 #pragma once
 
 #include <set>
@@ -103,11 +103,12 @@ class PeriodLedger {
   void finish();
   Time boundary_after(Time at) const;
   bool is_closed_end(Time at) const;
-  void cross(Time at);
+  void cross(Time at);  // values all investors at a day, month or period boundary
   Offset horizon_at(Time at) const;
   void pull_accruals(Time at);
   void update_prices(Time at, bool essential);
   void add_curve_points(Time at);
+  // These apply (fold) journal events to the books. See period_folds.cpp.
   void fold(const Message& event);
   void fold_assessment(const FeesAssessed& assessed);
   void revalue_flows();
@@ -125,11 +126,11 @@ class PeriodLedger {
   const ReportSource& source_;
   const AccountBooks& index_;
   PeriodRequest request_;
-  const ClosedPeriod* closed_;
+  const ClosedPeriod* closed_;           // null unless the requested period is closed
   std::vector<ClosedPeriod> earlier_;    // the closed periods whose bounds and prices apply
   std::map<Time, Offset> read_through_;  // the last entry that each close read, by period end
-  Offset through_;
-  PeriodSeal seal_;
+  Offset through_;                       // the last journal entry to read
+  PeriodSeal seal_;                      // the period's bounds, last journal entry and statement format version (layout)
   Zone zone_;
   Time start_;  // the account's start
 
@@ -158,7 +159,7 @@ class PeriodLedger {
   Time priced_at_;
   Time data_end_;
   Offset next_entry_ = 1;
-  bool opened_ = false;
+  bool opened_ = false;                              // the pass has reached the start of the period
   std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
   std::vector<PeriodBook*> assessed_flows_;          // books whose cash flow had a fee assessed in the current entry
   std::vector<PeriodBook*> fee_recipients_;          // books that earned a fee in the current entry

@@ -1,4 +1,5 @@
-// Statements and returns from a finished PeriodLedger.
+// Builds investor statements and returns from a finished PeriodLedger. `seal_` holds the period's bounds and its layout, which is
+// the version of the statement format.
 #include "node/views/statements/period_statement.hpp"
 
 #include <algorithm>
@@ -95,7 +96,8 @@ const PeriodBook& PeriodLedger::book_of(InvestorId investor) const {
   return book->second;
 }
 
-// Rates of return use the restated equity. The reported amounts stay as they were booked.
+// Rates of return use equity restated for `late` amounts, which were booked after they were earned. The reported amounts stay as
+// they were booked.
 PeriodReturns PeriodLedger::returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const {
   CashFlow opening{std::max(from, start_), start.value.equity() + start.late, {}};
   if (start.flows > 0 && book.flows[start.flows - 1].role == FlowRole::last) opening.role = FlowRole::last;

@@ -1,3 +1,4 @@
+// Books ledger changes into a portfolio's cash and positions, and values it. An empty currency means the account's currency.
 #include "node/views/statements/portfolio.hpp"
 
 #include "actors/stake_changes.hpp"

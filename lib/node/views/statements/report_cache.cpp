@@ -1,3 +1,8 @@
+// Cache files from which a report resumes instead of reading the whole journal.
+//
+// A slot is a file name prefix. One slot holds the newest state. Each checkpoint interval has two more, such as "16d0-" and
+// "16d1-", for the states at its last even and odd multiple. A backdated cash flow adds a value date, which invalidates the
+// states after that date, so the report falls back to an older checkpoint.
 #include "node/views/statements/report_cache.hpp"
 
 #include <algorithm>
@@ -8,7 +13,7 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t checkpoint_span_days[] = {4, 16, 64, 256};
+constexpr std::int64_t checkpoint_interval_days[] = {4, 16, 64, 256};
 
 // The value dates that a cached state has processed. Stored as the only chunk of its cache file.
 struct PassedValueDates {
@@ -25,12 +30,12 @@ PassedValueDates passed_value_dates(const ValueDates& dates, Time start, Time no
   return passed;
 }
 
-std::string checkpoint_slot(std::int64_t span_days, std::int64_t multiple) {
-  return std::to_string(span_days) + (multiple % 2 == 0 ? "d0-" : "d1-");
+std::string checkpoint_slot(std::int64_t interval_days, std::int64_t multiple) {
+  return std::to_string(interval_days) + (multiple % 2 == 0 ? "d0-" : "d1-");
 }
 
 bool resume_from_slots(const ReportCache& cache, const ReportSlots& slots,
-                       const std::function<bool(const kept_fold::Row&)>& take) try {
+                       const std::function<bool(const kept_fold::Row&)>& try_restore) try {
   std::map<Time, kept_fold::Row, std::greater<>> valid;
   for (const std::string& slot : slots) {
     CachedRows file(cache.source.journal_directory, cache.source.account, slot + cache.name);
@@ -40,7 +45,7 @@ bool resume_from_slots(const ReportCache& cache, const ReportSlots& slots,
     if (row && passed && passed->dates == passed_value_dates(cache.dates, passed->start, passed->now).dates)
       valid[passed->now] = *std::move(row);
   }
-  return std::ranges::any_of(valid, [&take](const auto& state) { return take(state.second); });
+  return std::ranges::any_of(valid, [&try_restore](const auto& state) { return try_restore(state.second); });
 } catch (const StoredError&) {  // written by another version
   return false;
 }
@@ -49,7 +54,7 @@ bool resume_from_slots(const ReportCache& cache, const ReportSlots& slots,
 
 ReportSlots checkpoint_slots(Time now, Time next, Time newest) {
   ReportSlots slots;
-  for (const std::int64_t days : checkpoint_span_days) {
+  for (const std::int64_t days : checkpoint_interval_days) {
     const auto multiple = [days](Time at) { return at.ns / (days * ns_per_day); };
     if (multiple(now) < multiple(next) && multiple(next) + 1 >= multiple(newest))
       slots.push_back(checkpoint_slot(days, multiple(next)));
@@ -57,11 +62,12 @@ ReportSlots checkpoint_slots(Time now, Time next, Time newest) {
   return slots;
 }
 
-bool ReportCache::resume(const std::function<bool(const kept_fold::Row&)>& take) const {
-  const auto resumes_in_span = [&](std::int64_t days) {
-    return resume_from_slots(*this, {checkpoint_slot(days, 0), checkpoint_slot(days, 1)}, take);
+bool ReportCache::resume(const std::function<bool(const kept_fold::Row&)>& try_restore) const {
+  const auto resumes_from_interval = [&](std::int64_t days) {
+    return resume_from_slots(*this, {checkpoint_slot(days, 0), checkpoint_slot(days, 1)}, try_restore);
   };
-  return resume_from_slots(*this, {newest_report_slot}, take) || std::ranges::any_of(checkpoint_span_days, resumes_in_span);
+  return resume_from_slots(*this, {newest_report_slot}, try_restore) ||
+         std::ranges::any_of(checkpoint_interval_days, resumes_from_interval);
 }
 
 void ReportCache::save(const ReportSlots& slots, Time start, Time now, const kept_fold::Row& state) const {

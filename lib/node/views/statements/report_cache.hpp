@@ -10,7 +10,7 @@
 
 namespace tally {
 
-using ReportSlots = std::vector<std::string>;
+using ReportSlots = std::vector<std::string>;  // a slot is the name prefix of one cache file
 inline constexpr const char* newest_report_slot = "";
 
 // Returns the slots in which to save the state at `now`, if the next entry is at `next` and the journal ends at `newest`. Usually
@@ -19,11 +19,11 @@ ReportSlots checkpoint_slots(Time now, Time next, Time newest);
 
 struct ReportCache {
   const ReportSource& source;
-  std::string name;  // the fold's name and version, as in CachedRows
+  std::string name;  // the name and version of the cached computation, as in CachedRows
   const ValueDates& dates;
 
-  // Offers the valid states, newest first, until `take` returns true. It may refuse one by throwing StoredError.
-  bool resume(const std::function<bool(const kept_fold::Row&)>& take) const;
+  // Offers the valid states, newest first, until `try_restore` returns true. It may refuse one by throwing StoredError.
+  bool resume(const std::function<bool(const kept_fold::Row&)>& try_restore) const;
   // Saves a state that has processed the value dates in [start, now), where `start` is the account's start.
   void save(const ReportSlots& slots, Time start, Time now, const kept_fold::Row& state) const;
 };

@@ -1,3 +1,4 @@
+// Entry points for investor statements and return reports, and the choice of the bars that value their positions.
 #include "node/views/statements/reports.hpp"
 
 #include "actors/treasury/solvency.hpp"

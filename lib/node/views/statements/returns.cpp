@@ -1,3 +1,4 @@
+// Time-weighted and money-weighted (IRR) returns. FlowRole::last marks an investor's final payout.
 #include "node/views/statements/returns.hpp"
 
 #include <algorithm>
@@ -39,12 +40,12 @@ std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amount
     for (const InvestedAmount& one : amounts) sum += one.amount * std::exp(log_growth * one.share);
     return sum;
   };
-  const double unchanged = value_at(0);
-  if (unchanged == 0) return 0;
-  const auto crossed = [&](double log_growth) { return unchanged > 0 ? value_at(log_growth) < 0 : value_at(log_growth) > 0; };
+  const double value_at_zero = value_at(0);
+  if (value_at_zero == 0) return 0;
+  const auto crossed = [&](double log_growth) { return value_at_zero > 0 ? value_at(log_growth) < 0 : value_at(log_growth) > 0; };
   for (int doublings = 12; doublings >= 0; --doublings) {
-    const double reach = std::ldexp(log_growth_max, -doublings);
-    for (double outer : {reach, -reach}) {
+    const double bracket = std::ldexp(log_growth_max, -doublings);
+    for (double outer : {bracket, -bracket}) {
       if (!crossed(outer)) continue;
       double inner = 0;
       for (int step = 0; step < 60; ++step) {
@@ -61,7 +62,7 @@ std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amount
 // rate of the invested days would be compounded over all the days since.
 std::optional<Time> time_of_leaving(std::span<const CashFlow> flows, Money closing, std::optional<Time> flat_since,
                                     const Zone& zone) {
-  std::optional<Time> left;
+  std::optional<Time> left_at;
   bool closed = true;
   Money remainder = abs(closing);  // the largest equity since this flow
   for (const CashFlow& flow : std::views::reverse(flows)) {
@@ -69,20 +70,20 @@ std::optional<Time> time_of_leaving(std::span<const CashFlow> flows, Money closi
     closed = closed && flow.role == FlowRole::last;
     remainder = std::max(remainder, abs(flow.equity + flow.amount));
     const bool idle = flat_since && zone.day_number(flat_since->ns) <= zone.day_number(flow.at.ns);
-    if (closed || (idle && money_as_double(remainder) <= leaver_remainder_max * money_as_double(-flow.amount))) left = flow.at;
+    if (closed || (idle && money_as_double(remainder) <= leaver_remainder_max * money_as_double(-flow.amount))) left_at = flow.at;
     remainder = std::max(remainder, abs(flow.equity));
   }
-  return left;
+  return left_at;
 }
 
-// Flows after `left` count on that day.
-void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows, std::optional<Time> left, const Zone& zone) {
-  const Time end = left.value_or(returns.to);
+// Flows after `left_at`, when the investor left, count on that day.
+void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows, std::optional<Time> left_at, const Zone& zone) {
+  const Time end = left_at.value_or(returns.to);
   const std::int64_t last_day = zone.day_number(end.ns);
   const auto days = static_cast<double>(last_day - zone.day_number(returns.from.ns));
   std::vector<InvestedAmount> amounts{{money_as_double(returns.opening), 1}, {-money_as_double(returns.closing), 0}};
   for (const CashFlow& flow : flows) {
-    const auto remaining = static_cast<double>(last_day - zone.day_number(std::min(flow.at, left.value_or(flow.at)).ns));
+    const auto remaining = static_cast<double>(last_day - zone.day_number(std::min(flow.at, left_at.value_or(flow.at)).ns));
     const double within_one_day = flow.amount > Money{} ? 1 : 0;
     amounts.push_back({money_as_double(flow.invested()), days > 0 ? remaining / days : within_one_day});
   }

@@ -29,6 +29,7 @@ struct CashFlow {
   FlowRole role = FlowRole::ordinary;
   std::uint64_t entry = 0;  // the last journal entry that `equity` includes
 
+  // Whether the flow is excluded from rates of return.
   bool is_undone() const { return role >= FlowRole::mistake && role != FlowRole::dated; }
   bool is_valuation() const { return amount == Money{} && is_undone(); }
   Money invested() const { return is_undone() ? Money{} : amount; }

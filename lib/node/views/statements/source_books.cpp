@@ -41,14 +41,15 @@ std::vector<SourceReturn> EquityHistory::source_returns(std::optional<Time> to) 
     const EquityQuery query{.to = to, .source = source};
     const PerformanceReport report = performance(query);
     if (!report.at) continue;
-    std::vector<EquityChartPoint> known = points(query);
-    rows.push_back({source, report.total.time_weighted, drawdown_of_returns(known)});
-    std::erase_if(known, [](const EquityChartPoint& point) { return !point.time_weighted; });
-    if (!known.empty()) rows.back().curve = evenly_spaced_returns(known);
+    std::vector<EquityChartPoint> chart_points = points(query);
+    rows.push_back({source, report.total.time_weighted, drawdown_of_returns(chart_points)});
+    std::erase_if(chart_points, [](const EquityChartPoint& point) { return !point.time_weighted; });
+    if (!chart_points.empty()) rows.back().curve = evenly_spaced_returns(chart_points);
   }
   return rows;
 }
 
+// Applies a subscription's ledger change to the book of the source that it follows.
 void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains) {
   const auto value = [&] {
     Portfolio moved;
@@ -72,7 +73,7 @@ void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier mu
   const bool was_flat = earned_at >= follower.exited_at &&
                         (follower.position == Quantity{} || (!gains.empty() && gains.back().earned.to < follower.entered_at));
   const bool is_income = change.row || change.cause == ChangeCause::cash_drift;
-  // The residual belongs to the investor's buffer. It would otherwise remain after all capital has been released.
+  // The rounding residual belongs to the investor, not the source. It would otherwise remain after all capital has been released.
   const Money residual = change.currency.empty() && !change.row ? change.residual : Money{};
   PeriodBook& book = all_[follower.book].period;
   if (change.delivery || (is_income && was_flat) || (change.row && is_fee(change.kind))) {
@@ -84,6 +85,7 @@ void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier mu
   book.portfolio.balances[""].cash -= residual;
 }
 
+// Tracks new subscriptions and capital movements, and records the event's cash flows in the sources' books.
 void EquityHistory::fold_sources(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event); updated && !followers_.contains(updated->subscription)) {
     const auto [index, added] = source_index_.try_emplace(updated->source, all_.size());

@@ -1,3 +1,4 @@
+// Writes statements as text, CSV and HTML files, with one folder for each investor.
 #include "node/views/statements/statement_folder.hpp"
 
 #include <algorithm>
@@ -35,10 +36,10 @@ void write_whole_file(const std::filesystem::path& path, std::string_view bytes)
 
 // Returns the path of the files without their extension.
 std::string write_investor_files(const std::filesystem::path& folder, const PeriodStatement& statement, const std::string& name) {
-  const std::filesystem::path own = folder / investor_folder_name(statement.investor.text());
+  const std::filesystem::path investor_folder = folder / investor_folder_name(statement.investor.text());
   create_private_folder(folder);
-  create_private_folder(own);
-  std::string stem = own / name;
+  create_private_folder(investor_folder);
+  std::string stem = investor_folder / name;
   write_whole_file(stem + ".txt", statement_file(statement, StatementFormat::text));
   write_whole_file(stem + ".csv", statement_file(statement, StatementFormat::csv));
   write_whole_file(stem + ".html", statement_file(statement, StatementFormat::html));

@@ -1,5 +1,5 @@
-// A period statement as one HTML page without scripts or links. Closed statements are sealed with these bytes: see
-// statement_layout.
+// A period statement as one HTML page without scripts or links. Closing a period records a hash over these bytes, so any change
+// of the output needs a new format version (see statement_layout).
 #include <algorithm>
 #include <map>
 
@@ -188,9 +188,9 @@ void add_equity_chart(std::string& page, const PeriodStatement& statement) {
             std::to_string(width) + "\"/>" + svg_label(left - 8, y_of(level) + 4, "end", money_text(level, label_unit)) + '\n';
   const Zone zone(statement.time_zone);
   const std::size_t last = curve.size() - 1, stride = (last + dates - 1) / dates;
-  for (std::size_t back = 0; back < last; back += stride) {
-    const Time at = curve[last - back].at;
-    page += svg_label(x_of(at), bottom + 17, back == 0 ? "end" : "middle", zone.date(at.ns - 1));
+  for (std::size_t from_end = 0; from_end < last; from_end += stride) {
+    const Time at = curve[last - from_end].at;
+    page += svg_label(x_of(at), bottom + 17, from_end == 0 ? "end" : "middle", zone.date(at.ns - 1));
   }
   page += R"(<polyline fill="none" stroke="#17365d" stroke-width="2" stroke-linejoin="round" points=")" + points + "\"/>";
   const auto flows = flows_by_day(statement);

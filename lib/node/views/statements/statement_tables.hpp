@@ -1,6 +1,6 @@
 // The parts of a period statement as display text. The text file and the HTML page lay out the same tables.
 //
-// Closed statements are sealed with this text. See statement_layout before you change it.
+// Closing a period records a hash over this text, so any change needs a new format version (see statement_layout).
 #pragma once
 
 #include "files/table.hpp"

@@ -1,4 +1,5 @@
-// A period statement as plain text. Closed statements are sealed with these bytes: see statement_layout.
+// A period statement as plain text. Closing a period records a hash over these bytes, so any change of the output needs a new
+// format version (see statement_layout).
 #include <sstream>
 
 #include "files/table.hpp"

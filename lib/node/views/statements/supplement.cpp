@@ -1,3 +1,5 @@
+// Finds the period of the supplementary statement that accompanies a further payout to an investor who has left. It runs from the
+// previous payout until today. An empty result means that the transfer has no such statement.
 #include "node/views/statements/supplement.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// The yearly export, from one pass over the journal with each investor's lots matched across their subscriptions.
+// The yearly tax export of realized gains and income. It is built in one pass over the journal, with each investor's lots matched
+// across their subscriptions. A fact is a corporate action or non-trade payment, and a drift is a reconciliation break.
 #include <algorithm>
 
 #include "actors/capital.hpp"
@@ -67,9 +68,9 @@ class TaxYear {
     if (change.row && amend_gains(change)) return;
     Money unmatched = change.realized;
     for (const TradeMatch& match : change.matches) {
-      if (change.fact != 0) settled_[{change.investor, change.fact}].push_back(gains_.size());
-      if (change.cause == ChangeCause::drift) assigned_[change.execution].push_back(gains_.size());
-      sold_[match.opening].push_back(gains_.size());
+      if (change.fact != 0) gains_by_fact_[{change.investor, change.fact}].push_back(gains_.size());
+      if (change.cause == ChangeCause::drift) gains_by_drift_[change.execution].push_back(gains_.size());
+      gains_by_lot_[match.opening].push_back(gains_.size());
       add_gain(change, match, at);
       unmatched -= match.realized;
     }
@@ -88,7 +89,7 @@ class TaxYear {
   }
 
   void correct_sold_parts(const PositionsConverted& correction) {
-    for (const std::size_t row : sold_[*correction.corrected_lot]) {
+    for (const std::size_t row : gains_by_lot_[*correction.corrected_lot]) {
       RealizedGain& gain = gains_[row];
       const bool is_short = gain.quantity < Quantity{};
       const Money cost = is_short ? -gain.proceeds : gain.cost, change = corrected_cost(correction, cost, gain.quantity) - cost;
@@ -100,20 +101,20 @@ class TaxYear {
 
   // Only marks the gains, so that the indices stay valid. result() removes them.
   void drop_gains(const ExecutionId& drift) {
-    for (const std::size_t row : assigned_[drift]) gains_[row].investor = {};
+    for (const std::size_t row : gains_by_drift_[drift]) gains_[row].investor = {};
   }
 
   // A corrected settlement price, or a fee that is reported later, belongs to the lots that its fact closed.
   bool amend_gains(const LedgerChange& change) {
-    const auto rows = settled_.find({change.investor, change.fact});
-    if (rows == settled_.end() || change.basis != Money{}) return false;
-    Money left = change.row->amount();
+    const auto rows = gains_by_fact_.find({change.investor, change.fact});
+    if (rows == gains_by_fact_.end() || change.basis != Money{}) return false;
+    Money remaining = change.row->amount();
     Quantity quantity;
     for (const std::size_t row : rows->second) quantity += abs(gains_[row].quantity);
     for (const std::size_t row : rows->second) {
       RealizedGain& gain = gains_[row];
-      const Money part = prorated(left, abs(gain.quantity), quantity);
-      left -= part;
+      const Money part = prorated(remaining, abs(gain.quantity), quantity);
+      remaining -= part;
       quantity -= abs(gain.quantity);
       if (gain.quantity < Quantity{})
         gain.cost -= part;
@@ -136,7 +137,7 @@ class TaxYear {
     const std::string currency(change.currency);
     const auto product = index_.products.find(change.product);
     const bool is_short = match.quantity < Quantity{};
-    const Money closing = match.cost + match.realized;
+    const Money exit_value = match.cost + match.realized;
     RealizedGain gain;
     gain.investor = change.investor;
     gain.product = change.product;
@@ -146,12 +147,12 @@ class TaxYear {
     gain.closed = zone_.date(at.ns);
     gain.days_held = zone_.day_number(at.ns) - zone_.day_number(match.opened_at.ns);
     gain.currency = currency.empty() ? index_.account.currency : currency;
-    gain.proceeds = is_short ? -match.cost : closing;
-    gain.cost = is_short ? -closing : match.cost;
+    gain.proceeds = is_short ? -match.cost : exit_value;
+    gain.cost = is_short ? -exit_value : match.cost;
     gain.gain = match.realized;
     gain.open_rate = rate_when_opened(currency, match.opened_at);
     gain.close_rate = books_.rate_of(currency);
-    gain.account_gain = in_account_currency(closing, gain.close_rate) - in_account_currency(match.cost, gain.open_rate);
+    gain.account_gain = in_account_currency(exit_value, gain.close_rate) - in_account_currency(match.cost, gain.open_rate);
     gains_.push_back(std::move(gain));
   }
 
@@ -179,9 +180,10 @@ class TaxYear {
   LotLedger lots_;
   std::map<std::string, std::map<Time, Price>> rates_;  // at each trade in a foreign currency
   std::vector<RealizedGain> gains_;
-  std::map<std::pair<InvestorId, std::uint64_t>, std::vector<std::size_t>> settled_;  // indices of gains, by fact
-  std::map<ExecutionId, std::vector<std::size_t>> assigned_;                          // indices of gains, by reconciliation break
-  std::map<ExecutionId, std::vector<std::size_t>> sold_;                              // indices of gains, by lot
+  std::map<std::pair<InvestorId, std::uint64_t>, std::vector<std::size_t>>
+      gains_by_fact_;  // these three hold indices into gains_
+  std::map<ExecutionId, std::vector<std::size_t>> gains_by_drift_;
+  std::map<ExecutionId, std::vector<std::size_t>> gains_by_lot_;
   std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
 };
 

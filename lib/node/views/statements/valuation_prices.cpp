@@ -1,3 +1,5 @@
+// Historical prices and exchange rates for statements. Each is the newest of the account's own mark, its closing mark and the
+// last bar on the tape, which is the venue's journal of bars.
 #include "node/views/statements/valuation_prices.hpp"
 
 #include "market/boundary/possible.hpp"
@@ -23,9 +25,9 @@ ValuationPrices::ValuationPrices(const AccountBooks& books, std::vector<Valuatio
 void ValuationPrices::read_from(BarTape* tape) {
   tape_ = tape;
   tape_end_ = tape ? tape->end().value_or(0) : 0;
-  if (tape && read_.last_read.first != 0 && !has_entry(read_.last_read)) {  // the venue has a new journal
-    read_.last_read = {};
-    read_.tape_next = 1;
+  if (tape && progress_.last_read.first != 0 && !has_entry(progress_.last_read)) {  // the venue has a new journal
+    progress_.last_read = {};
+    progress_.tape_next = 1;
   }
 }
 
@@ -50,7 +52,7 @@ bool ValuationPrices::resume(PriceProgress cached, const Journal& journal, Symbo
       missed = missed || (mark.at <= cached.valued_at && !is_known);
     }
   });
-  if (!missed) read_ = std::move(cached);
+  if (!missed) progress_ = std::move(cached);
   return !missed;
 }
 
@@ -59,32 +61,32 @@ void ValuationPrices::replay(Time now) {
 }
 
 void ValuationPrices::apply(const ValuationPrice& price) {
-  DatedPrice& known = read_.applied[price.product];
-  if (known.at < price.at) known = {price.price, price.at};
+  DatedPrice& applied_price = progress_.applied[price.product];
+  if (applied_price.at < price.at) applied_price = {price.price, price.at};
 }
 
 void ValuationPrices::read_closing_marks(const Journal& journal, Symbol account) {
-  read_.closes_read = for_each_closing(journal, account, read_.closes_read, [this](const ClosingMarksRecorded& close) {
-    for (const ClosingMark& mark : close.marks) read_.closes_ahead[{mark.at, mark.product}] = mark.price;
+  progress_.closes_read = for_each_closing(journal, account, progress_.closes_read, [this](const ClosingMarksRecorded& close) {
+    for (const ClosingMark& mark : close.marks) progress_.closes_ahead[{mark.at, mark.product}] = mark.price;
   });
 }
 
 void ValuationPrices::take_bar(ProductId product, const DatedPrice& bar) {
-  if (DatedPrice& last = read_.last_bars[product]; last.at <= bar.at) last = bar;
-  read_.last_bar_at = std::max(read_.last_bar_at, bar.at);
+  if (DatedPrice& last = progress_.last_bars[product]; last.at <= bar.at) last = bar;
+  progress_.last_bar_at = std::max(progress_.last_bar_at, bar.at);
 }
 
 void ValuationPrices::read_bars(Time until) {
-  for (auto close = read_.closes_ahead.begin(); close != read_.closes_ahead.end() && close->first.first <= until;
-       close = read_.closes_ahead.erase(close))
+  for (auto close = progress_.closes_ahead.begin(); close != progress_.closes_ahead.end() && close->first.first <= until;
+       close = progress_.closes_ahead.erase(close))
     take_bar(close->first.second, {close->second, close->first.first});
   while (true) {
-    for (; !read_.ahead.empty(); read_.ahead.pop_front()) {
-      const auto& [product, bar] = read_.ahead.front();
+    for (; !progress_.ahead.empty(); progress_.ahead.pop_front()) {
+      const auto& [product, bar] = progress_.ahead.front();
       if (bar.at > until) return;
       take_bar(product, bar);
     }
-    if (!read_piece(read_)) return;
+    if (!read_piece(progress_)) return;
   }
 }
 
@@ -119,22 +121,22 @@ ValuationPrices::TapePosition ValuationPrices::tape_position(Time at) {
 bool ValuationPrices::skip_to(const TapePosition& position) {
   if (tape_end_ == 0) return true;
   if (!has_entry(position)) return false;
-  read_.tape_next = position.first;
+  progress_.tape_next = position.first;
   return true;
 }
 
 Time ValuationPrices::bars_end(Time limit) {
   read_bars(limit);
-  return read_.ahead.empty() && read_.closes_ahead.empty() ? read_.last_bar_at : limit;
+  return progress_.ahead.empty() && progress_.closes_ahead.empty() ? progress_.last_bar_at : limit;
 }
 
 std::vector<ValuationPrice> ValuationPrices::newer_bars(Time now, const std::vector<ProductId>& products) {
   read_bars(now);
-  read_.valued_at = now;
+  progress_.valued_at = now;
   std::vector<ValuationPrice> newer;
   const auto add = [&](ProductId product) {
-    const auto bar = read_.last_bars.find(product);
-    if (bar != read_.last_bars.end() && bar->second.at > price(product).at)
+    const auto bar = progress_.last_bars.find(product);
+    if (bar != progress_.last_bars.end() && bar->second.at > price(product).at)
       newer.push_back({now, bar->second.at, bar->second.price, product});
   };
   for (const ProductId product : products) add(product);
@@ -174,8 +176,8 @@ DatedPrice ValuationPrices::price(ProductId product) const {
 DatedPrice ValuationPrices::newest_price(ProductId product) const {
   const auto mark = books_.marks.find(product);
   const DatedPrice own = mark == books_.marks.end() ? DatedPrice{} : DatedPrice{mark->second.price, mark->second.at};
-  const auto bar = read_.applied.find(product);
-  if (bar == read_.applied.end() || bar->second.at <= own.at) return own;
+  const auto bar = progress_.applied.find(product);
+  if (bar == progress_.applied.end() || bar->second.at <= own.at) return own;
   return {split_adjusted(books_.splits, product, bar->second.price, bar->second.at), bar->second.at};
 }
 
@@ -183,8 +185,8 @@ DatedPrice ValuationPrices::dated_rate(const std::string& currency) const {
   const auto own = books_.rates.find(currency);
   DatedPrice newest = own == books_.rates.end() ? DatedPrice{} : DatedPrice{own->second.price, own->second.at};
   for (const auto& [product, quote] : books_.rate_quotes) {
-    const auto bar = read_.applied.find(product);
-    if (quote.currency == currency && bar != read_.applied.end() && bar->second.at > newest.at && bar->second.price > Price{})
+    const auto bar = progress_.applied.find(product);
+    if (quote.currency == currency && bar != progress_.applied.end() && bar->second.at > newest.at && bar->second.price > Price{})
       newest = {exchange_rate_of(bar->second.price, quote.inverted), bar->second.at};
   }
   return newest;

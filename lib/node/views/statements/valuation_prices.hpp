@@ -72,7 +72,7 @@ class ValuationPrices {
 
   // Save and restore the progress for a cache. resume() returns false and changes nothing if the tape was replaced, or if a
   // cached valuation missed a price.
-  const PriceProgress& progress() const { return read_; }
+  const PriceProgress& progress() const { return progress_; }
   bool resume(PriceProgress cached, const Journal& journal, Symbol account);
 
   // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
@@ -103,7 +103,7 @@ class ValuationPrices {
   BarTape* tape_ = nullptr;
   Offset tape_end_ = 0;
   TapePosition piece_start_{};
-  PriceProgress read_;
+  PriceProgress progress_;
 };
 
 }  // namespace tally

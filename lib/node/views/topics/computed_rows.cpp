@@ -1,3 +1,4 @@
+// Derives PnlUpdated and IndicatorUpdated events, which no journal stores, from the journal's events.
 #include "node/views/topics/computed_rows.hpp"
 
 #include <algorithm>
@@ -41,7 +42,7 @@ std::vector<Message> ComputedRows::take(const Message& event) {
   if (!pnl_) return rows;
   if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) {
     add_holding({added->subscription, added->investor, added->source, added->product, {}, {}});
-    follow_roll(places_.at(added->subscription), *added);
+    follow_roll(holding_index_.at(added->subscription), *added);
   }
   if (const auto* converted = std::get_if<PositionsConverted>(&event)) convert_marks(*converted);
   if (const auto* mark = std::get_if<MarkCaptured>(&event)) update_mark(mark->product, mark->price, mark->at, rows);
@@ -50,18 +51,19 @@ std::vector<Message> ComputedRows::take(const Message& event) {
 }
 
 void ComputedRows::add_holding(const Holding& holding) {
-  if (!places_.try_emplace(holding.subscription, holdings_.size()).second) return;
+  if (!holding_index_.try_emplace(holding.subscription, holdings_.size()).second) return;
   by_product_[holding.product].push_back(holdings_.size());
   holdings_.push_back(holding);
 }
 
-// An update from another investor is a denied attempt to use the same name.
-void ComputedRows::follow_roll(std::size_t place, const SubscriptionUpdated& updated) {
-  Holding& holding = holdings_[place];
+// Moves the holding to its new product after a contract roll. An update from another investor is ignored, because it is a denied
+// attempt to use the same subscription name.
+void ComputedRows::follow_roll(std::size_t index, const SubscriptionUpdated& updated) {
+  Holding& holding = holdings_[index];
   if (updated.investor != holding.investor || updated.product == holding.product) return;
-  std::erase(by_product_[holding.product], place);
+  std::erase(by_product_[holding.product], index);
   holding.product = updated.product;
-  by_product_[holding.product].push_back(place);
+  by_product_[holding.product].push_back(index);
 }
 
 void ComputedRows::convert_marks(const PositionsConverted& event) {
@@ -73,9 +75,9 @@ void ComputedRows::convert_marks(const PositionsConverted& event) {
 // A subscription that receives delivered shares is added here, because its SubscriptionUpdated comes after the delivery.
 void ComputedRows::book(const Message& event, const LedgerChange& change, std::vector<Message>& rows) {
   if (change.delivery) add_holding({change.subscription, change.investor, delivery_source(), change.product, {}, {}});
-  const auto place = places_.find(change.subscription);
-  if (place == places_.end() || !changes_pnl_row(change)) return;
-  Holding& holding = holdings_[place->second];
+  const auto index = holding_index_.find(change.subscription);
+  if (index == holding_index_.end() || !changes_pnl_row(change)) return;
+  Holding& holding = holdings_[index->second];
   holding.realized += change.realized;
   holding.fees += change.cause == ChangeCause::cash_drift ? -change.cash : change.fee;
   auto& [mark, marked_at] = marks_[holding.product];
@@ -91,12 +93,12 @@ void ComputedRows::book(const Message& event, const LedgerChange& change, std::v
 }
 
 void ComputedRows::update_mark(ProductId product, Price price, Time at, std::vector<Message>& rows) {
-  auto& [known, known_at] = marks_[product];
-  if (at < known_at || price == known) return;
-  known = price;
-  known_at = at;
-  for (const std::size_t place : by_product_[product])
-    if (!lots_.lots(product, holdings_[place].subscription).empty()) rows.emplace_back(row_of(holdings_[place], price, at));
+  auto& [last_price, last_price_at] = marks_[product];
+  if (at < last_price_at || price == last_price) return;
+  last_price = price;
+  last_price_at = at;
+  for (const std::size_t index : by_product_[product])
+    if (!lots_.lots(product, holdings_[index].subscription).empty()) rows.emplace_back(row_of(holdings_[index], price, at));
 }
 
 PnlUpdated ComputedRows::row_of(const Holding& holding, Price mark, Time at) const {

@@ -37,7 +37,7 @@ class ComputedRows {
     Money realized, fees;
   };
 
-  void follow_roll(std::size_t place, const SubscriptionUpdated& updated);
+  void follow_roll(std::size_t index, const SubscriptionUpdated& updated);
   void add_holding(const Holding& holding);
   void convert_marks(const PositionsConverted& event);
   void book(const Message& event, const LedgerChange& change, std::vector<Message>& rows);
@@ -46,7 +46,7 @@ class ComputedRows {
 
   bool pnl_ = false;
   std::vector<Holding> holdings_;  // in the order in which they were added
-  std::unordered_map<SubscriptionId, std::size_t> places_;
+  std::unordered_map<SubscriptionId, std::size_t> holding_index_;
   std::unordered_map<ProductId, std::vector<std::size_t>> by_product_;
   std::unordered_map<ProductId, std::pair<Price, Time>> marks_;
   LotLedger lots_{LotMatching::subscription};
