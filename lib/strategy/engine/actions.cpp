@@ -1,4 +1,5 @@
-// The part of Strategy that applies corporate actions. An action takes effect between two time steps, for all roles at once.
+// The part of Strategy that applies corporate actions. An action takes effect between two time steps, for all roles (product
+// placeholders) at once. `run_` is set if an external program, rather than rules, makes the signals.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
@@ -28,13 +29,15 @@ bool Strategy::schedule(const strategy::CorporateAction& action) {
   return in_time;
 }
 
+// Like schedule(), returns false if the change comes too late for bars that were already evaluated.
 bool Strategy::unschedule(const strategy::CorporateAction& action) {
   const auto same_time = std::ranges::equal_range(actions_, action.at, {}, &strategy::CorporateAction::at);
-  const auto known = std::ranges::find_if(same_time, [&](const auto& other) { return other.is_same(action); });
-  if (known != same_time.end()) actions_.erase(known);
+  const auto existing = std::ranges::find_if(same_time, [&](const auto& other) { return other.is_same(action); });
+  if (existing != same_time.end()) actions_.erase(existing);
   seek_actions();
-  const bool matters = std::ranges::any_of(roles_, [&](const Role& role) { return role.product == action.product; });
-  return !matters || action.ends_product() || !(action.is_split() || action.spin_off || run_) || last_step() <= due_after(action);
+  const bool uses_product = std::ranges::any_of(roles_, [&](const Role& role) { return role.product == action.product; });
+  return !uses_product || action.ends_product() || !(action.is_split() || action.spin_off || run_) ||
+         last_step() <= due_after(action);
 }
 
 void Strategy::seek_actions() {

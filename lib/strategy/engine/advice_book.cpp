@@ -1,3 +1,4 @@
+// History of model predictions ("advice") for each model and product. A prediction stays in effect until the next one.
 #include "strategy/engine/advice_book.hpp"
 
 #include <algorithm>

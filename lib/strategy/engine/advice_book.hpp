@@ -18,7 +18,7 @@ struct Advised {
   std::optional<Ratio> confidence;  // empty if the model has no prediction
   bool live = false;                // true: the model may suppress entries. False: shadow mode
   bool sides = false;               // directional: `confidence` refers to a rise, and 1 - confidence to a fall
-  Symbol by;                        // short_name() of the model
+  Symbol by;                        // short_name() of the model that made the prediction
 
   // The confidence that an entry in this direction succeeds.
   std::optional<Ratio> confidence_in(int direction) const {

@@ -1,3 +1,5 @@
+// Extracts the close times, close prices and their prefix sums from a batch of bars, as columns per series. It also records
+// whether a series' times increase (`rises`), have no gaps (`seamless`), and its prices fit exact arithmetic (`small`).
 #include "strategy/engine/closes.hpp"
 
 #include <algorithm>
@@ -11,7 +13,7 @@ namespace {
 constexpr std::size_t read_ahead = 128;  // prefetch distance in bars. Hardware prefetching stops at page boundaries
 
 // Returns the number of series if their bars are interleaved in a fixed round-robin order, otherwise 0.
-std::size_t turns_of(std::span<const std::uint32_t> series) {
+std::size_t round_robin_width(std::span<const std::uint32_t> series) {
   if (series.empty()) return 0;
   std::size_t count = 1;
   while (count < series.size() && series[count] != series[0]) ++count;
@@ -25,23 +27,26 @@ std::size_t turns_of(std::span<const std::uint32_t> series) {
 }  // namespace
 
 void Closes::read(std::span<const BarObserved> bars, std::span<const std::uint32_t> series) {
-  const std::size_t turns = turns_of(series);
-  const std::span<const std::uint32_t> each = turns > 0 ? series.first(turns) : series;  // lists every series that occurs
+  const std::size_t lane_count = round_robin_width(series);
+  const std::span<const std::uint32_t> listed_series =
+      lane_count > 0 ? series.first(lane_count) : series;  // lists every series that occurs
   for (std::uint32_t i = 0; i < series_.size(); ++i) {
     Series& columns = series_[i];
     columns.places.clear();
     columns.rises = columns.seamless = columns.small = true;
-    if (turns > 0 && ((i < turns && each[i] == i) || std::ranges::find(each, i) != each.end()))
-      continue;  // read_turns() overwrites its columns in place
+    if (lane_count > 0 &&
+        ((i < lane_count && listed_series[i] == i) || std::ranges::find(listed_series, i) != listed_series.end()))
+      continue;  // read_round_robin() overwrites its columns in place
     columns.closed_at.clear();
     columns.units.clear();
   }
-  if (!each.empty()) series_.resize(std::max<std::size_t>(series_.size(), *std::ranges::max_element(each) + std::size_t{1}));
-  aligned_ = turns > 0;
+  if (!listed_series.empty())
+    series_.resize(std::max<std::size_t>(series_.size(), *std::ranges::max_element(listed_series) + std::size_t{1}));
+  aligned_ = lane_count > 0;
   if (aligned_)
-    read_turns(bars, each);
+    read_round_robin(bars, listed_series);
   else
-    read_one_by_one(bars, each);
+    read_one_by_one(bars, listed_series);
 }
 
 void Closes::Series::add_up() {
@@ -64,52 +69,52 @@ std::size_t Closes::Series::first_after(std::size_t from, Time time) const {
 
 // Reads round-robin input. It processes a block of time steps for all series at a time, because those bars are adjacent in
 // memory.
-void Closes::read_turns(std::span<const BarObserved> bars, std::span<const std::uint32_t> turns) {
+void Closes::read_round_robin(std::span<const BarObserved> bars, std::span<const std::uint32_t> series_order) {
   constexpr std::size_t block_steps = 64;
-  struct Reading {
-    std::int64_t before = 0, gap_bits = 0;
+  struct SeriesScan {
+    std::int64_t previous_close_time = 0, gap_bits = 0;
     std::uint64_t sum = 0, magnitude_bits = 0;
     bool rises = true;
   };
-  const std::size_t step_count = bars.size() / turns.size();
+  const std::size_t step_count = bars.size() / series_order.size();
   const std::size_t ahead =
-      turns.size() > block_steps ? 3 : read_ahead;  // with many series, prefetch a bar of an upcoming series
-  std::vector<Reading> readings(turns.size());
-  for (std::size_t turn = 0; turn < turns.size(); ++turn) {
-    Series& columns = series_[turns[turn]];
-    columns.first = turn;
-    columns.stride = turns.size();
+      series_order.size() > block_steps ? 3 : read_ahead;  // with many series, prefetch a bar of an upcoming series
+  std::vector<SeriesScan> scans(series_order.size());
+  for (std::size_t lane = 0; lane < series_order.size(); ++lane) {
+    Series& columns = series_[series_order[lane]];
+    columns.first = lane;
+    columns.stride = series_order.size();
     columns.closed_at.resize(step_count);
     columns.units.resize(step_count);
     columns.sums.resize(step_count + 1);
     columns.sums[0] = 0;
-    readings[turn].before = std::min(bars[turn].opened_at.ns, bars[turn].closed_at.ns - 1);
+    scans[lane].previous_close_time = std::min(bars[lane].opened_at.ns, bars[lane].closed_at.ns - 1);
   }
   for (std::size_t from = 0; from < step_count; from += block_steps)
-    for (std::size_t turn = 0; turn < turns.size(); ++turn) {
-      Series& columns = series_[turns[turn]];
+    for (std::size_t lane = 0; lane < series_order.size(); ++lane) {
+      Series& columns = series_[series_order[lane]];
       std::int64_t *const closed_at = columns.closed_at.data(), *const units = columns.units.data(),
                           *const sums = columns.sums.data() + 1;
-      Reading reading = readings[turn];
+      SeriesScan scan = scans[lane];
       for (std::size_t i = from, end = std::min(from + block_steps, step_count); i < end; ++i) {
-        const BarObserved* const bar = &bars[i * turns.size() + turn];
+        const BarObserved* const bar = &bars[i * series_order.size() + lane];
         prefetch_ahead(bar, ahead);
         const std::int64_t at = bar->closed_at.ns;
-        reading.gap_bits |= bar->opened_at.ns ^ reading.before;
+        scan.gap_bits |= bar->opened_at.ns ^ scan.previous_close_time;
         const auto close = static_cast<std::uint64_t>(units[i] = bar->close.units());
         closed_at[i] = at;
-        sums[i] = static_cast<std::int64_t>(reading.sum += close);
-        reading.magnitude_bits |= close + bound;
-        reading.rises &= at > std::exchange(reading.before, at);
+        sums[i] = static_cast<std::int64_t>(scan.sum += close);
+        scan.magnitude_bits |= close + bound;
+        scan.rises &= at > std::exchange(scan.previous_close_time, at);
       }
-      readings[turn] = reading;
+      scans[lane] = scan;
     }
-  for (std::size_t turn = 0; turn < turns.size(); ++turn) {
-    Series& columns = series_[turns[turn]];
-    columns.rises = readings[turn].rises;
-    columns.seamless = readings[turn].gap_bits == 0;
-    columns.small = readings[turn].magnitude_bits < 2 * bound;
-    aligned_ = aligned_ && columns.rises && columns.closed_at == series_[turns[0]].closed_at;
+  for (std::size_t lane = 0; lane < series_order.size(); ++lane) {
+    Series& columns = series_[series_order[lane]];
+    columns.rises = scans[lane].rises;
+    columns.seamless = scans[lane].gap_bits == 0;
+    columns.small = scans[lane].magnitude_bits < 2 * bound;
+    aligned_ = aligned_ && columns.rises && columns.closed_at == series_[series_order[0]].closed_at;
   }
 }
 

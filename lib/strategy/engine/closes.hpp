@@ -23,7 +23,7 @@ class Closes {
     bool seamless = true;  // each bar opened when the previous one closed
     bool small = true;     // is_small() is true for every close
 
-    void add_up();
+    void add_up();  // rebuilds `sums`
     std::size_t size() const { return closed_at.size(); }
     std::size_t place(std::size_t bar) const { return places.empty() ? first + bar * stride : places[bar]; }
     // The first bar from `from` on that closes after `time`.
@@ -46,7 +46,7 @@ class Closes {
  private:
   static constexpr std::uint64_t bound = std::uint64_t{1} << 50;
 
-  void read_turns(std::span<const BarObserved> bars, std::span<const std::uint32_t> turns);
+  void read_round_robin(std::span<const BarObserved> bars, std::span<const std::uint32_t> series_order);
   void read_one_by_one(std::span<const BarObserved> bars, std::span<const std::uint32_t> series);
 
   std::vector<Series> series_;

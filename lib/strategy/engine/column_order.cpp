@@ -1,3 +1,5 @@
+// Element-wise comparison of two numeric columns into bit masks, with AVX2 and scalar implementations. A column has
+// moments_at_once time steps. Quotients are fractions (numbers[i] - less[i]) / divisor, such as moving averages.
 #include "strategy/engine/column_order.hpp"
 
 #include <cmath>
@@ -13,7 +15,7 @@ namespace {
 // The limit for comparing a / x with b / y by cross-multiplication. Integer products below it are exact as doubles. If a * y and
 // b * x differ, they differ by at least 1, so the quotients have a relative difference above 2^-51. That exceeds the spacing of
 // doubles, so the rounded quotients differ too.
-constexpr double exact = 0x1p51;
+constexpr double exact_product_limit = 0x1p51;
 
 ColumnOrder compare_scalar(const double* a, const double* b) {
   ColumnOrder out;
@@ -29,7 +31,7 @@ bool compare_products_scalar(const Quotients& a, double a_factor, const Quotient
   bool inexact = false;
   for (std::size_t i = 0; i < moments_at_once; ++i) {
     const double x = static_cast<double>(a[i]) * a_factor, y = static_cast<double>(b[i]) * b_factor;
-    inexact |= !(std::fabs(x) < exact) || !(std::fabs(y) < exact);
+    inexact |= !(std::fabs(x) < exact_product_limit) || !(std::fabs(y) < exact_product_limit);
     out.less.words[i / 64] |= std::uint64_t{x < y} << (i % 64);
     out.greater.words[i / 64] |= std::uint64_t{x > y} << (i % 64);
   }
@@ -55,12 +57,12 @@ __attribute__((target("avx2"))) ColumnOrder compare_avx2(const double* a, const 
 
 // Converts int64 to double with the magic constant 1.5 * 2^52, whose low mantissa bits can hold any integer below 2^51. A larger
 // integer yields a double that is not below 2^51 either, which the caller detects.
-__attribute__((target("avx2"))) inline __m256d products_avx2(const Quotients& of, std::size_t from, __m256d factor) {
+__attribute__((target("avx2"))) inline __m256d products_avx2(const Quotients& quotients, std::size_t from, __m256d factor) {
   const __m256d shifted = _mm256_set1_pd(0x1.8p52);
-  const auto four = [from](const std::int64_t* numbers) __attribute__((target("avx2"))) {
+  const auto load_four = [from](const std::int64_t* numbers) __attribute__((target("avx2"))) {
     return _mm256_loadu_si256(reinterpret_cast<const __m256i*>(numbers + from));
   };
-  const __m256i whole = _mm256_sub_epi64(four(of.numbers), four(of.less));
+  const __m256i whole = _mm256_sub_epi64(load_four(quotients.numbers), load_four(quotients.less));
   const __m256d moved = _mm256_castsi256_pd(_mm256_add_epi64(whole, _mm256_castpd_si256(shifted)));
   return _mm256_mul_pd(_mm256_sub_pd(moved, shifted), factor);
 }
@@ -68,7 +70,7 @@ __attribute__((target("avx2"))) inline __m256d products_avx2(const Quotients& of
 __attribute__((target("avx2"))) bool compare_products_avx2(const Quotients& a, double a_factor, const Quotients& b,
                                                            double b_factor, ColumnOrder& out) {
   const __m256d by_a = _mm256_set1_pd(a_factor), by_b = _mm256_set1_pd(b_factor);
-  const __m256d limit = _mm256_set1_pd(exact), sign = _mm256_set1_pd(-0.0);
+  const __m256d limit = _mm256_set1_pd(exact_product_limit), sign = _mm256_set1_pd(-0.0);
   __m256d inexact = _mm256_setzero_pd();
   for (std::size_t w = 0; w < out.less.words.size(); ++w) {
     std::uint64_t less = 0, greater = 0;
@@ -99,9 +101,9 @@ bool has_avx2() {
 
 Comparer::Comparer() : Comparer(false) {}
 
-Comparer::Comparer(bool plain) : doubles_(compare_scalar), products_(compare_products_scalar) {
+Comparer::Comparer(bool force_scalar) : doubles_(compare_scalar), products_(compare_products_scalar) {
 #if defined(__x86_64__)
-  if (plain || !has_avx2()) return;
+  if (force_scalar || !has_avx2()) return;
   doubles_ = compare_avx2;
   products_ = compare_products_avx2;
 #endif

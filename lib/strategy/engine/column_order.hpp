@@ -67,8 +67,8 @@ class Comparer {
  public:
   // Selects the fastest implementation that the CPU supports.
   Comparer();
-  // For tests: `plain` forces the scalar code. Without AVX2 the scalar code is always used.
-  explicit Comparer(bool plain);
+  // For tests: `force_scalar` forces the scalar code. Without AVX2 the scalar code is always used.
+  explicit Comparer(bool force_scalar);
 
   ColumnOrder operator()(const double* a, const double* b) const { return doubles_(a, b); }
   // Gives the same result as comparing the quotients rounded to doubles, but without dividing. Returns false if a number is too

@@ -1,3 +1,6 @@
+// State machine that selects and rolls the futures or option contract for a role (a strategy's placeholder for a product). In
+// ContractRole, `wish` is the strategy's latest intent on the underlying, `told` is the direction last signalled on `contract`,
+// and `next` is the newly selected contract. A SayDirection step emits a signal.
 #include "strategy/engine/contract_role.hpp"
 
 #include <algorithm>
@@ -35,7 +38,7 @@ StrategyIntent contract_exit_intent(const ContractRole& role) {
 
 StrategyIntent contract_entry_intent(const ContractRole& role) { return to_contract(role, role.next, role.wish->direction); }
 
-bool must_leave(const ContractRole& role, const ContractOutlook& outlook) {
+bool must_exit_contract(const ContractRole& role, const ContractOutlook& outlook) {
   if (role.told.value == 0) return false;
   if (role_target_direction(role) == 0) return true;
   if (role.choice == ContractChoice::found) return role.next != role.contract;
@@ -82,19 +85,18 @@ void evolve(ContractRole& role, const ChangeSubscription& moved) {
 
 ContractStep next_step(const ContractRole& role, std::span<const Subscriber> subscribers, const ContractOutlook& outlook) {
   if (role.choice == ContractChoice::wanted) return ChooseContract{role.chosen_at};
-  if (must_leave(role, outlook)) return SayDirection{contract_exit_intent(role)};
+  if (must_exit_contract(role, outlook)) return SayDirection{contract_exit_intent(role)};
   if (role.choice != ContractChoice::found) return {};
   if (!role.defined) return DefineContract{role.next};
 
-  const auto is_elsewhere = [&](const Subscriber& subscriber) {
+  const auto needs_move = [&](const Subscriber& subscriber) {
     return subscriber.product != role.next && !role.moved.contains(subscriber.subscription);
   };
-  if (std::ranges::any_of(subscribers,
-                          [&](const Subscriber& subscriber) { return is_elsewhere(subscriber) && !subscriber.flat; }))
+  if (std::ranges::any_of(subscribers, [&](const Subscriber& subscriber) { return needs_move(subscriber) && !subscriber.flat; }))
     return {};
   if (!outlook.priced) return {};
   StrategyIntent intent = contract_entry_intent(role);
-  if (const auto mover = std::ranges::find_if(subscribers, is_elsewhere); mover != subscribers.end()) {
+  if (const auto mover = std::ranges::find_if(subscribers, needs_move); mover != subscribers.end()) {
     ChangeSubscription move{signal_key_of(intent), mover->subscription, mover->investor, mover->terms, mover->entry, role.next};
     move.only.emplace();  // change only the product, because the terms may have changed since they were read
     return move;
@@ -115,8 +117,8 @@ bool is_contract_of(ProductId underlying, ProductId product) {
   constexpr std::string_view date = "-0000-00-00";
   if (!name.starts_with(root) || name.size() < root.size() + date.size()) return false;
   const std::string_view rest = name.substr(root.size(), date.size());
-  const bool dated =
-      std::ranges::equal(rest, date, [](char is, char form) { return form == '-' ? is == '-' : is >= '0' && is <= '9'; });
+  const bool dated = std::ranges::equal(
+      rest, date, [](char actual, char pattern) { return pattern == '-' ? actual == '-' : actual >= '0' && actual <= '9'; });
   return dated && (name.size() == root.size() + date.size() || name[root.size() + date.size()] == '-');
 }
 

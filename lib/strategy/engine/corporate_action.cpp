@@ -1,3 +1,5 @@
+// Converts an account's corporate action or payment (AccountFact) into the form that strategies use to adjust their prices. A
+// ratio of 0 new shares marks the end of the product.
 #include "strategy/engine/corporate_action.hpp"
 
 namespace tally::strategy {

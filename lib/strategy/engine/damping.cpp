@@ -1,3 +1,5 @@
+// Entry filter ("damper") that suppresses a strategy's entries if a model's confidence is too low. A model that is not `live`
+// runs in shadow mode and suppresses nothing. A role is a placeholder for one product.
 #include "strategy/engine/damping.hpp"
 
 namespace tally::strategy {
@@ -18,15 +20,17 @@ Damping::Role Damping::role(const std::string& name) const {
   return found == roles_.end() ? Role{} : found->second;
 }
 
-std::int8_t Damping::said(const std::string& name) const { return role(name).said; }
+// The role's last emitted direction.
+std::int8_t Damping::said(const std::string& name) const { return role(name).emitted_direction; }
 
-void Damping::record(const StrategyIntent& said) {
-  Role& role = roles_[said.role];
-  if (said.anchor_closed_at.ns <= role.emitted_at) return;
-  role.said = said.direction.value;
-  role.emitted_at = said.anchor_closed_at.ns;
+void Damping::record(const StrategyIntent& intent) {
+  Role& role = roles_[intent.role];
+  if (intent.anchor_closed_at.ns <= role.emitted_at) return;
+  role.emitted_direction = intent.direction.value;
+  role.emitted_at = intent.anchor_closed_at.ns;
 }
 
+// Returns whether to emit the intent, after changing it to flat if its entry is suppressed.
 bool Damping::lets(StrategyIntent& intent, std::int64_t complete_until) {
   Role& role = roles_[intent.role];
   const std::int64_t closed_at = intent.anchor_closed_at.ns;
@@ -40,17 +44,19 @@ bool Damping::lets(StrategyIntent& intent, std::int64_t complete_until) {
     missed_.push_back({intent.role, intent.product, wanted, closed_at, advised->live, advised->by});
     if (advised->live) make_flat(intent);
   }
-  if (closed_at <= role.emitted_at || closed_at <= complete_until || intent.direction.value == role.said) return false;
+  if (closed_at <= role.emitted_at || closed_at <= complete_until || intent.direction.value == role.emitted_direction)
+    return false;
   if (confidence && advised->live)
     intent.evidence.push_back({"advice of " + damper_->model + " (" + std::string(advised->by.text()) + ")", confidence->text()});
-  role.said = intent.direction.value;
+  role.emitted_direction = intent.direction.value;
   role.emitted_at = closed_at;
   return true;
 }
 
+// Whether the emitted direction is neither flat nor the rules' target.
 bool Damping::astray(const std::string& name, int wanted, std::int64_t closed_at) const {
   const Role role = this->role(name);
-  return role.said != 0 && role.said != wanted && closed_at > role.emitted_at;
+  return role.emitted_direction != 0 && role.emitted_direction != wanted && closed_at > role.emitted_at;
 }
 
 ProgramPtr with_damper(ProgramPtr program, const std::optional<StrategyDamper>& damper) {

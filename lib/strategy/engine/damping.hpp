@@ -48,7 +48,7 @@ class Damping {
     if (role(from).emitted_at > role(to).emitted_at) roles_[to] = role(from);
   }
   // Registers an intent from the journal, so that it is not emitted again.
-  void record(const StrategyIntent& said);
+  void record(const StrategyIntent& intent);
 
   // Filters an intent of the rules, changing it to flat if its entry is suppressed. Returns whether to emit it. The journal
   // already has all intents up to `complete_until`.
@@ -69,14 +69,14 @@ class Damping {
     visit(self.counts_.withheld, self.counts_.would_withhold);
     for (const std::string& name : program.definition.roles) {
       Role role = self.role(name);
-      visit(role.said, role.emitted_at, role.entry_missed);
+      visit(role.emitted_direction, role.emitted_at, role.entry_missed);
       if constexpr (Visitor::reads) self.roles_[name] = role;
     }
   }
 
  private:
   struct Role {
-    std::int8_t said = 0;                 // the last emitted direction
+    std::int8_t emitted_direction = 0;
     std::int64_t emitted_at = INT64_MIN;  // close time of the last intent's bar
     bool entry_missed = false;            // the rules' latest entry was reported as Missed
   };

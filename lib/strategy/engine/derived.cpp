@@ -1,4 +1,6 @@
-// The part of Memory that computes derived series at the end of a time step, and converts everything at a split.
+// The part of Memory (a strategy's indicator state) that computes derived series at the end of a time step, and rescales its
+// values at a stock split. A role is a placeholder for one product, a stream is a sequence of bars or derived values, and a slot
+// is the ring buffer of one series that rules read.
 #include <algorithm>
 #include <boost/sort/pdqsort/pdqsort.hpp>
 
@@ -11,10 +13,10 @@ void Memory::end_step() { end_step(true); }
 void Memory::end_step(bool with_ranks) {
   if (!std::exchange(step_is_open_, false)) return;
   if (clock_) clock_->move_to(step_);
-  const auto got_value = [&](std::uint32_t stream) { return pushed_at_[stream] == step_; };
+  const auto has_new_value = [&](std::uint32_t stream) { return pushed_at_[stream] == step_; };
   for (std::size_t i = 0; i < program_->derived.size(); ++i) {
     const Derived& derived = program_->derived[i];
-    if (!derived.reads_rank && !std::ranges::all_of(derived.triggers, got_value)) continue;
+    if (!derived.reads_rank && !std::ranges::all_of(derived.triggers, has_new_value)) continue;
     switch (derived.kind) {
       case Derived::Kind::expression:
         push_value(derived.stream, input_of(derived.inputs.front(), derived.stream, 0));
@@ -32,6 +34,8 @@ void Memory::end_step(bool with_ranks) {
   }
 }
 
+// The slot of a calendar condition, such as first_of_month, without which no rule can be true. Returns nullopt if there is none,
+// or if ranks must be computed at every step anyway.
 std::optional<std::uint32_t> Memory::common_guard() const {
   std::optional<std::uint32_t> guard;
   for (const RoleProgram& rules : program_->roles) {
@@ -62,12 +66,12 @@ bool Memory::skips_step(std::uint32_t guard) {
   return skips;
 }
 
-// `back` moves the slots of the stream's own timeframe into the past. Other slots keep their newest value.
-double Memory::input_of(const Routine& routine, std::uint32_t stream, std::uint32_t back) const {
+// `bars_back` shifts the slots of the stream's own timeframe into the past. Other slots keep their newest value.
+double Memory::input_of(const Routine& routine, std::uint32_t stream, std::uint32_t bars_back) const {
   const auto earlier = [&](Instruction from) {
-    if (back > 0 && from.code == Code::slot &&
+    if (bars_back > 0 && from.code == Code::slot &&
         program_->streams[rings_[from.index].stream].timeframe == program_->streams[stream].timeframe)
-      from.back += back;
+      from.back += bars_back;
     return read(from);
   };
   const Evaluated value = strategy::evaluate(routine, earlier, [](const Instruction&, double, double, bool&) { return false; });
@@ -83,7 +87,7 @@ void Memory::push_value(std::uint32_t stream, double value) {
     for (const OutputCells& to : work.outputs) cells_[to.base + (position & to.mask)] = unknown;
 }
 
-// The anchor stream of a role has the role's index. Roles whose prices have ended rank last.
+// A role's base timeframe stream has the role's index. Roles whose prices have ended rank last.
 void Memory::push_ranks(const Derived& rank) {
   ranking_.clear();
   for (std::uint32_t role = 0; role < rank.inputs.size(); ++role) {
@@ -150,8 +154,8 @@ void Memory::recompute(const Derived& derived) {
   }
   const auto count = static_cast<std::uint32_t>(std::min<std::uint64_t>(derived.history, positions_[derived.stream]));
   positions_[derived.stream] -= count;
-  for (std::uint32_t back = count; back-- > 0;)
-    push_value(derived.stream, input_of(derived.inputs.front(), derived.stream, back));
+  for (std::uint32_t bars_back = count; bars_back-- > 0;)
+    push_value(derived.stream, input_of(derived.inputs.front(), derived.stream, bars_back));
 }
 
 }  // namespace tally::strategy

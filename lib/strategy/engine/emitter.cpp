@@ -1,3 +1,5 @@
+// Compiles expressions of the strategy language into stack machine code, and checks their types. A role is a placeholder for one
+// product, a slot is the ring buffer of one series, and advice is a model's prediction.
 #include "strategy/engine/emitter.hpp"
 
 namespace tally::strategy {
@@ -113,16 +115,16 @@ ValueType Emitter::emit_binary(const Expression& expression) {
 ValueType Emitter::emit_reference(const Expression& expression) {
   if (expression.called && expression.names.size() == 1 && is_function(expression.names[0].text))
     return emit_function(expression);
-  const std::uint32_t back = names_.bars_back(expression);
+  const std::uint32_t bars_back = names_.bars_back(expression);
   if (expression.called && expression.names.back().text == session_vwap_name) {
     if (!expression.operands.empty()) throw ExpressionError(expression.operands[0].at, "'session_vwap' takes no arguments");
   } else if (expression.called) {
-    const Meant meant = names_.meant_by_call(expression, context_.role);
-    load(expression, {Code::slot, back, slot_of(meant, stream_of(meant), back, expression)});
+    const Meant resolved = names_.meant_by_call(expression, context_.role);
+    load(expression, {Code::slot, bars_back, slot_of(resolved, stream_of(resolved), bars_back, expression)});
     return ValueType::number;
   }
-  const auto other = expression.names.size() > 1 ? names_.role_named(expression.names[0]) : std::nullopt;
-  return emit_word(expression, other ? 1 : 0, other.value_or(context_.role), back);
+  const auto named_role = expression.names.size() > 1 ? names_.role_named(expression.names[0]) : std::nullopt;
+  return emit_word(expression, named_role ? 1 : 0, named_role.value_or(context_.role), bars_back);
 }
 
 ValueType Emitter::emit_function(const Expression& expression) {

@@ -54,29 +54,30 @@ class Emitter {
   };
 
   void push(Instruction instruction) const { context_.routine->code.push_back(instruction); }
-  void load(const Expression& of, Instruction from);
-  std::string_view written(const Expression& of) const { return names_.written(of); }
-  void emit_whole(const Expression& of, ValueType wanted);
-  ValueType emit(const Expression& of);
-  void emit_as(const Expression& of, ValueType wanted, std::string_view operation);
-  void require_type(const Expression& of, ValueType found, ValueType wanted, std::string_view operation) const;
+  void load(const Expression& node, Instruction from);
+  std::string_view written(const Expression& node) const { return names_.written(node); }
+  void emit_whole(const Expression& node, ValueType wanted);
+  ValueType emit(const Expression& node);
+  void emit_as(const Expression& node, ValueType wanted, std::string_view operation);
+  void require_type(const Expression& node, ValueType found, ValueType wanted, std::string_view operation) const;
   void count_term();
-  ValueType emit_binary(const Expression& of);
-  ValueType emit_reference(const Expression& of);
-  ValueType emit_function(const Expression& of);
-  ValueType emit_choice(const Expression& of);
-  ValueType emit_advice(const Expression& of);
+  ValueType emit_binary(const Expression& node);
+  ValueType emit_reference(const Expression& node);
+  ValueType emit_function(const Expression& node);
+  ValueType emit_choice(const Expression& node);
+  ValueType emit_advice(const Expression& node);
 
-  // Defined in series.cpp.
-  ValueType emit_word(const Expression& of, std::size_t next, std::uint32_t role, std::uint32_t back);
-  ValueType emit_variable(const Expression& of, const Word& word, std::uint32_t role, std::uint32_t back);
-  ValueType emit_rank(const Expression& of);
-  std::uint32_t slot_of_named(const NamedSeries::Definition& named, const Expression& of, std::size_t next, std::uint32_t role,
-                              std::uint32_t back);
+  // Name resolution, defined in series.cpp. A stream is a sequence of bars or derived values, a slot is the ring buffer of one
+  // series, and Meant is a resolved indicator call.
+  ValueType emit_word(const Expression& node, std::size_t next, std::uint32_t role, std::uint32_t bars_back);
+  ValueType emit_variable(const Expression& node, const Word& word, std::uint32_t role, std::uint32_t bars_back);
+  ValueType emit_rank(const Expression& node);
+  std::uint32_t slot_of_named(const NamedSeries::Definition& named, const Expression& node, std::size_t next, std::uint32_t role,
+                              std::uint32_t bars_back);
   std::uint32_t stream_of(const Meant& meant);
-  std::uint32_t slot_of(const Meant& meant, std::uint32_t stream, std::uint32_t back, const Expression& of);
-  std::uint32_t series_of(const Expression& of, std::uint32_t role, const std::string& timeframe);
-  Routine input_of(const Expression& of, std::uint32_t role, const std::string& timeframe, std::set<std::uint32_t>& roles);
+  std::uint32_t slot_of(const Meant& meant, std::uint32_t stream, std::uint32_t bars_back, const Expression& node);
+  std::uint32_t series_of(const Expression& node, std::uint32_t role, const std::string& timeframe);
+  Routine input_of(const Expression& node, std::uint32_t role, const std::string& timeframe, std::set<std::uint32_t>& roles);
 
   Program& program_;
   const NamedSeries& named_;

@@ -1,4 +1,5 @@
-// The interface between a Strategy and a strategy program, which evaluates time steps in place of rules.
+// The interface between a Strategy and a strategy program, which evaluates time steps in place of rules. A role is the strategy's
+// placeholder for one product.
 //
 // An evaluator receives every time step once and in order, including those of the warm-up. It builds the window of `lookback`
 // steps itself, and returns no signals until that is full. How the steps are cut into batches must not change the signals.

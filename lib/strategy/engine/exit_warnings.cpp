@@ -1,3 +1,5 @@
+// Warnings about exit rules that cannot act as intended. OverruledExit detects an exit that a true entry rule overrides. LateExit
+// detects a time-of-day exit that comes too late to trade before the close. A role is a placeholder for one product.
 #include "strategy/engine/exit_warnings.hpp"
 
 #include <algorithm>
@@ -27,24 +29,27 @@ double partial_result(Code code, std::span<const double> operands) {
   if (code == Code::and_ && std::ranges::count(operands, 0.0) > 0) return 0;
   if (code == Code::or_ && std::ranges::count(operands, 1.0) > 0) return 1;
   if (std::ranges::any_of(operands, [](double operand) { return std::isnan(operand); })) return unknown;
-  Routine one;
-  for (const double operand : operands) one.code.push_back({Code::constant, 0, 0, operand});
-  one.code.push_back({code});
+  Routine single_operation;
+  for (const double operand : operands) single_operation.code.push_back({Code::constant, 0, 0, operand});
+  single_operation.code.push_back({code});
   const Evaluated result = evaluate(
-      one, [](const Instruction&) { return unknown; },
-      [](const Instruction& at, double a, double b, bool&) { return at.code == Code::crosses_above ? a > b : a < b; });
+      single_operation, [](const Instruction&) { return unknown; },
+      [](const Instruction& instruction, double a, double b, bool&) {
+        return instruction.code == Code::crosses_above ? a > b : a < b;
+      });
   return result.known ? result.value : unknown;
 }
 
 // The value of a routine if only the newest values of these streams are known.
-double partial_value(const Program& program, const Routine& routine, const std::map<std::uint32_t, double>& known) {
+double partial_value(const Program& program, const Routine& routine, const std::map<std::uint32_t, double>& stream_values) {
   std::vector<double> stack;
-  for (const Instruction& at : routine.code) {
-    const std::size_t operands = operand_count(at.code);
-    double value = at.code == Code::constant ? at.value : unknown;
-    if (operands > 0) value = partial_result(at.code, std::span(stack).last(operands));
-    if (at.code == Code::slot && at.back == 0 && !program.slots[at.index].computed)
-      if (const auto found = known.find(program.slots[at.index].stream); found != known.end()) value = found->second;
+  for (const Instruction& instruction : routine.code) {
+    const std::size_t operands = operand_count(instruction.code);
+    double value = instruction.code == Code::constant ? instruction.value : unknown;
+    if (operands > 0) value = partial_result(instruction.code, std::span(stack).last(operands));
+    if (instruction.code == Code::slot && instruction.back == 0 && !program.slots[instruction.index].computed)
+      if (const auto found = stream_values.find(program.slots[instruction.index].stream); found != stream_values.end())
+        value = found->second;
     stack.resize(stack.size() - operands);
     stack.push_back(value);
   }
@@ -77,12 +82,13 @@ Warning withheld_reversal_warning(const std::string& role, std::int64_t at) {
               "a fraction above 0 and at most 1"};
 }
 
-bool OverruledExit::take_true_exit(const RoleProgram& rules, int holding, int direction) {
+bool OverruledExit::take_true_exit(const RoleProgram& rules, int true_rules, int direction) {
   const State before = std::exchange(state_, State::idle);
-  if ((holding & ~exit_holds) != (direction > 0 ? long_holds : short_holds)) return false;
+  if ((true_rules & ~exit_holds) != (direction > 0 ? long_holds : short_holds)) return false;
   if (before == State::armed) state_ = State::overruled;
-  const auto reads_position = [](const Instruction& at) {
-    return at.code == Code::position && static_cast<PositionField>(at.index % position_names.size()) != PositionField::direction;
+  const auto reads_position = [](const Instruction& instruction) {
+    return instruction.code == Code::position &&
+           static_cast<PositionField>(instruction.index % position_names.size()) != PositionField::direction;
   };
   return before == State::overruled || std::ranges::any_of(rules.exit_when.code, reads_position);
 }
@@ -110,8 +116,8 @@ LateExit::LateExit(ProgramPtr program)
       calendar_(program_->extensions.calendar) {
   std::set<std::uint32_t> streams;
   const auto reads_time = [&](const Routine& routine) {
-    return std::ranges::any_of(routine.code, [&](const Instruction& at) {
-      return at.code == Code::slot && streams.contains(program_->slots[at.index].stream);
+    return std::ranges::any_of(routine.code, [&](const Instruction& instruction) {
+      return instruction.code == Code::slot && streams.contains(program_->slots[instruction.index].stream);
     });
   };
   for (std::uint32_t i = 0; i < program_->derived.size(); ++i) {
@@ -170,20 +176,21 @@ std::optional<Warning> LateExit::check(const SessionEnd& session) {
 
 // An ExitChance for each of roles_.
 std::vector<int> LateExit::exits_at(const TradingCalendar::Hours& hours, double minute) const {
-  std::map<std::uint32_t, double> known;
+  std::map<std::uint32_t, double> stream_values;
   for (const std::uint32_t index : derived_) {
     const Derived& derived = program_->derived[index];
-    const double value = derived.kind == Derived::Kind::expression       ? partial_value(*program_, derived.inputs.front(), known)
+    const double value = derived.kind == Derived::Kind::expression
+                             ? partial_value(*program_, derived.inputs.front(), stream_values)
                          : derived.clock == ClockField::minute_of_day    ? minute
                          : derived.clock == ClockField::minutes_to_close ? hours.close - minute
                                                                          : minute - hours.open;
-    known.emplace(derived.stream, value);
+    stream_values.emplace(derived.stream, value);
   }
   std::vector<int> chances;
   for (const std::uint32_t role : roles_) {
     const RoleProgram& rules = program_->roles[role];
-    chances.push_back(std::max(exit_chance(partial_value(*program_, rules.flat_when, known)),
-                               exit_chance(partial_value(*program_, rules.exit_when, known))));
+    chances.push_back(std::max(exit_chance(partial_value(*program_, rules.flat_when, stream_values)),
+                               exit_chance(partial_value(*program_, rules.exit_when, stream_values))));
   }
   return chances;
 }

@@ -23,9 +23,9 @@ Warning withheld_reversal_warning(const std::string& role, std::int64_t at);
 // catch-all exit rule, and for a crossing that coincides with the entry rule.
 class OverruledExit {
  public:
-  // Call it after each bar's decision. `holding` is the bit mask of the rules that are true. Returns whether to warn.
-  bool take(const RoleProgram& rules, int holding, int direction) {
-    if (direction != 0 && (holding & exit_holds) != 0) return take_true_exit(rules, holding, direction);
+  // Call it after each bar's decision. `true_rules` is the bit mask of the rules that are true. Returns whether to warn.
+  bool take(const RoleProgram& rules, int true_rules, int direction) {
+    if (direction != 0 && (true_rules & exit_holds) != 0) return take_true_exit(rules, true_rules, direction);
     state_ = direction == 0 ? State::idle : State::armed;
     return false;
   }
@@ -36,7 +36,7 @@ class OverruledExit {
  private:
   enum class State : std::uint8_t { idle, armed, overruled };
 
-  bool take_true_exit(const RoleProgram& rules, int holding, int direction);
+  bool take_true_exit(const RoleProgram& rules, int true_rules, int direction);
 
   State state_ = State::idle;
 };
@@ -60,7 +60,7 @@ class LateExit {
  private:
   struct SessionEnd {
     TradingCalendar::Hours hours;
-    double last_in_time = 0, end = 0;  // minutes after midnight
+    double last_in_time = 0, end = 0;  // the last tradable bar close and the session's end, in minutes after midnight
     bool is_closed = false;            // the market is known to have closed at `end`
     bool operator==(const SessionEnd& other) const;
   };

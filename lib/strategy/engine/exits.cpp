@@ -1,4 +1,7 @@
 // The part of Strategy that tracks positions: exits, position variables, and their recovery from the journal.
+//
+// A role is a placeholder for one product, and `moment_` is the current time step. say() emits an intent, and `said_at` is the
+// time of a role's last one. holding_of() returns the bit mask of true rules, and wish_of() the direction change they call for.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
@@ -21,7 +24,7 @@ void Strategy::carry_positions(const strategy::Program& next, const std::vector<
   positions_ = std::move(positions);
 }
 
-// Rules read the positions of all roles as they were before any intent of this time step.
+// Evaluates all roles. Rules read the positions as they were before any intent of this time step.
 void Strategy::judge_with_positions() {
   if (program_->reads_positions)
     for (std::uint32_t role = 0; role < positions_.size(); ++role) memory_->show_position(role, positions_[role]);
@@ -33,25 +36,25 @@ void Strategy::judge_with_positions() {
 void Strategy::judge_with_position(const strategy::RoleProgram& rules) {
   strategy::Position& position = positions_[rules.role];
   const bool evaluated = has_bars_for(rules) || bridges_missing_bars(rules);
-  const std::optional<int> holding = evaluated ? holding_of(rules) : std::nullopt;
+  const std::optional<int> true_rules = evaluated ? holding_of(rules) : std::nullopt;
   const bool is_new_bar = position.seen_at <= moment_;  // false during the warm-up of a new version
   if (is_new_bar)
     while (const auto recorded = position.take_recorded(moment_)) position.change(*recorded);
   if (position.direction != 0 && !position.has_levels && moment_ >= position.changed_at)
     if (const auto levels = exit_levels(rules, std::nullopt)) position.levels = *levels, position.has_levels = true;
   if (!is_new_bar) return;
-  decide(rules, holding, std::nullopt);
-  if (evaluated) position.unblock_unless(holding.value_or(0));
-  if (holding && watches_exits_) watch_exit(rules, *holding, moment_);
+  decide(rules, true_rules, std::nullopt);
+  if (evaluated) position.unblock_unless(true_rules.value_or(0));
+  if (true_rules && watches_exits_) watch_exit(rules, *true_rules, moment_);
 }
 
-void Strategy::decide(const strategy::RoleProgram& rules, std::optional<int> holding, Place column) {
+void Strategy::decide(const strategy::RoleProgram& rules, std::optional<int> true_rules, Place column) {
   const Role& role = roles_[rules.role];
   const strategy::Position* const position = positions_.empty() ? nullptr : &positions_[rules.role];
   const auto exit = position && moment_ > role.said_at && moment_ > quiet_until_ ? position->exit() : std::nullopt;
   if (exit) return say(rules, {0, strategy::exit_names[static_cast<std::size_t>(*exit)], nullptr}, column);
-  if (!holding) return;
-  if (const auto decision = wish_of(rules, *holding)) {
+  if (!true_rules) return;
+  if (const auto decision = wish_of(rules, *true_rules)) {
     if (!position || decision->direction == 0 || decision->direction != position->blocked) say(rules, *decision, column);
   } else if (damping_ && !column && moment_ > quiet_until_ &&
              damping_->astray(program_->definition.roles[rules.role], role.direction, moment_)) {
@@ -82,26 +85,26 @@ bool Strategy::positions_are_current() const {
 
 // Returns the first time step of the batch, at or after `from`, at which the role may change direction. Advances the role's
 // position through the closes up to that step.
-std::size_t Strategy::next_decision(std::uint32_t role, const std::int64_t* closes, std::size_t from, std::size_t moments) {
+std::size_t Strategy::next_decision(std::uint32_t role, const std::int64_t* closes, std::size_t from, std::size_t step_count) {
   if (positions_.empty()) return columns_->next_wish(role, from, roles_[role].direction);
   strategy::Position& position = positions_[role];
-  for (; position.blocked != 0 && from < moments; ++from) {
+  for (; position.blocked != 0 && from < step_count; ++from) {
     position.unblock_unless(columns_->holding(role, from));
     if (position.blocked == 0) break;
   }
-  const std::size_t decision = from < moments ? columns_->next_wish(role, from, roles_[role].direction) : moments;
-  const std::size_t until = std::min(decision + 1, moments);
+  const std::size_t decision = from < step_count ? columns_->next_wish(role, from, roles_[role].direction) : step_count;
+  const std::size_t until = std::min(decision + 1, step_count);
   if (position.direction != 0) return std::min(decision, from + position.see_until_exit({closes + from, closes + until}));
   position.see(closes[until - 1]);
   return decision;
 }
 
 // Warns if an entry rule overrides the exit rule. Replayed bars from before the position was opened are ignored.
-void Strategy::watch_exit(const strategy::RoleProgram& rules, int holding, std::int64_t at) {
+void Strategy::watch_exit(const strategy::RoleProgram& rules, int true_rules, std::int64_t at) {
   Role& role = roles_[rules.role];
-  if (at < role.said_at || at <= quiet_until_ || (at == role.said_at && (holding & strategy::exit_holds) != 0))
+  if (at < role.said_at || at <= quiet_until_ || (at == role.said_at && (true_rules & strategy::exit_holds) != 0))
     return role.overruled.reset();
-  if (!role.overruled.take(rules, holding, role.direction)) return;
+  if (!role.overruled.take(rules, true_rules, role.direction)) return;
   watches_exits_ = false;
   warn(strategy::overruled_exit_warning(program_->definition.roles[rules.role], role.direction, at));
 }
@@ -115,8 +118,8 @@ void Strategy::watch_exits(std::uint32_t role, std::span<const std::int64_t> clo
   const Bits& exits = columns_->exits(role);
   const Bits span = Bits::first(until) & ~Bits::first(from), overruled = exits & span;
   if (overruled == span && roles_[role].overruled.is_idle()) return;
-  for (std::size_t moment = overruled == Bits{} ? until - 1 : from; moment < until && watches_exits_; ++moment)
-    watch_exit(program_->roles[role], columns_->holding(role, moment), closed_at[moment]);
+  for (std::size_t step = overruled == Bits{} ? until - 1 : from; step < until && watches_exits_; ++step)
+    watch_exit(program_->roles[role], columns_->holding(role, step), closed_at[step]);
 }
 
 void Strategy::warn(strategy::Warning warning) {

@@ -1,3 +1,5 @@
+// Static analysis of a rule's stack code. A rule is guarded by a series (slot), such as first_of_month, if it is certainly false
+// whenever that series is zero. The strategy can then skip the rule on those bars.
 #include "strategy/engine/guard.hpp"
 
 namespace tally::strategy {
@@ -12,14 +14,14 @@ std::size_t operand_count(Code code) {
 bool is_guarded_by(const Routine& rule, std::uint32_t slot) {
   if (!rule) return true;
   std::vector<bool> is_zero;  // for each value on the stack: whether it is certainly zero if the slot is
-  for (const Instruction& at : rule.code) {
-    if (at.code == Code::crosses_above || at.code == Code::crosses_below) return false;
-    const std::size_t first = is_zero.size() - operand_count(at.code);
+  for (const Instruction& instruction : rule.code) {
+    if (instruction.code == Code::crosses_above || instruction.code == Code::crosses_below) return false;
+    const std::size_t first = is_zero.size() - operand_count(instruction.code);
     bool zero = false;
-    if (at.code == Code::constant) zero = at.value == 0;
-    if (at.code == Code::slot) zero = at.index == slot && at.back == 0;
-    if (at.code == Code::and_) zero = is_zero[first] || is_zero[first + 1];
-    if (at.code == Code::or_ || at.code == Code::unequal) zero = is_zero[first] && is_zero[first + 1];
+    if (instruction.code == Code::constant) zero = instruction.value == 0;
+    if (instruction.code == Code::slot) zero = instruction.index == slot && instruction.back == 0;
+    if (instruction.code == Code::and_) zero = is_zero[first] || is_zero[first + 1];
+    if (instruction.code == Code::or_ || instruction.code == Code::unequal) zero = is_zero[first] && is_zero[first + 1];
     is_zero.resize(first);
     is_zero.push_back(zero);
   }

@@ -1,3 +1,5 @@
+// Calculates the warm-up bars for each of a strategy's bar streams. `needed` bars give every rule a value, and `wanted` bars also
+// let recursive indicators, such as an EMA, converge.
 #include "strategy/engine/history_need.hpp"
 
 #include <algorithm>
@@ -39,14 +41,15 @@ class NeedCollector {
   // Call it after all readers of the series were added.
   void add_inputs(const Derived& derived) {
     for (std::uint32_t i = 0; i < derived.inputs.size(); ++i) {
-      const HistoryNeed own = needs_[derived.stream + i];
-      add(derived.inputs[i], {own.stream, std::max<std::uint64_t>(own.needed, 1), std::max<std::uint64_t>(own.wanted, 1)});
+      const HistoryNeed output_need = needs_[derived.stream + i];
+      add(derived.inputs[i],
+          {output_need.stream, std::max<std::uint64_t>(output_need.needed, 1), std::max<std::uint64_t>(output_need.wanted, 1)});
     }
     if (!derived.inputs.empty()) return;
     // Session sums and conditions such as first_of_month depend on the last day.
-    const HistoryNeed own = needs_[derived.stream];
+    const HistoryNeed output_need = needs_[derived.stream];
     const auto day = static_cast<std::uint64_t>(ns_per_day / program_.anchor_ns);
-    raise({program_.streams[derived.stream].role, own.needed, own.wanted + day + 1});
+    raise({program_.streams[derived.stream].role, output_need.needed, output_need.wanted + day + 1});
   }
 
   void raise(const HistoryNeed& to) {
@@ -78,9 +81,9 @@ class NeedCollector {
   }
 
   HistoryNeed need_of(const indicators::Spec& spec) {
-    const auto [known, is_new] = indicators_.try_emplace(spec.text());
-    if (is_new) known->second = need_of_indicator(spec);
-    return known->second;
+    const auto [cached, is_new] = indicators_.try_emplace(spec.text());
+    if (is_new) cached->second = need_of_indicator(spec);
+    return cached->second;
   }
 
   const Program& program_;

@@ -1,3 +1,6 @@
+// Allocates the storage for the series that a compiled strategy reads. A stream is a sequence of bars or derived values, and a
+// slot is a ring buffer of mask + 1 cells for one series. A role is a placeholder for one product, and the anchor is the base
+// timeframe.
 #include "strategy/engine/layout.hpp"
 
 #include <numeric>
@@ -41,27 +44,27 @@ std::uint32_t Layout::rank(std::vector<Routine> inputs) {
 }
 
 std::uint32_t Layout::clock(ClockField field) {
-  for (const Derived& known : program_.derived)
-    if (known.kind == Derived::Kind::clock && known.clock == field) return known.stream;
+  for (const Derived& existing : program_.derived)
+    if (existing.kind == Derived::Kind::clock && existing.clock == field) return existing.stream;
   program_.derived.push_back({Derived::Kind::clock, derived_stream(0, program_.definition.anchor), {}, {}, {}, field});
   return program_.derived.back().stream;
 }
 
 std::uint32_t Layout::session_vwap(std::uint32_t role) {
-  for (const Derived& known : program_.derived)
-    if (known.kind == Derived::Kind::session_vwap && known.triggers.front() == role) return known.stream;
+  for (const Derived& existing : program_.derived)
+    if (existing.kind == Derived::Kind::session_vwap && existing.triggers.front() == role) return existing.stream;
   program_.derived.push_back({Derived::Kind::session_vwap, derived_stream(role, program_.definition.anchor), {}, {role}});
   return program_.derived.back().stream;
 }
 
 // After a split, an expression is evaluated again as far back as its readers look. Its inputs must keep that many values.
 void Layout::keep_history(Derived& derived) {
-  double read = 1, needed = 0;
+  double lookback = 1, needed = 0;
   for (const Slot& slot : program_.slots)
-    if (slot.stream == derived.stream) read = std::max(read, slot.mask + 1.0);
+    if (slot.stream == derived.stream) lookback = std::max(lookback, slot.mask + 1.0);
   for (const Computed& computed : program_.computed)
     if (computed.stream == derived.stream) needed = std::max(needed, values_needed_by(computed.spec));
-  derived.history = static_cast<std::uint32_t>(std::min(read + needed, history_max));
+  derived.history = static_cast<std::uint32_t>(std::min(lookback + needed, history_max));
   for (const Instruction& from : derived.inputs.front().code) {
     if (from.code != Code::slot) continue;
     Slot& slot = program_.slots[from.index];

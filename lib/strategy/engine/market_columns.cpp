@@ -1,3 +1,5 @@
+// Builds columns of bar fields on first use, both as integers in units of 1e-9 and as doubles. A column is `small` if all its
+// integers are exact as doubles.
 #include "strategy/engine/market_columns.hpp"
 
 #include <algorithm>
@@ -43,7 +45,7 @@ void divide(std::span<const std::int64_t> units, double* __restrict out) {
 void MarketColumns::read(std::span<const BarObserved> bars, std::span<const std::uint32_t> series, const Closes* closes) {
   bars_ = bars;
   series_of_bar_ = series;
-  given_ = closes;
+  external_closes_ = closes;
   if (!closes) own_.read(bars, series);
   for (auto& columns : columns_)
     for (Column& column : columns) column.has_units = column.has_numbers = false;
@@ -55,14 +57,14 @@ MarketColumns::Column& MarketColumns::column_of(std::uint32_t series, Field fiel
 }
 
 MarketColumns::Units MarketColumns::all_units(std::uint32_t series, Field field) {
-  const Closes::Series& known = *closes().of(series);
-  if (field == Field::close) return {known.units, known.small};
+  const Closes::Series& series_closes = *closes().of(series);
+  if (field == Field::close) return {series_closes.units, series_closes.small};
   Column& column = column_of(series, field);
   if (!std::exchange(column.has_units, true)) {
-    column.units.resize(known.size());
+    column.units.resize(series_closes.size());
     column.small = true;
-    for (std::size_t i = 0; i < known.size(); ++i) {
-      const Int128 units = units_of(bars_[known.place(i)], field);
+    for (std::size_t i = 0; i < series_closes.size(); ++i) {
+      const Int128 units = units_of(bars_[series_closes.place(i)], field);
       column.units[i] = static_cast<std::int64_t>(units);
       column.small = column.small && column.units[i] == units && Closes::is_small(column.units[i]);
     }

@@ -21,7 +21,7 @@ class MarketColumns {
   // arguments must stay valid until the next call.
   void read(std::span<const BarObserved> bars, std::span<const std::uint32_t> series, const Closes* closes = nullptr);
 
-  const Closes& closes() const { return given_ ? *given_ : own_; }
+  const Closes& closes() const { return external_closes_ ? *external_closes_ : own_; }
   // The close times of a series. Empty if it has no bars.
   std::span<const std::int64_t> closed_at(std::uint32_t series) const {
     const Closes::Series* const one = closes().of(series);
@@ -56,7 +56,7 @@ class MarketColumns {
   std::span<const BarObserved> bars_;
   std::span<const std::uint32_t> series_of_bar_;
   Closes own_;
-  const Closes* given_ = nullptr;                                // if null, own_ is used
+  const Closes* external_closes_ = nullptr;                      // if null, own_ is used
   std::vector<std::array<Column, field_names.size()>> columns_;  // by series
 };
 

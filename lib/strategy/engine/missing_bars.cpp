@@ -1,4 +1,4 @@
-// The evaluation of rules in a time step that lacks some of their bars.
+// The evaluation of rules in a time step that lacks the bars of some roles (product placeholders).
 //
 // Most rules skip such a step. A rotation strategy cannot, because its exits and entries must happen together and it may
 // rebalance only once a month. A rule that reads a rank, or a calendar condition that is true, is therefore evaluated on the
@@ -33,13 +33,14 @@ bool Strategy::bridges_missing_bars(const strategy::RoleProgram& rules) {
          std::ranges::any_of(rules.schedule, [&](strategy::ClockField field) { return memory_->is_true(field); });
 }
 
-int Strategy::without_blind_entries(const strategy::RoleProgram& rules, int holding) const {
-  if (!rules.reads_rank && rules.schedule.empty()) return holding;
+// Removes new entries from the bit mask of true rules if a product that they need has stopped trading.
+int Strategy::without_blind_entries(const strategy::RoleProgram& rules, int true_rules) const {
+  if (!rules.reads_rank && rules.schedule.empty()) return true_rules;
   const auto has_ended = [&](std::uint32_t role) { return memory_->has_ended(role); };
-  if (!has_ended(rules.role) && std::ranges::none_of(rules.others_read, has_ended)) return holding;
-  if (roles_[rules.role].direction <= 0) holding &= ~strategy::long_holds;
-  if (roles_[rules.role].direction >= 0) holding &= ~strategy::short_holds;
-  return holding;
+  if (!has_ended(rules.role) && std::ranges::none_of(rules.others_read, has_ended)) return true_rules;
+  if (roles_[rules.role].direction <= 0) true_rules &= ~strategy::long_holds;
+  if (roles_[rules.role].direction >= 0) true_rules &= ~strategy::short_holds;
+  return true_rules;
 }
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// Tracks a strategy's signalled position in one product, and checks its stop-loss, take-profit, trailing stop and time limit at
+// each close. Prices and ratios are integers in units of 1e-9.
 #include "strategy/engine/position.hpp"
 
 #include <algorithm>
@@ -10,11 +12,11 @@
 namespace tally::strategy {
 namespace {
 
-constexpr std::int64_t level_one = 1'000'000'000;
+constexpr std::int64_t exit_level_scale = 1'000'000'000;
 
 // Whether `distance` is at least `ratio` (in units of 1e-9) times |from|. A ratio of 0 means that the exit is not set.
 bool moved_by(Int128 distance, std::int64_t from, std::int64_t ratio) {
-  return ratio != 0 && distance * level_one >= Int128{from < 0 ? -from : from} * ratio;
+  return ratio != 0 && distance * exit_level_scale >= Int128{from < 0 ? -from : from} * ratio;
 }
 
 double number_of_units(std::int64_t units) { return static_cast<double>(units) / 1e9; }
@@ -25,7 +27,7 @@ std::optional<std::int64_t> exit_level_of(Exit exit, double value) {
   if (!(value > 0 && value <= 1e9)) return std::nullopt;
   if (exit == Exit::bars) return static_cast<std::int64_t>(std::ceil(value));
   const std::int64_t ratio = price_units_of(value);
-  return ratio > 0 && (exit == Exit::take || ratio <= level_one) ? std::optional(ratio) : std::nullopt;
+  return ratio > 0 && (exit == Exit::take || ratio <= exit_level_scale) ? std::optional(ratio) : std::nullopt;
 }
 
 std::int64_t price_units_of(double price) {
@@ -42,6 +44,7 @@ std::optional<Exit> Position::exit_at(std::int64_t price, std::int64_t high, std
   return bars_max != 0 && bars >= bars_max ? std::optional(Exit::bars) : std::nullopt;
 }
 
+// Updates the position with the next close.
 void Position::see(std::int64_t units) {
   close = units;
   if (direction == 0) return;
@@ -81,6 +84,7 @@ void Position::change(const RecordedChange& to) {
   has_levels = false;
 }
 
+// Queues a journaled change for replay. Returns false if it is already known.
 bool Position::expect(const RecordedChange& change) {
   if (change.at <= (recorded.empty() ? changed_at : recorded.back().at)) return false;
   recorded.push_back(change);
@@ -99,7 +103,7 @@ void Position::split(const CorporateAction& action) {
   if (action.at.ns <= split_at) return;
   split_at = action.at.ns;
   indicators::Scale scale{action.old_shares, action.new_shares};
-  const Int128 remaining = close - action.dividend.units() / level_one;
+  const Int128 remaining = close - action.dividend.units() / exit_level_scale;
   if (action.spin_off && remaining > 0) scale = {static_cast<std::int64_t>(remaining), close};
   scale.apply(close, entry, highest, lowest);
 }

@@ -49,9 +49,9 @@ struct Position {
   std::optional<Exit> exit() const { return direction == 0 ? std::nullopt : exit_at(close, highest, lowest, bars_held); }
   // Enters, reverses or exits at the last close.
   void change(const RecordedChange& to);
-  // Allows re-entry once the blocked side's entry rule is false. `holding` is the bit mask of the rules that are true.
-  void unblock_unless(int holding) {
-    if ((holding & (blocked > 0 ? long_holds : short_holds)) == 0) blocked = 0;
+  // Allows re-entry once the blocked side's entry rule is false. `true_rules` is the bit mask of the rules that are true.
+  void unblock_unless(int true_rules) {
+    if ((true_rules & (blocked > 0 ? long_holds : short_holds)) == 0) blocked = 0;
   }
   // Queues a journaled change for replay. Returns false if it is already known.
   bool expect(const RecordedChange& change);

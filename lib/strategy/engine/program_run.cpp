@@ -1,3 +1,5 @@
+// Feeds time steps in batches to an external strategy program. After a failure, it restarts the program from its saved state,
+// replays the steps since then, and compares digests of their signals to detect nondeterminism.
 #include "strategy/engine/program_run.hpp"
 
 #include <algorithm>
@@ -59,14 +61,14 @@ ProgramRun::ProgramRun(ProgramPtr program, EvaluatorFactory factory)
     : program_(std::move(program)),
       factory_(std::move(factory)),
       batch_(std::clamp<std::size_t>(65'536 / program_->roles.size(), 1, Evaluator::batch_max)) {
-  open_.bars.resize(program_->roles.size());
+  current_step_.bars.resize(program_->roles.size());
 }
 
 void ProgramRun::end_step(std::int64_t at) {
-  open_.at = at;
-  steps_.push_back(std::exchange(open_, {}));
-  open_.bars.resize(program_->roles.size());
-  if (waiting() * open_.bars.size() <= waiting_bars_max) return;
+  current_step_.at = at;
+  steps_.push_back(std::exchange(current_step_, {}));
+  current_step_.bars.resize(program_->roles.size());
+  if (waiting() * current_step_.bars.size() <= waiting_bars_max) return;
   const auto oldest = steps_.begin() + static_cast<std::ptrdiff_t>(digests_.size());
   steps_.erase(oldest, oldest + static_cast<std::ptrdiff_t>(waiting() / 2));
 }
@@ -132,7 +134,7 @@ void ProgramRun::write_state(indicators::StateWriter& out) const {
   out(saved_);
   indicators::visit_list(steps_, out, [&](const TimeStep& step) { visit_step(step, out, *program_); });
   indicators::visit_list(digests_, out, [&](std::uint64_t digest) { out(digest); });
-  visit_step(open_, out, *program_);
+  visit_step(current_step_, out, *program_);
 }
 
 void ProgramRun::read_state(indicators::StateReader& in) {
@@ -140,7 +142,7 @@ void ProgramRun::read_state(indicators::StateReader& in) {
   in(saved_);
   indicators::visit_list(steps_, in, [&](TimeStep& step) { visit_step(step, in, *program_); });
   indicators::visit_list(digests_, in, [&](std::uint64_t& digest) { in(digest); });
-  visit_step(open_, in, *program_);
+  visit_step(current_step_, in, *program_);
   if (digests_.size() > steps_.size()) throw indicators::StateError("the saved state of the strategy program is damaged");
 }
 

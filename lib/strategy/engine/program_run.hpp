@@ -22,8 +22,8 @@ class ProgramRun {
   ProgramRun(ProgramPtr program, EvaluatorFactory factory);
 
   // add() collects the current time step, and end_step() queues it for evaluation.
-  void add(std::uint32_t role, const indicators::Bar& bar) { open_.bars[role] = bar; }
-  void add(const RoleAction& action) { open_.actions.push_back(action); }
+  void add(std::uint32_t role, const indicators::Bar& bar) { current_step_.bars[role] = bar; }
+  void add(const RoleAction& action) { current_step_.actions.push_back(action); }
   void end_step(std::int64_t at);
 
   std::size_t waiting() const { return steps_.size() - digests_.size(); }
@@ -56,7 +56,7 @@ class ProgramRun {
   std::string saved_;
   std::vector<TimeStep> steps_;         // since the saved state
   std::vector<std::uint64_t> digests_;  // a hash of the signals of each evaluated step in steps_
-  TimeStep open_;
+  TimeStep current_step_;
   EvaluatorFailure failure_;
   std::optional<std::int64_t> difference_;
 };

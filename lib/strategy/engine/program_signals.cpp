@@ -1,4 +1,6 @@
-// The part of Strategy that turns the signals of a strategy program into intents, and compares a replay with the journal.
+// The part of Strategy that turns the signals of an external strategy program into intents, and compares a replay with the
+// journal. A role is a placeholder for one product, `moment_` is the current time step, and `said_at` is the time of a role's
+// last intent.
 #include "strategy/engine/intent.hpp"
 #include "strategy/engine/strategy.hpp"
 
@@ -21,12 +23,12 @@ void Strategy::evaluate_with(strategy::EvaluatorFactory factory, std::string dir
 }
 
 void Strategy::resume_program() {
-  forget_words();
+  forget_words();  // clears the intents of the previous call
   if (run_) {
     run_->clear_failure();
     take_signals();
   }
-  drop_spare_words();
+  drop_spare_words();  // trims the intent buffer to those just emitted
 }
 
 void Strategy::throw_if_failed() const {
@@ -75,6 +77,7 @@ void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const st
   if (wanted != position.direction && !withheld) diverged_at_ = at;
 }
 
+// Emits the intent for a signal. If its entry is not permitted, it only closes the open position.
 void Strategy::say(const strategy::ProgramSignal& signal) {
   const bool enters = signal.direction != 0 && permits_entry(signal.role, has_valid_stop(signal));
   if ((!enters && roles_[signal.role].direction == 0) || moment_ <= complete_until_) return;

@@ -1,4 +1,7 @@
 // The part of Strategy that a live node needs if bars are lost, late or supplied afterwards.
+//
+// A role is a placeholder for one product, a moment is a time step, and `said_at` is the time of a role's last intent. `run_` is
+// set if an external program makes the signals. No intents are emitted up to `quiet_until_`.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
@@ -46,8 +49,9 @@ bool Strategy::is_late(const AnchorBar& bar) const {
   return bar.closed_at < moment_ || bar.closed_at <= roles_[bar.role].last_bar || (between_moments() && bar.closed_at == moment_);
 }
 
+// Handles a bar that arrives after its time step. Returns true if it could be evaluated in full.
 bool Strategy::take_late(const AnchorBar& bar) {
-  forget_words();
+  forget_words();  // clears the intents of the previous call
   ++counts_.late_bars;
   Role& role = roles_[bar.role];
   const auto precedes = [&](const strategy::CorporateAction& action) {
@@ -68,7 +72,7 @@ bool Strategy::take_late(const AnchorBar& bar) {
     check_exits_late(rules, strategy::price_units_of(bar.bar.close));
   }
   moment_ = newest;
-  drop_spare_words();
+  drop_spare_words();  // trims the intent buffer to those just emitted
   return is_independent;
 }
 

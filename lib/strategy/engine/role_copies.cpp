@@ -1,3 +1,4 @@
+// Runs a single-product strategy on a list of products, by copying its only role (product placeholder) once for each product.
 #include "strategy/engine/role_copies.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Local date, time and trading calendar values of a strategy's current time step, such as minutes_to_close and first_of_month.
 #include "strategy/engine/step_clock.hpp"
 
 #include "market/calendar/civil_day.hpp"
