@@ -14,9 +14,9 @@ class Adviser {
  public:
   explicit Adviser(ModelPtr model);
 
-  // Returns the confidence for this bar, or nullopt while the features warm up. If `watched`, the prediction counts towards
+  // Returns the confidence for this bar, or nullopt while the features warm up. If `monitored`, the prediction counts towards
   // monitoring.
-  std::optional<Ratio> take(std::int64_t closed_at, const indicators::Bar& bar, bool watched);
+  std::optional<Ratio> take(std::int64_t closed_at, const indicators::Bar& bar, bool monitored);
 
   // Returns why the model should drop to shadow mode, as a sentence, or nullopt if it is healthy.
   std::optional<std::string> doubt() const;

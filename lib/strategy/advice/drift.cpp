@@ -1,3 +1,5 @@
+// Feature drift detection. It compares each feature's recent values with its deciles ("tenths") in the training data, using the
+// population stability index (PSI).
 #include "strategy/advice/drift.hpp"
 
 #include <algorithm>
@@ -59,10 +61,11 @@ double Drift::psi_of(std::size_t feature, const Totals& counts) const {
 }
 
 std::optional<std::size_t> Drift::drifted() const {
-  std::optional<std::size_t> most;
+  std::optional<std::size_t> worst;
   for (std::size_t feature = 0; feature < psi_.size(); ++feature)
-    if (psi_[feature] > limit(feature) && (!most || psi_[feature] / limit(feature) > psi_[*most] / limit(*most))) most = feature;
-  return most;
+    if (psi_[feature] > limit(feature) && (!worst || psi_[feature] / limit(feature) > psi_[*worst] / limit(*worst)))
+      worst = feature;
+  return worst;
 }
 
 }  // namespace tally::advice

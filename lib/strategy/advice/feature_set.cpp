@@ -1,3 +1,5 @@
+// Compiles a model's feature expressions and evaluates them bar by bar. The anchor is the base timeframe, the role is the
+// product's name in expressions, and a strategy::Memory holds one expression's indicator state.
 #include "strategy/advice/feature_set.hpp"
 
 #include <algorithm>
@@ -21,14 +23,14 @@ constexpr std::size_t features_max = 256;
 
 // Wraps a feature in a strategy whose only numeric expression it is, so that the strategy engine parses, compiles and evaluates
 // it.
-StrategyDefinition strategy_of(const FeatureDefinition& of, const std::string& expression) {
+StrategyDefinition strategy_of(const FeatureDefinition& features, const std::string& expression) {
   StrategyDefinition definition;
   definition.strategy = SignalSourceId("features");
-  definition.roles = {of.role};
-  definition.anchor = of.anchor;
-  definition.timeframes = of.timeframes;
-  definition.zone = of.zone;
-  definition.rules.push_back({of.role, "close > 0", "", "", "", "", "", expression});
+  definition.roles = {features.role};
+  definition.anchor = features.anchor;
+  definition.timeframes = features.timeframes;
+  definition.zone = features.zone;
+  definition.rules.push_back({features.role, "close > 0", "", "", "", "", "", expression});
   return definition;
 }
 
@@ -38,7 +40,7 @@ bool is_name(const std::string& text) {
          std::all_of(text.begin(), text.end(), [&](char c) { return letter(c) || (c >= '0' && c <= '9'); });
 }
 
-class Check {
+class FeatureValidator {
  public:
   void name(const std::string& place, const std::string& text) {
     if (!is_name(text))
@@ -60,7 +62,7 @@ class Check {
   std::vector<Mistake> found_;
 };
 
-strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature& feature, Check& check) {
+strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature& feature, FeatureValidator& check) {
   try {
     strategy::ProgramPtr program = strategy::compile(strategy_of(definition, feature.expression));
     if (program->advices.empty() && !program->reads_positions) return program;
@@ -77,21 +79,22 @@ strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature
 
 // Generates the fixed bar series that goes into a feature set's hash. The bars start one base timeframe apart and then spread
 // out, so that higher timeframes get bars too. Prices are multiples of 1/64, which doubles represent exactly.
-template <class Take>
-void play_fixed_tape(std::int64_t anchor_ns, const Take& take) {
+template <class OnBar>
+void generate_fixed_bars(std::int64_t anchor_ns, const OnBar& on_bar) {
   constexpr std::int64_t begin = 19'724 * ns_per_day;
-  constexpr int stretch = 1'500;
+  constexpr int bars_per_spacing = 1'500;
   Draws draws(1);
   const auto draw = [&](std::size_t bound) { return static_cast<std::int64_t>(draws.below(bound)); };
   std::int64_t closed_at = begin, price = 6'400;
-  for (const std::int64_t apart : {1, 30, 720})
-    for (int i = 0; i < stretch; ++i) {
-      closed_at += apart * anchor_ns;
+  for (const std::int64_t spacing : {1, 30, 720})
+    for (int i = 0; i < bars_per_spacing; ++i) {
+      closed_at += spacing * anchor_ns;
       const std::int64_t open = price;
       price = std::max<std::int64_t>(640, open + draw(129) - 64);
       const std::int64_t high = std::max(open, price) + draw(33), low = std::min(open, price) - draw(33);
-      const auto value = [](std::int64_t of) { return static_cast<double>(of) / 64; };
-      take(closed_at, indicators::Bar{value(open), value(high), value(low), value(price), static_cast<double>(1 + draw(1'000))});
+      const auto value = [](std::int64_t ticks) { return static_cast<double>(ticks) / 64; };
+      on_bar(closed_at,
+             indicators::Bar{value(open), value(high), value(low), value(price), static_cast<double>(1 + draw(1'000))});
     }
 }
 
@@ -114,7 +117,7 @@ std::vector<std::string> FeatureSet::indicators() const {
 
 FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
   const auto set = std::make_shared<FeatureSet>();
-  Check check;
+  FeatureValidator check;
   if (!is_name(definition.features)) check.add_mistake({"features", 0, "the feature set needs a name", {}});
   for (const Feature& feature : definition.values) {
     check.name("values." + feature.name, feature.name);
@@ -136,7 +139,7 @@ FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
   add_definition(hash, set->definition_);
   for (const std::string& id : set->indicators()) hash.add(id);
   Features features(set);
-  play_fixed_tape(set->anchor_ns_, [&](std::int64_t closed_at, const indicators::Bar& bar) {
+  generate_fixed_bars(set->anchor_ns_, [&](std::int64_t closed_at, const indicators::Bar& bar) {
     features.take(closed_at, bar);
     hash.add({reinterpret_cast<const char*>(features.row_.data()), set->programs_.size() * sizeof(double)});
   });
@@ -159,7 +162,7 @@ Features& Features::operator=(Features&&) noexcept = default;
 bool Features::take(std::int64_t closed_at, const indicators::Bar& bar) {
   if (closed_at <= closed_at_ || !std::isfinite(bar.open + bar.high + bar.low + bar.close + bar.volume)) return false;
   closed_at_ = closed_at;
-  known_ = true;
+  row_complete_ = true;
   for (std::size_t i = 0; i < row_.size(); ++i) {
     if (i < memories_.size()) {
       memories_[i].take(0, closed_at, bar);
@@ -168,32 +171,32 @@ bool Features::take(std::int64_t closed_at, const indicators::Bar& bar) {
     } else {
       row_[i] = columns_[i - memories_.size()];
     }
-    known_ = known_ && std::fabs(row_[i]) <= std::numeric_limits<float>::max();  // models read floats
+    row_complete_ = row_complete_ && std::fabs(row_[i]) <= std::numeric_limits<float>::max();  // models read floats
   }
   return true;
 }
 
 template <class Self, class Visitor>
 void Features::fields(Self& self, Visitor& visit) {
-  visit(self.closed_at_, self.known_);
+  visit(self.closed_at_, self.row_complete_);
   for (auto& value : self.row_) visit(value);
   for (auto& value : self.columns_) visit(value);
   for (auto& memory : self.memories_) visit(memory);
 }
 
-std::string Features::mark() const { return "features.v1 " + std::string(set_->hash_.text()) + '\n'; }
+std::string Features::checkpoint_header() const { return "features.v1 " + std::string(set_->hash_.text()) + '\n'; }
 
 std::string Features::checkpoint() const {
   indicators::StateWriter state;
   fields(*this, state);
-  return mark() + state.take();
+  return checkpoint_header() + state.take();
 }
 
 void Features::resume(std::string_view bytes) {
-  const std::string own = mark();
-  if (!bytes.starts_with(own))
-    throw indicators::StateError("the saved state is not a checkpoint of " + own.substr(0, own.size() - 1));
-  indicators::StateReader state(bytes.substr(own.size()));
+  const std::string header = checkpoint_header();
+  if (!bytes.starts_with(header))
+    throw indicators::StateError("the saved state is not a checkpoint of " + header.substr(0, header.size() - 1));
+  indicators::StateReader state(bytes.substr(header.size()));
   fields(*this, state);
   state.finish();
 }

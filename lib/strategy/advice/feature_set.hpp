@@ -80,7 +80,7 @@ class Features {
   bool take(std::int64_t closed_at, const indicators::Bar& bar);
   // The row for the last bar, in the order of FeatureSet::names(). Empty while any feature has no value, so no advice is
   // possible.
-  std::span<const double> row() const { return known_ ? std::span<const double>(row_) : std::span<const double>(); }
+  std::span<const double> row() const { return row_complete_ ? std::span<const double>(row_) : std::span<const double>(); }
   std::int64_t closed_at() const { return closed_at_; }  // close time of the last bar, or INT64_MIN
 
   // Sets an imported column's value from the next bar on. Pass the latest value known at that bar's close, or NaN if there is
@@ -96,14 +96,14 @@ class Features {
   friend class FeatureSet;  // it also hashes incomplete rows
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit);
-  std::string mark() const;
+  std::string checkpoint_header() const;
 
   FeatureSetPtr set_;
   std::vector<strategy::Memory> memories_;
   std::vector<double> columns_;
   std::vector<double> row_;
   std::int64_t closed_at_ = INT64_MIN;
-  bool known_ = false;
+  bool row_complete_ = false;
 };
 
 }  // namespace tally::advice

@@ -1,3 +1,5 @@
+// Purged walk-forward cross-validation folds, and sample weights by average uniqueness. An Answer is a labelled sample that
+// starts at `asked_at` and whose label is resolved at `answered_at`.
 #include "strategy/advice/folds.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Validates gradient-boosted decision trees and flattens them into one array. A node's children are at `yes` and `yes` + 1, and a
+// negative feature marks a leaf.
 #include "strategy/advice/forest.hpp"
 
 #include <string>

@@ -1,3 +1,5 @@
+// Significance test for a model's walk-forward AUC. The null distribution comes from circularly shifting each fold's predictions
+// (Test::said) against its outcomes (Test::yes). `chance` is the p-value, and `spread` is the null standard deviation.
 #include "strategy/advice/judge.hpp"
 
 #include <algorithm>
@@ -9,8 +11,8 @@
 namespace tally::advice {
 namespace {
 
-constexpr std::size_t distances_max = 2'000;  // random shifts evaluated per test
-constexpr std::size_t tries = 200'000;        // samples of the combined AUC under the null hypothesis
+constexpr std::size_t random_shifts_max = 2'000;    // random shifts evaluated per test
+constexpr std::size_t null_sample_count = 200'000;  // samples of the combined AUC under the null hypothesis
 
 // Returns twice the 1-based rank of each prediction. Ties get their average rank, which the doubling keeps an integer.
 std::vector<std::int32_t> ranks_of(std::span<const float> predictions) {
@@ -28,31 +30,32 @@ std::vector<std::int32_t> ranks_of(std::span<const float> predictions) {
 // A test prepared for computing its AUC at any circular shift.
 class ShiftableTest {
  public:
-  explicit ShiftableTest(const Test& test) : ranks_(ranks_of(test.said)), yes_(test.yes.begin(), test.yes.end()) {
+  explicit ShiftableTest(const Test& test) : ranks_(ranks_of(test.said)), outcomes_(test.yes.begin(), test.yes.end()) {
     const auto first_cycle = ranks_;  // a vector must not insert its own range
     ranks_.insert(ranks_.end(), first_cycle.begin(), first_cycle.end());
-    count_ = std::accumulate(yes_.begin(), yes_.end(), std::int64_t{0});
+    positives_ = std::accumulate(outcomes_.begin(), outcomes_.end(), std::int64_t{0});
   }
-  std::size_t rows() const { return yes_.size(); }
+  std::size_t rows() const { return outcomes_.size(); }
 
   // The AUC when each outcome is paired with the prediction `distance` rows later.
   double auc(std::size_t distance) const {
-    const std::int64_t no = static_cast<std::int64_t>(rows()) - count_;
-    if (count_ == 0 || no == 0) return 0.5;
+    const std::int64_t negatives = static_cast<std::int64_t>(rows()) - positives_;
+    if (positives_ == 0 || negatives == 0) return 0.5;
     const std::int32_t* const ranks = ranks_.data() + distance;
     std::int64_t sum = 0;
-    for (std::size_t i = 0; i < yes_.size(); ++i) sum += yes_[i] * std::int64_t{ranks[i]};
-    return (static_cast<double>(sum) / 2 - static_cast<double>(count_ * (count_ + 1)) / 2) / static_cast<double>(count_ * no);
+    for (std::size_t i = 0; i < outcomes_.size(); ++i) sum += outcomes_[i] * std::int64_t{ranks[i]};
+    return (static_cast<double>(sum) / 2 - static_cast<double>(positives_ * (positives_ + 1)) / 2) /
+           static_cast<double>(positives_ * negatives);
   }
 
  private:
   std::vector<std::int32_t> ranks_;  // stored twice in a row, so that a shifted range needs no wrap-around
-  std::vector<std::int32_t> yes_;
-  std::int64_t count_ = 0;  // number of positive outcomes
+  std::vector<std::int32_t> outcomes_;
+  std::int64_t positives_ = 0;
 };
 
 // Returns the z-score whose upper tail probability is `share`.
-double normal_above(double share) {
+double upper_tail_z_score(double share) {
   double low = 0, high = 10;
   for (int i = 0; i < 60; ++i) {
     const double middle = (low + high) / 2;
@@ -61,7 +64,7 @@ double normal_above(double share) {
   return low;
 }
 
-double chance_allowed(std::uint64_t attempts) { return chance_max / static_cast<double>(std::max<std::uint64_t>(attempts, 1)); }
+double bonferroni_level(std::uint64_t attempts) { return chance_max / static_cast<double>(std::max<std::uint64_t>(attempts, 1)); }
 
 }  // namespace
 
@@ -81,12 +84,12 @@ Judged shift_test(std::span<const Test> tests, std::uint64_t seed) {
     const double share = static_cast<double>(shiftable.rows()) / rows;
     score.auc += share * shiftable.auc(0);
     auto& parts = shifted_aucs.emplace_back();
-    for (std::size_t i = 0; i < std::min(distances_max, shiftable.rows()); ++i)
+    for (std::size_t i = 0; i < std::min(random_shifts_max, shiftable.rows()); ++i)
       parts.push_back(share * shiftable.auc(draws.below(shiftable.rows())));
   }
   double sum = 0, squares = 0;
   std::size_t as_good = 0;
-  for (std::size_t i = 0; i < tries; ++i) {
+  for (std::size_t i = 0; i < null_sample_count; ++i) {
     double auc = 0;
     for (const auto& parts : shifted_aucs)
       if (!parts.empty()) auc += parts[draws.below(parts.size())];
@@ -94,18 +97,19 @@ Judged shift_test(std::span<const Test> tests, std::uint64_t seed) {
     squares += auc * auc;
     as_good += auc >= score.auc - 1e-12 ? 1 : 0;
   }
-  const double mean = sum / tries;
-  score.spread = std::sqrt(std::max(0.0, squares / tries - mean * mean));
-  score.chance = static_cast<double>(as_good + 1) / (tries + 1);
+  const double mean = sum / null_sample_count;
+  score.spread = std::sqrt(std::max(0.0, squares / null_sample_count - mean * mean));
+  score.chance = static_cast<double>(as_good + 1) / (null_sample_count + 1);
   return score;
 }
 
+// The smallest AUC that the test would detect with 50 % power.
 double auc_visible(const Judged& score, std::uint64_t attempts) {
-  return 0.5 + normal_above(chance_allowed(attempts)) * score.spread;
+  return 0.5 + upper_tail_z_score(bonferroni_level(attempts)) * score.spread;
 }
 
 Verdict verdict_of(const Judged& score, std::uint64_t attempts) {
-  if (score.auc > 0.5 && score.chance <= chance_allowed(attempts)) return Verdict::edge;
+  if (score.auc > 0.5 && score.chance <= bonferroni_level(attempts)) return Verdict::edge;
   return score.spread == 0 || auc_visible(score, attempts) > auc_worth_finding ? Verdict::too_few_bars : Verdict::nothing_here;
 }
 

@@ -1,3 +1,5 @@
+// Parses training labels and computes triple-barrier outcomes. An outcome (Answer) is positive if the price touches the upper
+// barrier first. If a bar touches both barriers, or the horizon expires, the close decides.
 #include "strategy/advice/label.hpp"
 
 #include <algorithm>
@@ -11,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t pending_samples_max = 1'000'000;
 
-[[noreturn]] void no_label(std::string_view text) {
+[[noreturn]] void throw_invalid_label(std::string_view text) {
   throw std::invalid_argument("'" + std::string(text) +
                               "' is not a valid label. Use trade or barrier(HORIZON,WIDTH), e.g. barrier(60m,1.25). " +
                               "The horizon is at most 365d and the width is 0.01 to 100 average true ranges");
@@ -44,16 +46,16 @@ Label Label::parse(std::string_view text) {
   if (bare == "trade") return {Kind::trade, 0, 0};
   constexpr std::string_view head = "barrier(";
   const std::size_t comma = bare.find(',');
-  if (!bare.starts_with(head) || !bare.ends_with(')') || comma == std::string::npos) no_label(text);
+  if (!bare.starts_with(head) || !bare.ends_with(')') || comma == std::string::npos) throw_invalid_label(text);
   Label label;
   try {
     label.horizon_ns = horizon_of(bare.substr(head.size(), comma - head.size()));
   } catch (const std::invalid_argument&) {
-    no_label(text);
+    throw_invalid_label(text);
   }
   const char* const end = bare.data() + bare.size() - 1;
   const auto [read_to, code] = std::from_chars(bare.data() + comma + 1, end, label.width, std::chars_format::fixed);
-  if (code != std::errc() || read_to != end || !(label.width >= 0.01 && label.width <= 100)) no_label(text);
+  if (code != std::errc() || read_to != end || !(label.width >= 0.01 && label.width <= 100)) throw_invalid_label(text);
   return label;
 }
 
@@ -76,6 +78,7 @@ void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std:
   closed_at_ = closed_at;
 }
 
+// Starts a sample at the last bar. Returns false if the average true range is still warming up or is zero.
 bool BarrierWatch::ask() {
   const double width = range_.ready() ? label_.width * range_.value() : 0;
   if (!(width > 0)) return false;

@@ -38,8 +38,8 @@ std::int64_t horizon_of(std::string_view text);
 struct Answer {
   std::int64_t asked_at = 0;     // close time of the labelled bar
   std::int64_t answered_at = 0;  // close time of the bar that decided the outcome
-  bool yes = false;
-  bool unchanged = false;  // no single barrier was touched and the price is where it was, so it neither rose nor fell
+  bool yes = false;              // the label is positive
+  bool unchanged = false;        // no single barrier was touched and the price is where it was, so it neither rose nor fell
 };
 
 // Computes barrier labels, live and offline. Like Features, it consumes anchor (base timeframe) bars in order. If a bar touches

@@ -1,3 +1,4 @@
+// Rolling log loss of a model's live predictions, compared with always predicting its training base rate.
 #include "strategy/advice/live_score.hpp"
 
 #include <algorithm>
@@ -47,10 +48,10 @@ void LiveScore::take(std::int64_t closed_at, const indicators::Bar& bar, std::op
 }
 
 double LiveScore::loss_of(std::optional<Ratio> constant) const {
-  const Losses same = Losses::of(constant.value_or(Ratio{}));
+  const Losses constant_losses = Losses::of(constant.value_or(Ratio{}));
   double sum = 0;
   for (const Sample& sample : samples_) {
-    const Losses& losses = constant ? same : losses_of_hundredth(sample.predicted);
+    const Losses& losses = constant ? constant_losses : losses_of_hundredth(sample.predicted);
     sum += sample.yes ? losses.yes : losses.no;
   }
   return samples_.empty() ? 0 : sum / static_cast<double>(samples_.size());
@@ -63,29 +64,30 @@ bool LiveScore::worse_than_base_rate() const {
   const Losses base = Losses::of(base_rate_);
   double squares = 0;
   for (const Sample& sample : samples_) {
-    const Losses& own = losses_of_hundredth(sample.predicted);
-    const double deviation = (sample.yes ? own.yes - base.yes : own.no - base.no) - mean_excess;
+    const Losses& model_losses = losses_of_hundredth(sample.predicted);
+    const double deviation = (sample.yes ? model_losses.yes - base.yes : model_losses.no - base.no) - mean_excess;
     squares += deviation * deviation;
   }
   const auto count = static_cast<double>(samples_.size());
   return mean_excess > standard_errors_max * std::sqrt(squares / (count - 1) / count);
 }
 
+// Ten calibration bins, each with the mean prediction (`said`) and the observed rate of positive outcomes (`came`).
 std::vector<Reliability> LiveScore::reliability() const {
-  std::vector<Reliability> tenths(10);
+  std::vector<Reliability> bins(10);
   for (const Sample& sample : samples_) {
-    const auto tenth = static_cast<std::size_t>(std::clamp<std::int64_t>(sample.predicted.units() / 100'000'000, 0, 9));
-    ++tenths[tenth].rows;
-    tenths[tenth].said += sample.predicted;
-    if (sample.yes) tenths[tenth].came += Ratio::whole(1);
+    const auto bin = static_cast<std::size_t>(std::clamp<std::int64_t>(sample.predicted.units() / 100'000'000, 0, 9));
+    ++bins[bin].rows;
+    bins[bin].said += sample.predicted;
+    if (sample.yes) bins[bin].came += Ratio::whole(1);
   }
-  for (Reliability& tenth : tenths) {
-    if (tenth.rows == 0) continue;
-    const auto rows = static_cast<std::int64_t>(tenth.rows);
-    tenth.said = Ratio::from_units(tenth.said.units() / rows);
-    tenth.came = Ratio::from_units(tenth.came.units() / rows);
+  for (Reliability& bin : bins) {
+    if (bin.rows == 0) continue;
+    const auto rows = static_cast<std::int64_t>(bin.rows);
+    bin.said = Ratio::from_units(bin.said.units() / rows);
+    bin.came = Ratio::from_units(bin.came.units() / rows);
   }
-  return tenths;
+  return bins;
 }
 
 }  // namespace tally::advice

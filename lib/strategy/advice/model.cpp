@@ -1,3 +1,5 @@
+// Reads and writes the JSON file of a gradient-boosted tree model. In the file, "facts" is the training metadata, "begin" the
+// base margin, "steps" the margin thresholds of each 0.01 of confidence, and "tenths" each feature's decile boundaries.
 #include "strategy/advice/model.hpp"
 
 #include <algorithm>
@@ -20,9 +22,9 @@ constexpr std::int64_t version = 1;
 // ---- writing. Floats are stored as doubles of the same value, so they are read back exactly.
 
 template <class Numbers>
-json::array numbers(const Numbers& of) {
+json::array numbers(const Numbers& values) {
   json::array out;
-  for (const auto number : of) {
+  for (const auto number : values) {
     if constexpr (std::is_same_v<std::remove_cv_t<decltype(number)>, float>)
       out.emplace_back(static_cast<double>(number));
     else
@@ -33,8 +35,8 @@ json::array numbers(const Numbers& of) {
 
 // ---- reading
 
-const json::value& part(const json::object& of, std::string_view name) {
-  const json::value* found = of.if_contains(name);
+const json::value& required_model_field(const json::object& object, std::string_view name) {
+  const json::value* found = object.if_contains(name);
   if (!found) refuse("'" + std::string(name) + "' is missing");
   return *found;
 }
@@ -69,9 +71,10 @@ Tree tree_of(const json::value& value) {
   if (!value.is_object()) refuse("a tree is not a JSON object");
   const json::object& from = value.get_object();
   Tree tree;
-  for (const json::value& feature : array_of(part(from, "feature"), "feature")) tree.feature.push_back(int32_of(feature));
-  for (const json::value& number : array_of(part(from, "value"), "value")) tree.value.push_back(float_of(number));
-  for (const json::value& yes : array_of(part(from, "yes"), "yes")) tree.yes.push_back(int32_of(yes));
+  for (const json::value& feature : array_of(required_model_field(from, "feature"), "feature"))
+    tree.feature.push_back(int32_of(feature));
+  for (const json::value& number : array_of(required_model_field(from, "value"), "value")) tree.value.push_back(float_of(number));
+  for (const json::value& yes : array_of(required_model_field(from, "yes"), "yes")) tree.yes.push_back(int32_of(yes));
   return tree;
 }
 
@@ -84,19 +87,19 @@ json::value parsed(std::string_view bytes) {
 
 }  // namespace
 
-std::string Model::write(const ModelFacts& facts, const FeatureDefinition& definition, float begin,
+std::string Model::write(const ModelFacts& facts, const FeatureDefinition& definition, float base_margin,
                          const std::vector<Tree>& trees, const std::array<float, 100>& steps,
                          const std::vector<std::array<float, 9>>& tenths, const std::vector<float>& drift_limits) {
   json::array written_trees, written_tenths;
   for (const Tree& tree : trees)
     written_trees.push_back(
         json::object{{"feature", numbers(tree.feature)}, {"value", numbers(tree.value)}, {"yes", numbers(tree.yes)}});
-  for (const auto& of : tenths) written_tenths.push_back(numbers(of));
+  for (const auto& deciles : tenths) written_tenths.push_back(numbers(deciles));
   json::object file{{"tallystick_model", version},
                     {"facts", json_codec::write(facts)},
                     {"features", json_codec::write(definition)},
                     {"features_hash", FeatureSet::compile(definition)->hash().text()},
-                    {"begin", static_cast<double>(begin)},
+                    {"begin", static_cast<double>(base_margin)},
                     {"steps", numbers(steps)},
                     {"tenths", std::move(written_tenths)},
                     {"trees", std::move(written_trees)}};
@@ -108,14 +111,14 @@ std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash
   const json::value file = parsed(bytes);
   if (!file.is_object() || !file.get_object().contains("tallystick_model")) refuse("the file is not a Tallystick model");
   const json::object& root = file.get_object();
-  if (part(root, "tallystick_model") != json::value(version))
+  if (required_model_field(root, "tallystick_model") != json::value(version))
     refuse("unsupported format version. This program reads version " + std::to_string(version));
   const auto model = std::make_shared<Model>();
   model->hash_ = hash;
   FeatureDefinition definition;
   try {
-    json_codec::read(part(root, "facts"), JsonPath{}, model->facts_);
-    json_codec::read(part(root, "features"), JsonPath{}, definition);
+    json_codec::read(required_model_field(root, "facts"), JsonPath{}, model->facts_);
+    json_codec::read(required_model_field(root, "features"), JsonPath{}, definition);
     model->label_ = Label::parse(model->facts_.label);
     model->features_ = FeatureSet::compile(std::move(definition));
   } catch (const JsonError& error) {
@@ -125,12 +128,13 @@ std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash
   } catch (const strategy::Mistakes& mistakes) {
     refuse(std::string("invalid features: ") + mistakes.what());
   }
-  if (part(root, "features_hash") != json::value(model->features_->hash().text()))
+  if (required_model_field(root, "features_hash") != json::value(model->features_->hash().text()))
     throw ModelError(
         "this version computes the model's features differently from the version that trained it. Retrain the model");
-  model->steps_ = floats_of<100>(part(root, "steps"), "steps");
+  model->steps_ = floats_of<100>(required_model_field(root, "steps"), "steps");
   if (!std::is_sorted(model->steps_.begin(), model->steps_.end())) refuse("'steps' is not in ascending order");
-  for (const json::value& of : array_of(part(root, "tenths"), "tenths")) model->tenths_.push_back(floats_of<9>(of, "tenths"));
+  for (const json::value& deciles : array_of(required_model_field(root, "tenths"), "tenths"))
+    model->tenths_.push_back(floats_of<9>(deciles, "tenths"));
   if (model->tenths_.size() != model->features_->names().size()) refuse("'tenths' does not match the number of features");
   if (const json::value* limits = root.if_contains("drift_limits")) {
     for (const json::value& limit : array_of(*limits, "drift_limits")) model->drift_limits_.push_back(float_of(limit));
@@ -139,8 +143,8 @@ std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash
       refuse("a drift limit is not positive");
   }
   std::vector<Tree> trees;
-  for (const json::value& tree : array_of(part(root, "trees"), "trees")) trees.push_back(tree_of(tree));
-  model->forest_ = Forest(float_of(part(root, "begin")), trees, model->features_->names().size());
+  for (const json::value& tree : array_of(required_model_field(root, "trees"), "trees")) trees.push_back(tree_of(tree));
+  model->forest_ = Forest(float_of(required_model_field(root, "begin")), trees, model->features_->names().size());
   return model;
 }
 

@@ -74,7 +74,7 @@ class Model {
   // Parses a model file whose SHA-256 is `hash`. Throws ModelError.
   static std::shared_ptr<const Model> read(std::string_view bytes, const ModelHash& hash);
   // Serializes a model file. `steps`: see confidence().
-  static std::string write(const ModelFacts& facts, const FeatureDefinition& definition, float begin,
+  static std::string write(const ModelFacts& facts, const FeatureDefinition& definition, float base_margin,
                            const std::vector<Tree>& trees, const std::array<float, 100>& steps,
                            const std::vector<std::array<float, 9>>& tenths, const std::vector<float>& drift_limits = {});
 

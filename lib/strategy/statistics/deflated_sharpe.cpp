@@ -1,3 +1,5 @@
+// The deflated Sharpe ratio (Bailey and Lopez de Prado, 2014), which corrects the best of many trials for selection bias.
+// sharpe_of_luck() is its benchmark: the expected maximum Sharpe ratio of trials without skill.
 #include "strategy/statistics/deflated_sharpe.hpp"
 
 #include <cmath>
@@ -18,9 +20,9 @@ double normal_quantile(double p) {
   return high;
 }
 
-double sharpe_of_luck(double deviation, std::uint64_t tries) {
-  if (tries < 2) return 0;
-  const double n = static_cast<double>(tries), g = std::numbers::egamma;
+double sharpe_of_luck(double deviation, std::uint64_t trials) {
+  if (trials < 2) return 0;
+  const double n = static_cast<double>(trials), g = std::numbers::egamma;
   return deviation * ((1 - g) * normal_quantile(1 - 1 / n) + g * normal_quantile(1 - 1 / (std::numbers::e * n)));
 }
 

@@ -6,10 +6,10 @@
 
 namespace tally::statistics {
 
-// The expected maximum Sharpe ratio of `tries` trials without skill, whose ratios have the standard deviation `deviation`:
-//   deviation x ((1 - g) Q(1 - 1/tries) + g Q(1 - 1/(e tries))), Q the normal quantile, g = 0.5772... (Euler)
+// The expected maximum Sharpe ratio of `trials` trials without skill, whose ratios have the standard deviation `deviation`:
+//   deviation x ((1 - g) Q(1 - 1/trials) + g Q(1 - 1/(e trials))), Q the normal quantile, g = 0.5772... (Euler)
 // Returns zero for a single trial.
-double sharpe_of_luck(double deviation, std::uint64_t tries);
+double sharpe_of_luck(double deviation, std::uint64_t trials);
 
 struct SharpeRecord {
   double sharpe = 0;

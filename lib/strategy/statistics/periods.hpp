@@ -11,7 +11,7 @@ namespace tally::statistics {
 struct PeriodReturn {
   int year = 0;
   unsigned month = 0;  // 1 to 12, or 0 for a whole year
-  double earned = 0;
+  double earned = 0;   // the return, as a fraction
 };
 
 enum class Period { month, year };

@@ -1,3 +1,4 @@
+// Tail risk of daily returns: historical 95 % value at risk, expected shortfall, skewness and kurtosis.
 #include "strategy/statistics/tails.hpp"
 
 #include <algorithm>
