@@ -57,17 +57,18 @@ inline ClientOrderId own_order_id_in(std::string_view name) {
   return is_own ? ClientOrderId(id) : ClientOrderId();
 }
 
-// Lets a complete state omit an unacknowledged order without proving its absence.
+// Marks the state report as covering only orders newer than `order`. The account then does not take that unacknowledged order's
+// omission as proof that the broker never received it.
 inline void leave_in_doubt(VenueStateReported& state, const OrderCommanded& order) {
   state.since = std::max(state.since, order.commanded_at + 1);
 }
 
-// An adapter's part of BrokerTermsReported.
+// The broker's properties that an adapter reports to the account, in BrokerTermsReported.
 struct AdapterTerms {
-  std::int64_t order_window_ms = order_in_flight_ns / ns_per_ms;
-  Money balance_rounding{};
-  Money cash_rounding{};
-  std::vector<ProductId> cash_products{};
+  std::int64_t order_window_ms = order_in_flight_ns / ns_per_ms;  // time from a placement's decision to its deadline
+  Money balance_rounding{};                                       // the unit in which the broker shows balances, or 0 if exact
+  Money cash_rounding{};                                          // the unit to which the broker rounds a fill's notional
+  std::vector<ProductId> cash_products{};                         // products whose fills change cash by their full notional
 };
 
 struct CatchUpStep {
@@ -128,7 +129,7 @@ class BrokerDesk {
 
   // Reports the connection status. While disconnected, orders are refused as NOT_CONNECTED. Open orders are queried after
   // reconnecting.
-  virtual void connected(bool yes, const std::string& why) = 0;
+  virtual void connected(bool is_connected, const std::string& why) = 0;
 
   // Writes an operator alert to the record and the log.
   virtual void note(std::string_view rule, Severity severity, std::string subject, std::string text) = 0;

@@ -1,4 +1,5 @@
-// The position check for an order in doubt. A broker's position may show a fill before its list of orders does.
+// The position check for an order in doubt (sent, but not acknowledged). A broker's position may show a fill before its list of
+// orders does. The BrokerDesk is our own record of orders and fills, and supplies the expected position.
 #pragma once
 
 #include "venues/broker.hpp"
@@ -10,12 +11,13 @@ inline Quantity listed_position(const std::vector<VenuePosition>& positions, Pro
   return held == positions.end() ? Quantity{} : held->quantity;
 }
 
-// Returns the signed part of the broker's position `held` that may be an unreported fill of the order. A change of up to 0.5 % of
-// `leaves` is ignored, because it may be a reward that the broker paid in kind.
-inline Quantity possible_fill(const BrokerDesk& desk, const OrderCommanded& order, Quantity leaves, Quantity held) {
-  const auto towards = [&](Quantity quantity) { return order.side == Side::buy ? quantity : -quantity; };
-  const Quantity moved = towards(held - desk.expected_position(order.batch.product).value_or(held));
-  return moved.units() > leaves.units() / 200 ? towards(std::min(moved, leaves)) : Quantity{};
+// Returns the signed part of `broker_position` that may be an unreported fill of the order. A change of up to 0.5 % of the
+// unfilled quantity `leaves` is ignored, because it may be a reward that the broker paid in kind.
+inline Quantity possible_fill(const BrokerDesk& desk, const OrderCommanded& order, Quantity leaves, Quantity broker_position) {
+  const auto signed_by_side = [&](Quantity quantity) { return order.side == Side::buy ? quantity : -quantity; };
+  const Quantity unexplained_change =
+      signed_by_side(broker_position - desk.expected_position(order.batch.product).value_or(broker_position));
+  return unexplained_change.units() > leaves.units() / 200 ? signed_by_side(std::min(unexplained_change, leaves)) : Quantity{};
 }
 
 // Removes a possible fill from the reported state. Otherwise it would become part of the expected position, and the order would

@@ -1,3 +1,8 @@
+// Guard against exiting a position twice. An operator may have closed it manually at the broker, so an order is delayed until the
+// account has seen the broker's latest trades.
+//
+// The take_* functions record observations: the broker's list of fills was read, a fill matches none of our orders, the position
+// moved without a known fill, or the account state was reported.
 #include "venues/manual_trade_guard.hpp"
 
 #include "messages/codes.hpp"
@@ -17,24 +22,24 @@ void ManualTradeGuard::take_list(ProductId product, Time queried_at) { listings_
 
 void ManualTradeGuard::suspect(ProductId product, Time now) { listings_[product].suspected_at = now; }
 
-void ManualTradeGuard::take_trade(ProductId product, Side side) { trades_[{product, side}].is_listed = true; }
+void ManualTradeGuard::take_trade(ProductId product, Side side) { trades_[{product, side}].has_external_fill = true; }
 
 void ManualTradeGuard::take_move(ProductId product, Quantity move) {
-  trades_[{product, Side::buy}].has_moved = move > Quantity{};
-  trades_[{product, Side::sell}].has_moved = move < Quantity{};
+  trades_[{product, Side::buy}].has_unexplained_move = move > Quantity{};
+  trades_[{product, Side::sell}].has_unexplained_move = move < Quantity{};
 }
 
 void ManualTradeGuard::take_state(Time now) {
   for (auto& [key, trades] : trades_) {
-    if (trades.is_listed || trades.has_moved) trades.reported_at = now;
-    trades.is_listed = trades.has_moved = false;
+    if (trades.has_external_fill || trades.has_unexplained_move) trades.reported_at = now;
+    trades.has_external_fill = trades.has_unexplained_move = false;
   }
 }
 
 bool ManualTradeGuard::wants_list(ProductId product, Time now) {
   const Listing& listing = listings_[product];
   return now - listing.queried_at > list_age_ns_max || happened_within(exit_attempts_apart_ns_max, listing.suspected_at, now) ||
-         trades_[{product, Side::buy}].has_moved || trades_[{product, Side::sell}].has_moved;
+         trades_[{product, Side::buy}].has_unexplained_move || trades_[{product, Side::sell}].has_unexplained_move;
 }
 
 std::optional<std::string> ManualTradeGuard::refusal(const OrderCommanded& order, bool reduces_position, BrokerDesk& desk,
@@ -42,7 +47,7 @@ std::optional<std::string> ManualTradeGuard::refusal(const OrderCommanded& order
   Trades& trades = trades_[{order.batch.product, order.side}];
   const bool is_outdated = order.commanded_at <= trades.reported_at && trades.reported_at <= now;
   const bool lacks_list = now - listings_[order.batch.product].queried_at > list_age_ns_max;
-  if (!is_outdated && !trades.is_listed && !trades.has_moved && !(reduces_position && lacks_list)) {
+  if (!is_outdated && !trades.has_external_fill && !trades.has_unexplained_move && !(reduces_position && lacks_list)) {
     trades.last_attempt = {};
     return std::nullopt;
   }

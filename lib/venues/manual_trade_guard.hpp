@@ -34,8 +34,8 @@ class ManualTradeGuard {
     Time suspected_at{};
   };
   struct Trades {
-    bool is_listed = false;  // set by take_trade(), cleared by take_state()
-    bool has_moved = false;  // set by take_move(), cleared by take_state()
+    bool has_external_fill = false;     // set by take_trade(), cleared by take_state()
+    bool has_unexplained_move = false;  // set by take_move(), cleared by take_state()
     Time reported_at{};
     Time first_attempt{};  // start of the current series of delayed orders
     Time last_attempt{};

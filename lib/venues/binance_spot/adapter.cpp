@@ -1,3 +1,5 @@
+// Broker adapter for Binance spot. It forwards each command to the Session on the connection's I/O thread. BrokerDesk is the
+// adapter's interface for reporting to the account and looking up recorded orders.
 #include "venues/binance_spot/adapter.hpp"
 
 #include <algorithm>
@@ -89,9 +91,9 @@ void BinanceSpot::restore(const JournalExtracted&) {
   if (running_) running_->connection.post([&session = running_->session](Time now) { session.restore(now); });
 }
 
-void BinanceSpot::ask(const VenueStateRequested& question) {
+void BinanceSpot::ask(const VenueStateRequested& state_request) {
   if (!running_) return;
-  running_->connection.post([&session = running_->session, question](Time now) { session.ask(question, now); });
+  running_->connection.post([&session = running_->session, state_request](Time now) { session.ask(state_request, now); });
 }
 
 // The market never closes, so the reply has only fee rates.

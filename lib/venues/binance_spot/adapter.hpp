@@ -28,7 +28,7 @@ class BinanceSpot : public BrokerAdapter {
   void proceed(const PlacementDecided& decided) override;
   void restore(const JournalExtracted& extract) override;
   AdapterTerms terms() const override { return {settings_.rules.recv_window_ms}; }
-  void ask(const VenueStateRequested& question) override;
+  void ask(const VenueStateRequested& state_request) override;
   HoursReply hours() override;
   std::vector<BrokerCheck> check() override;
   VenueTraits traits() const override { return {is_test_network(settings_.hosts), false, false}; }

@@ -1,3 +1,4 @@
+// The pre-flight checks of `tally broker check` for Binance spot. Verdict::missing marks a failed check.
 #include "venues/binance_spot/checks.hpp"
 
 #include <algorithm>
@@ -28,9 +29,9 @@ class Listener : public BrokerDesk {
   void name(const ClientOrderId&, const std::string&) override {}
   std::vector<VenuePosition> positions() const override { return {}; }
   std::vector<ExecutionReported> executions(Time) const override { return {}; }
-  void connected(bool yes, const std::string&) override {
+  void connected(bool is_connected, const std::string&) override {
     const std::lock_guard lock(mutex_);
-    subscribed_ = subscribed_ || yes;
+    subscribed_ = subscribed_ || is_connected;
     changed_.notify_all();
   }
   void note(std::string_view, Severity, std::string, std::string text) override {
@@ -62,16 +63,18 @@ class Checker {
   Checker(const BinanceSettings& settings, const ApiKey& key) : settings_(settings), key_(key) {}
 
   std::vector<BrokerCheck> run(const std::vector<ProductDefined>& products) {
-    if (!clock() || !account()) return found_;
+    if (!clock() || !account()) return results_;
     rights();
     fees();
     for (const BinanceProduct& one : settings_.products) product(one, products);
     events();
-    return found_;
+    return results_;
   }
 
  private:
-  void add(std::string what, Verdict verdict, std::string text) { found_.push_back({std::move(what), verdict, std::move(text)}); }
+  void add(std::string what, Verdict verdict, std::string text) {
+    results_.push_back({std::move(what), verdict, std::move(text)});
+  }
 
   Reply send_request(const Request& request) const {
     const Time now = wall_clock();
@@ -89,11 +92,12 @@ class Checker {
     }
     ahead_ms_ =
         reply.result.as_object().at("serverTime").to_number<std::int64_t>() - (before.ns + (after - before) / 2) / ns_per_ms;
-    const bool near = std::abs(ahead_ms_) < 500;
-    add("clock", near ? Verdict::good : Verdict::warning,
+    const bool in_sync = std::abs(ahead_ms_) < 500;
+    add("clock", in_sync ? Verdict::good : Verdict::warning,
         "the venue's clock is " + std::to_string(ahead_ms_) + " ms ahead" +
-            (near ? ""
-                  : ". Requests use the venue's time, but you should synchronize this machine's clock (see `chronyc tracking`)"));
+            (in_sync
+                 ? ""
+                 : ". Requests use the venue's time, but you should synchronize this machine's clock (see `chronyc tracking`)"));
     return true;
   }
 
@@ -120,12 +124,12 @@ class Checker {
       return add("rights", Verdict::warning,
                  "cannot read the API key's permissions (" + reply.text + "). Check that withdrawals are disabled");
     const json::object& body = reply.result.as_object();
-    const auto may = [&](const char* what) { return body.contains(what) && body.at(what).as_bool(); };
-    if (!may("enableSpotAndMarginTrading"))
+    const auto has_permission = [&](const char* what) { return body.contains(what) && body.at(what).as_bool(); };
+    if (!has_permission("enableSpotAndMarginTrading"))
       add("rights", Verdict::missing, "the API key has no trading permission. Enable spot trading for it");
-    else if (may("enableWithdrawals"))
+    else if (has_permission("enableWithdrawals"))
       add("rights", Verdict::warning, "the API key allows withdrawals, which Tallystick does not need. Disable that permission");
-    else if (!may("ipRestrict"))
+    else if (!has_permission("ipRestrict"))
       add("rights", Verdict::warning, "the API key works from any IP address. Restrict it to this machine's address");
     else
       add("rights", Verdict::good, "trading enabled, withdrawals disabled, restricted by IP address");
@@ -151,10 +155,11 @@ class Checker {
     if (defined == products.end()) return add(name, Verdict::missing, "this product is not defined in the account's profile");
     const Reply reply = send_request(instrument(one.symbol));
     if (!reply.good()) return add(name, Verdict::missing, one.symbol + ": " + reply.text);
-    const Instrument known = read_instrument(reply.result, one.symbol);
-    found_.push_back(check_product(*defined, report_of(known, one.product, {}, wall_clock()), known.quote, settings_.currency));
-    if (found_.back().verdict == Verdict::missing) return;
-    const Money test_notional = std::max(known.notional_min, Money::whole(5)) + known.notional_min;
+    const Instrument listing = read_instrument(reply.result, one.symbol);
+    results_.push_back(
+        check_product(*defined, report_of(listing, one.product, {}, wall_clock()), listing.quote, settings_.currency));
+    if (results_.back().verdict == Verdict::missing) return;
+    const Money test_notional = std::max(listing.notional_min, Money::whole(5)) + listing.notional_min;
     const Reply test_reply = send_request(
         {Call::test, {{"symbol", one.symbol}, {"side", "BUY"}, {"type", "MARKET"}, {"quoteOrderQty", test_notional.text()}}});
     add(name + " test order", test_reply.good() ? Verdict::good : Verdict::missing,
@@ -179,10 +184,12 @@ class Checker {
   const BinanceSettings& settings_;
   const ApiKey& key_;
   std::int64_t ahead_ms_ = 0;
-  std::vector<BrokerCheck> found_;
+  std::vector<BrokerCheck> results_;
 };
 
-bool fits(auto ours, auto theirs) { return theirs.units() == 0 || (ours.units() != 0 && ours.units() % theirs.units() == 0); }
+bool is_multiple_of_venue_step(auto ours, auto theirs) {
+  return theirs.units() == 0 || (ours.units() != 0 && ours.units() % theirs.units() == 0);
+}
 
 }  // namespace
 
@@ -191,10 +198,10 @@ BrokerCheck check_product(const ProductDefined& product, const InstrumentReporte
   BrokerCheck check{std::string(product.product.text()), Verdict::missing, {}};
   if (quote != currency)
     check.text = "the product is quoted in " + quote + ", but the account currency is " + currency;
-  else if (!fits(product.lot, at_venue.lot))
+  else if (!is_multiple_of_venue_step(product.lot, at_venue.lot))
     check.text =
         "the profile's lot size " + product.lot.text() + " is not a multiple of the venue's. Set it to " + at_venue.lot.text();
-  else if (!fits(product.tick, at_venue.tick))
+  else if (!is_multiple_of_venue_step(product.tick, at_venue.tick))
     check.text =
         "the profile's tick size " + product.tick.text() + " is not a multiple of the venue's. Set it to " + at_venue.tick.text();
   else if (multiplier_of(product) != Multiplier{})

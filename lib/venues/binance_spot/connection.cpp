@@ -1,3 +1,5 @@
+// The WebSocket and REST transport for Binance spot. One I/O thread delivers socket events to the protocol handler (Speaker) and
+// performs the actions that it returns. A link is a numbered WebSocket connection, and a LinkOrder opens, closes or pings one.
 #include "venues/binance_spot/connection.hpp"
 
 #include <spdlog/spdlog.h>
@@ -49,8 +51,8 @@ asio::awaitable<void> send_rest_request(asio::io_context& io, ssl::context& tls,
 }  // namespace
 
 struct Connection::Runner {
-  Runner(Speaker& speaker, const BinanceHosts& used, std::function<Time()> clock)
-      : speaker_(speaker), hosts_(used), now_(std::move(clock)), tls_(make_tls(used.ca_file)), timer_(io_) {
+  Runner(Speaker& speaker, const BinanceHosts& hosts_to_use, std::function<Time()> clock)
+      : handler_(speaker), hosts_(hosts_to_use), now_(std::move(clock)), tls_(make_tls(hosts_to_use.ca_file)), timer_(io_) {
     asio::co_spawn(io_, ticks(), asio::detached);
     thread_ = std::thread([this] { io_.run(); });
   }
@@ -74,7 +76,7 @@ struct Connection::Runner {
       timer_.expires_after(tick_every);
       co_await timer_.async_wait(use_awaitable);
       if (stopping_) break;
-      guarded([&] { speaker_.tick(now_()); });
+      guarded([&] { handler_.tick(now_()); });
       perform();
     }
     for (auto& [number, stream] : streams_) asio::co_spawn(io_, WebSocket::close(stream), asio::detached);
@@ -96,7 +98,7 @@ struct Connection::Runner {
   }
 
   void perform() {
-    for (Action& action : speaker_.take_actions()) {
+    for (Action& action : handler_.take_actions()) {
       if (auto* order = std::get_if<LinkOrder>(&action)) {
         perform(*order);
       } else if (auto* text = std::get_if<WriteText>(&action)) {
@@ -124,11 +126,11 @@ struct Connection::Runner {
       asio::co_spawn(io_, WebSocket::ping(found->second), asio::detached);
   }
 
-  asio::awaitable<void> fetch_one(Fetch wanted) {
+  asio::awaitable<void> fetch_one(Fetch fetch_action) {
     HttpAnswer answer;
-    co_await send_rest_request(io_, tls_, hosts_, wanted.request, fetch_within_ms, answer);
+    co_await send_rest_request(io_, tls_, hosts_, fetch_action.request, fetch_within_ms, answer);
     if (stopping_) co_return;
-    guarded([&] { speaker_.fetched(wanted.id, answer, now_()); });
+    guarded([&] { handler_.fetched(fetch_action.id, answer, now_()); });
     perform();
   }
 
@@ -136,23 +138,23 @@ struct Connection::Runner {
     const tls_client::Resource api{hosts_.api_host, hosts_.api_port, "/ws-api/v3", frame_bytes_max};
     WebSocket::Handlers on;
     on.opened = [this, link] {
-      speaker_.opened(link, now_());
+      handler_.opened(link, now_());
       perform();
     };
-    on.control_frame = [this, link] { speaker_.heard(link, now_()); };
+    on.control_frame = [this, link] { handler_.heard(link, now_()); };
     on.message = [this, link](std::string_view text) {
-      speaker_.text(link, text, now_());
+      handler_.text(link, text, now_());
       perform();
     };
     const std::string why = co_await WebSocket::run(stream, api, on);
     streams_.erase(link);
     if (stopping_) co_return;
     spdlog::warn("binance: connection {} to {}:{} closed: {}", link, hosts_.api_host, hosts_.api_port, why);
-    guarded([&] { speaker_.lost(link, why, now_()); });
+    guarded([&] { handler_.lost(link, why, now_()); });
     perform();
   }
 
-  Speaker& speaker_;
+  Speaker& handler_;
   const BinanceHosts hosts_;
   const std::function<Time()> now_;
   asio::io_context io_{1};

@@ -1,3 +1,4 @@
+// Parses a symbol's assets and order constraints from Binance's exchangeInfo response.
 #include "venues/binance_spot/instrument.hpp"
 
 #include <algorithm>
@@ -18,8 +19,8 @@ void take_filter(const boost::json::object& filter, Instrument& out) {
   } else if (kind == "LOT_SIZE" || kind == "MARKET_LOT_SIZE") {
     out.lot = std::max(out.lot, bound<Quantity>(filter, "stepSize"));
     out.quantity_min = std::max(out.quantity_min, bound<Quantity>(filter, "minQty"));
-    const auto most = bound<Quantity>(filter, "maxQty");
-    if (most > Quantity{}) out.quantity_max = out.quantity_max == Quantity{} ? most : std::min(out.quantity_max, most);
+    const auto maximum = bound<Quantity>(filter, "maxQty");
+    if (maximum > Quantity{}) out.quantity_max = out.quantity_max == Quantity{} ? maximum : std::min(out.quantity_max, maximum);
   } else if (kind == "NOTIONAL" || kind == "MIN_NOTIONAL") {
     out.notional_min = std::max(out.notional_min, bound<Money>(filter, "minNotional"));
     const boost::json::value* applies = filter.if_contains("applyMaxToMarket");

@@ -1,3 +1,5 @@
+// Lifecycle of the WebSocket API connections ("links"): timeouts, pings, reconnects and replacement. One link is active
+// (`serving_`). A LinkOrder is a command for the transport to open, close or ping a link.
 #include "venues/binance_spot/links.hpp"
 
 #include <algorithm>
@@ -10,11 +12,11 @@ void Links::tick(Time now, bool paused, std::vector<LinkOrder>& out) {
   for (auto& [number, link] : links_) check_timeouts(number, link, now, out);
   const bool connecting = std::ranges::any_of(links_, [](const auto& one) { return one.second.stage < Stage::ready; });
   const bool served = serving_ != 0 && !links_.at(serving_).needs_replacement;
-  if (connecting || served || paused || now < open_from_) return;
+  if (connecting || served || paused || now < reconnect_at_) return;
   Link link;
   link.since = link.received_at = now;
-  links_.emplace(++last_, link);
-  out.push_back({LinkOrder::Kind::open, last_, {}});
+  links_.emplace(++last_number_, link);
+  out.push_back({LinkOrder::Kind::open, last_number_, {}});
 }
 
 void Links::check_timeouts(unsigned number, Link& link, Time now, std::vector<LinkOrder>& out) {
@@ -40,6 +42,7 @@ void Links::opened(unsigned link, Time now) {
   found->second.received_at = now;
 }
 
+// The handshake is complete, so this link takes over from the active one.
 void Links::greeted(unsigned link, Time now) {
   const auto found = links_.find(link);
   if (found == links_.end()) return;
@@ -52,6 +55,7 @@ void Links::greeted(unsigned link, Time now) {
   serving_ = link;
 }
 
+// A frame was received.
 void Links::heard(unsigned link, Time now) {
   const auto found = links_.find(link);
   if (found == links_.end()) return;
@@ -70,7 +74,7 @@ void Links::lost(unsigned link, Time now) {
   if (found->second.stage == Stage::ready && now - found->second.since > stable_after_ns) backoff_.reset();
   links_.erase(found);
   if (serving_ == link) serving_ = 0;
-  if (unexpected) open_from_ = now + backoff_.next_ms() * ns_per_ms;
+  if (unexpected) reconnect_at_ = now + backoff_.next_ms() * ns_per_ms;
 }
 
 }  // namespace tally::binance_spot

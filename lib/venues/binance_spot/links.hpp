@@ -45,8 +45,8 @@ class Links {
   BinanceRules rules_;
   binance::Backoff backoff_;
   std::map<unsigned, Link> links_;
-  unsigned last_ = 0, serving_ = 0;
-  Time open_from_;
+  unsigned last_number_ = 0, serving_ = 0;
+  Time reconnect_at_;
 };
 
 }  // namespace tally::binance_spot

@@ -1,3 +1,8 @@
+// State machine for this node's orders at Binance spot. An order consists of parts, each a separate order at the venue, because
+// an amendment cancels one part and places the remainder as another. A part's `name` is its client order ID, and its `number` is
+// the venue's order ID. Standing::works means open.
+//
+// Each call appends its output to a Told: reports for the account (`say`), requests to send (`steps`) and alerts (`troubles`).
 #include "venues/binance_spot/orders.hpp"
 
 #include <algorithm>
@@ -99,9 +104,9 @@ void Orders::add_part(Order& order, std::string name, Quantity quantity, Time no
   order.query_attempts = 0;
   order.canceled_at = {};
   order.next_query_at = now + first_status_query_ns;
-  const Part& made = order.parts.back();
+  const Part& added = order.parts.back();
   out.steps.push_back(
-      {Step::Kind::place, order.command.order, order.symbol, made.name, 0, order.parts.size() > 1, order.command, quantity});
+      {Step::Kind::place, order.command.order, order.symbol, added.name, 0, order.parts.size() > 1, order.command, quantity});
 }
 
 // Every part starts in doubt, because the previous process may have sent it just before it stopped.
@@ -149,7 +154,7 @@ void Orders::cancel(const ClientOrderId& id, Time now, Told& out) {
   order.cancel_wanted = true;
   order.cancel_refusal.clear();
   cancel_newest_part(order, now, out);
-  settle(order, now, out);
+  advance_order(order, now, out);
 }
 
 // Requests cancellation of the newest part. An unsent part is cancelled locally at once.
@@ -182,7 +187,7 @@ void Orders::begin_change(Order& order, const OrderChangeCommanded& change, Time
   if (order.closed_at) return report_change(order, false, "the order is no longer open", now, out);
   if (order.command.type == change.type && order.command.limit == change.limit)
     return report_change(order, true, "the order already has these terms", now, out);
-  settle(order, now, out);
+  advance_order(order, now, out);
 }
 
 // ---- request outcomes ----
@@ -214,7 +219,7 @@ void Orders::refused(const std::string& name, const std::string& text, Time now,
   part.state = Part::State::ended;
   part.end = Standing::rejected;
   part.reason = text;
-  settle(*order, now, out);
+  advance_order(*order, now, out);
 }
 
 void Orders::unanswered(const std::string& name, const std::string& why, Time now, Told& out) {
@@ -234,10 +239,11 @@ void Orders::cancel_refused(const std::string& name, const std::string& text, Ti
   query_by(*order, now);
 }
 
+// Handles the result of a status query.
 void Orders::looked(const OrderSeen& found, Time now, Told& out) {
   Order* const order = order_of(found.name);
   if (!order) return;
-  order->unseen = false;
+  order->may_lack_events = false;
   seen(found, {}, now, out);
   if (order->closed_at || order->canceled_at == Time{}) return;
   const Part& part = order->parts.back();
@@ -251,15 +257,15 @@ void Orders::looked(const OrderSeen& found, Time now, Told& out) {
   order->canceled_at = {};
   if (order->change) report_change(*order, false, why, now, out);
   if (!std::exchange(order->cancel_wanted, false)) return;
-  ExecutionReported kept = report(*order, ExecutionType::cancel_rejected, now);
-  kept.text = why;
-  out.say.emplace_back(kept);
+  ExecutionReported rejection = report(*order, ExecutionType::cancel_rejected, now);
+  rejection.text = why;
+  out.say.emplace_back(rejection);
 }
 
 std::optional<OrderCommanded> Orders::note_absence(const std::string& name, Time now) {
   Order* const order = order_of(name);
   if (!order || order->closed_at) return std::nullopt;
-  order->unseen = false;
+  order->may_lack_events = false;
   Part& part = part_of(*order, name);
   if (part.state != Part::State::sent) return std::nullopt;
   part.absent = true;
@@ -280,7 +286,7 @@ void Orders::not_found(const std::string& name, Time now, Told& out) {
   part.end = Standing::rejected;
   part.reason =
       order_obstacle::text(order_obstacle::not_at_venue, "the venue has no record of the order, and the request has expired");
-  settle(*order, now, out);
+  advance_order(*order, now, out);
 }
 
 // ---- updates from the venue ----
@@ -288,10 +294,11 @@ void Orders::seen(const OrderSeen& found, const std::string& reason, Time now, T
   const std::string name = placed_as(found);
   Order* const order = order_of(name);
   if (!order) return;
-  take(*order, part_of(*order, name), found, reason, now, out);
+  apply_venue_status(*order, part_of(*order, name), found, reason, now, out);
 }
 
-void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::string& reason, Time now, Told& out) {
+void Orders::apply_venue_status(Order& order, Part& part, const OrderSeen& found, const std::string& reason, Time now,
+                                Told& out) {
   part.executed_at_venue = std::max(part.executed_at_venue, found.executed);
   if (part.number == 0) {
     part.number = found.number;
@@ -314,7 +321,7 @@ void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::s
                         : reason;
     }
   }
-  settle(order, now, out);
+  advance_order(order, now, out);
 }
 
 bool Orders::traded(const TradeSeen& trade, const Message& fill_report, Time now, Told& out) {
@@ -326,12 +333,12 @@ bool Orders::traded(const TradeSeen& trade, const Message& fill_report, Time now
   part.traded += trade.quantity;
   part.executed_at_venue = std::max(part.executed_at_venue, part.traded);
   out.say.emplace_back(fill_report);
-  settle(order, now, out);
+  advance_order(order, now, out);
   return true;
 }
 
 // Emits the reports and requests that follow from the order's current state, regardless of which event led to it.
-void Orders::settle(Order& order, Time now, Told& out) {
+void Orders::advance_order(Order& order, Time now, Told& out) {
   if (order.closed_at) return;
   const auto is_known = [](const Part& part) {
     return part.state == Part::State::works ||
@@ -363,17 +370,18 @@ void Orders::continue_change(Order& order, Time now, Told& out) {
   }
   if (last.state == Part::State::works && order.canceled_at == Time{}) return cancel_newest_part(order, now, out);
   if (last.state != Part::State::ended) return;
-  const Quantity left = order.command.quantity - order.traded();
-  if (left <= Quantity{} || last.end != Standing::canceled || order.cancel_wanted) {
-    report_change(order, false,
-                  left <= Quantity{} ? "the order was filled before the amendment" : "the order was closed before the amendment",
-                  now, out);
+  const Quantity remaining = order.command.quantity - order.traded();
+  if (remaining <= Quantity{} || last.end != Standing::canceled || order.cancel_wanted) {
+    report_change(
+        order, false,
+        remaining <= Quantity{} ? "the order was filled before the amendment" : "the order was closed before the amendment", now,
+        out);
     return close(order, now, out);
   }
   order.rest_placed = true;
   order.command.type = order.change->type;
   order.command.limit = order.change->limit;
-  add_part(order, std::string(order.command.order.text()) + "_" + std::to_string(order.parts.size() + 1), left, now, out);
+  add_part(order, std::string(order.command.order.text()) + "_" + std::to_string(order.parts.size() + 1), remaining, now, out);
 }
 
 void Orders::report_change(Order& order, bool changed, std::string text, Time now, Told& out) {
@@ -420,19 +428,20 @@ void Orders::due(Time now, Told& out) {
       }
     }
     const std::int64_t wait = std::min(status_query_interval_max_ns, first_status_query_ns << std::min(order.query_attempts, 8u));
-    const bool again = in_doubt || order.canceled_at != Time{};
-    if (again) ++order.query_attempts;
-    order.next_query_at = now + (again ? wait : rules_.look_every_ms * ns_per_ms);
+    const bool retries = in_doubt || order.canceled_at != Time{};
+    if (retries) ++order.query_attempts;
+    order.next_query_at = now + (retries ? wait : rules_.look_every_ms * ns_per_ms);
   }
   for (const ClientOrderId& id : old) forget(id);
 }
 
+// Schedules a status query for every open order, because events may have been lost.
 void Orders::look_at_all(Time now) {
   for (auto& [id, order] : orders_) {
     if (order.closed_at) continue;
     order.next_query_at = now;
     order.query_attempts = 0;
-    order.unseen = true;
+    order.may_lack_events = true;
   }
 }
 
@@ -443,9 +452,9 @@ bool Orders::unsettled(Time now) const {
     // sent, or by an order in its grace period.
     const bool waits =
         one.second.sent_elsewhere || (one.second.parts.back().absent && now - one.second.parts.back().sent_at > brief_ns);
-    const bool stays_in_doubt = waits && !one.second.accepted && !one.second.unseen;
+    const bool stays_in_doubt = waits && !one.second.accepted && !one.second.may_lack_events;
     if ((one.second.alarmed || stays_in_doubt) && one.second.parts.back().state == Part::State::sent) return false;
-    return !one.second.closed_at && (one.second.unseen || std::ranges::any_of(one.second.parts, [&](const Part& part) {
+    return !one.second.closed_at && (one.second.may_lack_events || std::ranges::any_of(one.second.parts, [&](const Part& part) {
                                        const bool sent =
                                            part.state == Part::State::sent && (part.doubted || now - part.sent_at > usual_ns);
                                        return sent || part.traded < part.executed_at_venue;

@@ -75,7 +75,7 @@ class Orders {
   std::optional<OrderCommanded> note_absence(const std::string& name, Time now);
   void not_found(const std::string& name, Time now, Told& out);  // the venue's trades and balances also show no fill
 
-  void seen(const OrderSeen& seen, const std::string& reason, Time now, Told& out);
+  void seen(const OrderSeen& seen, const std::string& reason, Time now, Told& out);  // a status from a response or event
   // Records a fill and emits `report` unless it is a duplicate. Returns false if the order is not tracked here.
   bool traded(const TradeSeen& trade, const Message& report, Time now, Told& out);
 
@@ -107,7 +107,7 @@ class Orders {
     bool accepted = false;
     bool alarmed = false;
     bool sent_elsewhere = false;
-    bool unseen = false;  // events may have been lost since the last status query
+    bool may_lack_events = false;  // events may have been lost since the last status query
     bool cancel_wanted = false;
     std::string cancel_refusal;
     Time canceled_at;  // time of the last cancel request for the newest part
@@ -128,9 +128,9 @@ class Orders {
   static Part& part_of(Order& order, const std::string& name);
   static void record_number(const Order& order, const Part& part, Told& out);
   void add_part(Order& order, std::string name, Quantity quantity, Time now, Told& out);
-  void take(Order& order, Part& part, const OrderSeen& seen, const std::string& reason, Time now, Told& out);
+  void apply_venue_status(Order& order, Part& part, const OrderSeen& seen, const std::string& reason, Time now, Told& out);
   void cancel_newest_part(Order& order, Time now, Told& out);
-  void settle(Order& order, Time now, Told& out);
+  void advance_order(Order& order, Time now, Told& out);
   void begin_change(Order& order, const OrderChangeCommanded& change, Time now, Told& out);
   void continue_change(Order& order, Time now, Told& out);
   void report_change(Order& order, bool changed, std::string text, Time now, Told& out);

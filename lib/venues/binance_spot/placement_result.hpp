@@ -15,6 +15,7 @@ namespace tally::binance_spot {
 enum class PlacementResult : std::uint8_t { refused, never_arrived, in_doubt };
 using Fate = PlacementResult;  // alias kept for compatibility with earlier releases
 
+// Binance error codes. The first two mean a timestamp outside recvWindow, and a violated symbol filter.
 constexpr std::int64_t out_of_window = -1021, against_filters = -1013, no_such_order = -2013, archived_order = -2026,
                        unknown_symbol = -1121, too_many_orders = -1015;
 

@@ -1,3 +1,5 @@
+// Parsers for Binance spot responses and account events. A Word is one parsed WebSocket message. Standing is an order's status,
+// in which `works` means open.
 #include "venues/binance_spot/protocol.hpp"
 
 #include <algorithm>
@@ -124,11 +126,11 @@ Reply read_body(const HttpAnswer& answer, Time now) {
   constexpr std::int64_t longest_s = 1'000'000;
   if (answer.retry_after_s > 0) reply.retry_at_ms = now.ns / ns_per_ms + std::min(answer.retry_after_s, longest_s) * 1'000;
   if (answer.weight_used > 0) reply.weight = WeightUsed{answer.weight_used, 0};
-  boost::system::error_code unreadable;  // a proxy in front of the venue may respond with HTML
-  json::value value = json::parse(answer.body, unreadable);
-  if (answer.status == 200 && !unreadable) {
+  boost::system::error_code parse_error;  // a proxy in front of the venue may respond with HTML
+  json::value value = json::parse(answer.body, parse_error);
+  if (answer.status == 200 && !parse_error) {
     reply.result = std::move(value);
-  } else if (!unreadable && value.is_object() && value.as_object().contains("code")) {
+  } else if (!parse_error && value.is_object() && value.as_object().contains("code")) {
     read_error(value.as_object(), reply);
   } else {
     reply.text = "HTTP " + std::to_string(answer.status);

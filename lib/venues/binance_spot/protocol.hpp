@@ -69,7 +69,7 @@ struct TransferSeen {
   Money amount;
   Time at;
 };
-enum class Notice : std::uint8_t { other, ends_soon, events_end };
+enum class Notice : std::uint8_t { other, ends_soon, events_end };   // ignored event, server shutdown, end of the event stream
 using Word = std::variant<Reply, OrderEvent, TransferSeen, Notice>;  // one parsed WebSocket message
 
 Word read_frame(std::string_view text);

@@ -1,3 +1,5 @@
+// Converts Binance trades and transfers to the account's messages. VenueFactReported is a balance change that is not a fill in
+// one of the account's products.
 #include "venues/binance_spot/reports.hpp"
 
 #include <algorithm>
@@ -55,7 +57,7 @@ Message trade_report(const TradeSeen& trade, const ClientOrderId& order, const M
   }
   TradeReported in_kind{report.execution, report, {}, {}, {}};
   if (trade.fee_asset == market.base) {
-    in_kind.kept = quantity_of(trade.fee);
+    in_kind.kept = quantity_of(trade.fee);  // the venue withheld this quantity as its fee
   } else {
     in_kind.fee_asset = trade.fee_asset;
     in_kind.fee_amount = trade.fee;
@@ -68,6 +70,7 @@ ProductId product_of_asset(const std::string& asset, const std::vector<Market>& 
   return asset.empty() || market == markets.end() ? ProductId{} : market->product;
 }
 
+// Reports the cash effect of a trade in a symbol that is not one of the account's products.
 std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const std::string& currency, AccountId account) {
   if (!trade.symbol.ends_with(currency)) return std::nullopt;
   const Money trade_value = notional(trade.price, trade.quantity);

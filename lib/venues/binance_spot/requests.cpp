@@ -1,3 +1,5 @@
+// Builds Binance spot requests, and encodes them for the WebSocket API or REST. An order's `name` is its client order ID, and the
+// `_numbered` requests use the venue's order ID instead.
 #include "venues/binance_spot/requests.hpp"
 
 #include <algorithm>
@@ -13,6 +15,7 @@ using binance::percent_encoded;
 
 namespace {
 
+// An endpoint: its WebSocket method, its REST verb and path (empty if unavailable), and its rate limit weight.
 struct CallRow {
   Call call;
   std::string_view method, verb, path;

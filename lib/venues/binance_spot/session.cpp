@@ -1,3 +1,7 @@
+// Protocol state machine for one Binance spot account. It schedules requests, and handles responses and account events.
+//
+// The desk (BrokerDesk) records orders and passes reports to the account. A link is a WebSocket connection, or 0 for REST. A
+// survey collects the account state for reconciliation (survey.cpp). Told holds the reports and requests that Orders produces.
 #include "venues/binance_spot/session.hpp"
 
 #include <algorithm>
@@ -11,7 +15,7 @@ namespace {
 constexpr std::size_t in_flight_max = 8, waiting_max = 10'000;
 constexpr std::int64_t clock_every_ns = 600 * ns_per_s;
 constexpr unsigned tries_max = 4;
-constexpr std::int64_t again_after_ns = 250 * ns_per_ms;  // doubles with each retry
+constexpr std::int64_t query_retry_delay_ns = 250 * ns_per_ms;  // doubles with each retry
 
 std::vector<Market> markets_of(const BinanceSettings& settings) {
   std::vector<Market> markets;
@@ -44,14 +48,14 @@ std::optional<std::size_t> Session::market_of(ProductId product) const {
 
 // ---- commands from the account ----
 void Session::start(Time now) {
-  read_record(now);
+  load_recorded_trades(now);
   for (const DeskOrder& order : desk_.open_orders())
     if (const auto market = market_of(order.command.batch.product)) orders_.restore(order, markets_[*market].symbol, now);
   tick(now);
 }
 
 void Session::restore(Time now) {
-  if (std::ranges::none_of(trades_, [](const Trades& trades) { return trades.from.has_value(); })) read_record(now);
+  if (std::ranges::none_of(trades_, [](const Trades& trades) { return trades.from.has_value(); })) load_recorded_trades(now);
   for (const DeskOrder& order : desk_.open_orders())
     if (const auto market = market_of(order.command.batch.product); market && order.restored)
       orders_.restore(order, markets_[*market].symbol, now);
@@ -65,8 +69,8 @@ void Session::proceed(const PlacementDecided& decided, Time now) {
 // Returns why a sell must be refused because of a possible manual trade (see ManualTradeGuard). An uninterrupted event stream
 // counts as a current list of trades. Orders from a node of an earlier release have no placements and are never refused here.
 std::optional<std::string> Session::exit_refusal(const OrderCommanded& order, Time now) {
-  const auto known = desk_.find(std::string(order.order.text()));
-  if (order.side != Side::sell || !known || known->placements.empty()) return std::nullopt;
+  const auto recorded = desk_.find(std::string(order.order.text()));
+  if (order.side != Side::sell || !recorded || recorded->placements.empty()) return std::nullopt;
   manual_trades_.take_list(order.batch.product, may_lack_trades_ ? Time{} : now);
   return manual_trades_.refusal(order, true, desk_, now);
 }
@@ -94,11 +98,11 @@ void Session::place(const OrderCommanded& order, Time now) {
     refused.text = why;
     refused.at = now;
     refused.account = account_;
-    return say({refused});
+    return report_to_account({refused});
   }
   Told output;
   orders_.place(order, markets_[*market].symbol, now, output);
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
 }
 
 void Session::cancel(const OrderCancelCommanded& cancel, const DeskOrder& order, Time now) {
@@ -107,32 +111,33 @@ void Session::cancel(const OrderCancelCommanded& cancel, const DeskOrder& order,
   if (!order.closed) orders_.restore(order, markets_[*market].symbol, now);
   Told output;
   orders_.cancel(cancel.order, now, output);
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
 }
 
 void Session::change(const OrderChangeCommanded& change, const DeskOrder& order, Time now) {
   const auto market = market_of(order.command.batch.product);
   if (market && !order.closed) orders_.restore(order, markets_[*market].symbol, now);
   if (!orders_.knows(change.order))
-    return say({OrderChangeReported{change.order, change.number, false, "the order is no longer open", now, account_}});
+    return report_to_account(
+        {OrderChangeReported{change.order, change.number, false, "the order is no longer open", now, account_}});
   Told output;
   orders_.change(change, now, output);
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
 }
 
-void Session::say(std::vector<Message> reports) {
+void Session::report_to_account(std::vector<Message> reports) {
   if (!reports.empty()) desk_.say(std::move(reports));
 }
 
-void Session::carry_out(Told output, Time now) {
+void Session::dispatch(Told output, Time now) {
   for (const auto& [order, name] : output.names) desk_.name(order, name);
-  say(std::move(output.say));
+  report_to_account(std::move(output.say));
   for (const Trouble& trouble : output.troubles)
     desk_.note(Code::ORDER_UNANSWERED, Severity::critical, std::string(trouble.order.text()), trouble.text);
-  for (const Step& step : output.steps) carry_out(step, now);
+  for (const Step& step : output.steps) dispatch(step, now);
 }
 
-void Session::carry_out(const Step& step, Time now) {
+void Session::dispatch(const Step& step, Time now) {
   Query query;
   query.name = step.name;
   query.market = *market_of(step.symbol);
@@ -143,15 +148,15 @@ void Session::carry_out(const Step& step, Time now) {
       return send_order(step, std::move(query), now);
     case Step::Kind::cancel:
       if (limiter_.paused(now)) return;
-      query.about = About::cancel;
+      query.purpose = Purpose::cancel;
       query.request = step.number != 0 ? cancel_numbered(step.symbol, step.number) : binance_spot::cancel(step.symbol, step.name);
       return send_now(std::move(query), link, now);
     case Step::Kind::look:
-      query.about = About::look;
+      query.purpose = Purpose::look;
       query.request = step.number != 0 ? order_numbered(step.symbol, step.number) : order_named(step.symbol, step.name);
       return enqueue(std::move(query));
     case Step::Kind::trades:
-      query.about = About::trades_of_order;
+      query.purpose = Purpose::trades_of_order;
       query.number = step.number;
       query.request = trades_of(step.symbol, step.number);
       return enqueue(std::move(query));
@@ -163,7 +168,7 @@ void Session::carry_out(const Step& step, Time now) {
 void Session::send_order(const Step& step, Query query, Time now) {
   if (const auto order = desk_.find(std::string(step.order.text())); order && !order->placements.empty()) {
     const auto placement = std::ranges::find(order->placements, step.name, &Placement::client_id);
-    if (placement == order->placements.end()) return say({order->next_placement(step.name)});
+    if (placement == order->placements.end()) return report_to_account({order->next_placement(step.name)});
     if (placement->deadline - now < ns_per_ms || order->sent_elsewhere) {
       Told output;
       orders_.written(step.name, now);
@@ -173,13 +178,13 @@ void Session::send_order(const Step& step, Query query, Time now) {
                                                       : order_obstacle::text(order_obstacle::broker_unavailable,
                                                                              "the order's deadline passed before it was sent"),
                         now, output);
-      return carry_out(std::move(output), now);
+      return dispatch(std::move(output), now);
     }
     query.deadline = placement->deadline;
   } else if (step.renamed) {
     desk_.name(step.order, step.name);
   }
-  query.about = About::place;
+  query.purpose = Purpose::place;
   query.request = binance_spot::place(step.terms, step.name, step.quantity, step.symbol, settings_.self_trade);
   send_now(std::move(query), links_.serving(), now);
   orders_.written(step.name, now);
@@ -188,7 +193,7 @@ void Session::send_order(const Step& step, Query query, Time now) {
 // ---- requests ----
 void Session::enqueue(Query query) {
   const auto same = [&](const Query& other) {
-    return other.about == query.about && other.name == query.name && other.market == query.market &&
+    return other.purpose == query.purpose && other.name == query.name && other.market == query.market &&
            other.number == query.number && !query.of_survey && !other.of_survey;
   };
   const auto same_in_flight = [&](const auto& one) { return same(one.second); };
@@ -202,7 +207,7 @@ void Session::send_now(Query query, unsigned link, Time now) {
   if (link != 0) {
     Stamp window = stamp(now);
     if (query.deadline != Time{}) window.window_ms = std::min(window.window_ms, (query.deadline - now) / ns_per_ms);
-    if (query.about == About::place) window.at_ms -= clock_error_ms_;  // a stamp that is too late would extend the deadline
+    if (query.purpose == Purpose::place) window.at_ms -= clock_error_ms_;  // a stamp that is too late would extend the deadline
     std::string text = frame(id, query.request, window);
     return write(std::move(query), link, std::move(text), id, now);
   }
@@ -236,36 +241,36 @@ void Session::time_out(Time now) {
   for (const auto& [id, query] : in_flight_)
     if (now >= query.until) late.push_back(id);
   for (const std::uint64_t id : late) {
-    Reply none;
-    none.text = "the request timed out";
-    if (auto found = in_flight_.extract(id)) take(found.mapped(), std::move(none), now);
+    Reply no_response;
+    no_response.text = "the request timed out";
+    if (auto found = in_flight_.extract(id)) handle_reply(found.mapped(), std::move(no_response), now);
   }
 }
 
 // ---- the connections ----
 void Session::tick(Time now) {
-  std::vector<LinkOrder> wanted;
-  links_.tick(now, limiter_.paused(now), wanted);
-  for (LinkOrder& one : wanted) actions_.emplace_back(std::move(one));
+  std::vector<LinkOrder> link_commands;
+  links_.tick(now, limiter_.paused(now), link_commands);
+  for (LinkOrder& one : link_commands) actions_.emplace_back(std::move(one));
   time_out(now);
   if (now - instruments_at_ >= settings_.rules.instruments_every_ms * ns_per_ms) {
     instruments_at_ = now;
-    for (std::size_t i = 0; i < markets_.size(); ++i) enqueue({About::instrument, instrument(markets_[i].symbol), i});
+    for (std::size_t i = 0; i < markets_.size(); ++i) enqueue({Purpose::instrument, instrument(markets_[i].symbol), i});
   }
   if (now - clock_at_ >= clock_every_ns || now < clock_at_) {
     clock_at_ = now;
-    enqueue({About::clock, {}});
+    enqueue({Purpose::clock, {}});
   }
   Told output;
   orders_.due(now, output);
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
   continue_survey(now);
   flush(now);
 }
 
 void Session::opened(unsigned link, Time now) {
   links_.opened(link, now);
-  send_now({About::handshake_clock, {}}, link, now);
+  send_now({Purpose::handshake_clock, {}}, link, now);
 }
 
 void Session::lost(unsigned link, const std::string& why, Time now) {
@@ -276,19 +281,19 @@ void Session::lost(unsigned link, const std::string& why, Time now) {
     if (query.link == link) unanswered.push_back(id);
   if (served) report_connection(why);
   for (const std::uint64_t id : unanswered) {
-    Reply none;
-    none.text = "the connection was lost: " + why;
-    if (auto found = in_flight_.extract(id)) take(found.mapped(), std::move(none), now);
+    Reply no_response;
+    no_response.text = "the connection was lost: " + why;
+    if (auto found = in_flight_.extract(id)) handle_reply(found.mapped(), std::move(no_response), now);
   }
   flush(now);
 }
 
 void Session::report_connection(const std::string& why) {
-  const bool known = std::ranges::all_of(instruments_, [](const auto& one) { return one.has_value(); });
-  const bool yes = links_.serving() != 0 && known;
-  if (yes == connected_) return;
-  connected_ = yes;
-  desk_.connected(yes, yes ? std::string() : why);
+  const bool has_instruments = std::ranges::all_of(instruments_, [](const auto& one) { return one.has_value(); });
+  const bool is_connected = links_.serving() != 0 && has_instruments;
+  if (is_connected == connected_) return;
+  connected_ = is_connected;
+  desk_.connected(is_connected, is_connected ? std::string() : why);
 }
 
 void Session::text(unsigned link, std::string_view payload, Time now) {
@@ -304,7 +309,7 @@ void Session::text(unsigned link, std::string_view payload, Time now) {
   }
   if (Reply* reply = std::get_if<Reply>(&parsed_frame)) {
     if (auto found = in_flight_.extract(reply->id)) {
-      take(found.mapped(), std::move(*reply), now);
+      handle_reply(found.mapped(), std::move(*reply), now);
     } else if (reply->id == 0 && reply->status == 401) {
       actions_.emplace_back(LinkOrder{LinkOrder::Kind::close, link, "the venue closed the session: " + reply->text});
     } else {
@@ -313,7 +318,7 @@ void Session::text(unsigned link, std::string_view payload, Time now) {
   } else if (const auto* order = std::get_if<OrderEvent>(&parsed_frame)) {
     event(*order, now);
   } else if (const auto* transfer = std::get_if<TransferSeen>(&parsed_frame)) {
-    if (auto fact = transfer_report(*transfer, markets_, settings_.currency, account_)) say({*std::move(fact)});
+    if (auto fact = transfer_report(*transfer, markets_, settings_.currency, account_)) report_to_account({*std::move(fact)});
   } else if (std::get<Notice>(parsed_frame) != Notice::other) {
     links_.ends_soon(link);
   }
@@ -321,12 +326,12 @@ void Session::text(unsigned link, std::string_view payload, Time now) {
 }
 
 void Session::fetched(std::uint64_t id, const HttpAnswer& answer, Time now) {
-  if (auto found = in_flight_.extract(id)) take(found.mapped(), read_body(answer, now), now);
+  if (auto found = in_flight_.extract(id)) handle_reply(found.mapped(), read_body(answer, now), now);
   flush(now);
 }
 
 // ---- responses ----
-void Session::take(const Query& query, Reply reply, Time now) {
+void Session::handle_reply(const Query& query, Reply reply, Time now) {
   if (limiter_.heard(reply, now))
     desk_.note(Code::VENUE_PAUSE, Severity::warning, "binance",
                "rate limited by the venue, pausing requests for " + std::to_string((limiter_.paused_until() - now) / ns_per_s) +
@@ -347,110 +352,110 @@ void Session::take(const Query& query, Reply reply, Time now) {
 
 void Session::handle_success(const Query& query, const Reply& reply, Time now) {
   Told output;
-  switch (query.about) {
-    case About::clock:
+  switch (query.purpose) {
+    case Purpose::clock:
       return set_clock(query, reply, now);
-    case About::handshake_clock:
-    case About::logon:
-    case About::subscribe:
+    case Purpose::handshake_clock:
+    case Purpose::logon:
+    case Purpose::subscribe:
       return continue_handshake(query, reply, now);
-    case About::instrument:
-      return take_instrument(query, reply, now);
-    case About::place:
-    case About::cancel:
+    case Purpose::instrument:
+      return handle_instrument(query, reply, now);
+    case Purpose::place:
+    case Purpose::cancel:
       orders_.seen(read_order(reply.result), {}, now, output);
       break;
-    case About::look: {
+    case Purpose::look: {
       OrderSeen seen = read_order(reply.result);
       seen.name = query.name;
       orders_.looked(seen, now, output);
       break;
     }
-    case About::owner:
-      return take_owner(query, read_order(reply.result), now);
-    case About::open_orders:
+    case Purpose::owner:
+      return handle_trade_owner(query, read_order(reply.result), now);
+    case Purpose::open_orders:
       for (const OrderSeen& order : read_orders(reply.result))
         if (survey_ && !orders_.owner(orders_.placed_as(order))) survey_->external_orders.push_back(order);
       return;
-    case About::trades_of_order:
-    case About::trades:
-      return take_trades(query, reply, now);
-    case About::balances:
+    case Purpose::trades_of_order:
+    case Purpose::trades:
+      return handle_trades(query, reply, now);
+    case Purpose::balances:
       if (survey_) survey_->balances = read_balances(reply.result);
       return;
-    case About::absence_trades:
-    case About::absence_balances:
-      return take_absence_check(query, reply, now);
-    case About::commission: {
+    case Purpose::absence_trades:
+    case Purpose::absence_balances:
+      return handle_absence_check(query, reply, now);
+    case Purpose::commission: {
       const std::optional<Ratio> rate = read_fee_rate(reply.result);
       if (rate || query.request.call == Call::account) return on_fee_rate(markets_[query.market].product, rate);
-      return enqueue({About::commission, {Call::account, {}}, query.market});
+      return enqueue({Purpose::commission, {Call::account, {}}, query.market});
     }
   }
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
 }
 
 void Session::handle_failure(const Query& query, const Reply& reply, Time now) {
   Told output;
-  switch (query.about) {
-    case About::clock:
+  switch (query.purpose) {
+    case Purpose::clock:
       return;
-    case About::handshake_clock:
-    case About::logon:
-    case About::subscribe:
+    case Purpose::handshake_clock:
+    case Purpose::logon:
+    case Purpose::subscribe:
       return continue_handshake(query, reply, now);
-    case About::place:
-      return take_refused_order(query, reply, now);
-    case About::cancel:
+    case Purpose::place:
+      return handle_order_error(query, reply, now);
+    case Purpose::cancel:
       if (reply.status != 0 && reply.status < 500 && reply.status != 429 && reply.status != 418 && reply.code != out_of_window)
         orders_.cancel_refused(query.name, reply.text, now);
       else
         orders_.unanswered(query.name, reply.text, now, output);
-      return carry_out(std::move(output), now);
-    case About::look:
+      return dispatch(std::move(output), now);
+    case Purpose::look:
       if (reply.code == no_such_order && orders_.note_absence(query.name, query.sent_at)) {
         const std::string& symbol = markets_[query.market].symbol;
         const auto& from = trades_[query.market].from;
-        enqueue({About::absence_trades, from ? trades_from(symbol, *from) : newest_trade(symbol), query.market, query.name});
+        enqueue({Purpose::absence_trades, from ? trades_from(symbol, *from) : newest_trade(symbol), query.market, query.name});
       }
       return;  // Orders::due() repeats the query
-    case About::absence_trades:
-    case About::absence_balances:
+    case Purpose::absence_trades:
+    case Purpose::absence_balances:
       return;
-    case About::commission:
+    case Purpose::commission:
       if (query.tries + 1 >= tries_max) on_fee_rate(markets_[query.market].product, std::nullopt);
       break;
-    case About::instrument:
-      if (reply.code == unknown_symbol) return take_instrument(query, reply, now);
+    case Purpose::instrument:
+      if (reply.code == unknown_symbol) return handle_instrument(query, reply, now);
       break;
     default:
       break;
   }
-  if (query.about == About::trades_of_order) return;  // Orders::due() repeats the query
-  if (query.tries + 1 < tries_max || query.about == About::instrument) {
-    Query again = query;
-    ++again.tries;
-    again.from = now + (again_after_ns << std::min(query.tries, 6u));
-    if (again.of_survey && survey_) ++survey_->open;
-    waiting_.push_back(std::move(again));
+  if (query.purpose == Purpose::trades_of_order) return;  // Orders::due() repeats the query
+  if (query.tries + 1 < tries_max || query.purpose == Purpose::instrument) {
+    Query retry = query;
+    ++retry.tries;
+    retry.from = now + (query_retry_delay_ns << std::min(query.tries, 6u));
+    if (retry.of_survey && survey_) ++survey_->open;
+    waiting_.push_back(std::move(retry));
   } else if (query.of_survey && survey_) {
     survey_->failed = true;
-    if (query.about == About::balances)
+    if (query.purpose == Purpose::balances)
       desk_.note(Code::VENUE_UNREADABLE, Severity::warning, "binance",
                  "cannot read the balances, so the account is not reconciled: " + reply.text);
   }
-  if (query.about == About::owner && query.tries + 1 >= tries_max) trades_[query.market].ownerless.erase(query.number);
+  if (query.purpose == Purpose::owner && query.tries + 1 >= tries_max) trades_[query.market].ownerless.erase(query.number);
 }
 
-void Session::take_refused_order(const Query& query, const Reply& reply, Time now) {
+void Session::handle_order_error(const Query& query, const Reply& reply, Time now) {
   Told output;
   if (fate_of(reply) == PlacementResult::in_doubt)
     orders_.unanswered(query.name, reply.text, now, output);
   else
     orders_.refused(query.name, order_obstacle::text(cause_of(reply), reply.text), now, output);
   if (reply.code == against_filters)  // the symbol's filters may have changed since they were loaded
-    enqueue({About::instrument, instrument(markets_[query.market].symbol), query.market});
-  carry_out(std::move(output), now);
+    enqueue({Purpose::instrument, instrument(markets_[query.market].symbol), query.market});
+  dispatch(std::move(output), now);
 }
 
 // Advances the handshake: clock sync, logon, event subscription. The clock comes first, because a logon with a wrong timestamp is
@@ -465,13 +470,13 @@ void Session::continue_handshake(const Query& query, const Reply& reply, Time no
     return;
   }
   const std::uint64_t id = ++ids_;
-  if (query.about == About::handshake_clock) {
+  if (query.purpose == Purpose::handshake_clock) {
     set_clock(query, reply, now);
-    return write({About::logon, {Call::logon, {}}}, link, logon_frame(id, key_, stamp(now)), id, now);
+    return write({Purpose::logon, {Call::logon, {}}}, link, logon_frame(id, key_, stamp(now)), id, now);
   }
-  if (query.about == About::logon) {
+  if (query.purpose == Purpose::logon) {
     const Request subscribe{Call::subscribe, {}};
-    return write({About::subscribe, subscribe}, link, frame(id, subscribe, stamp(now)), id, now);
+    return write({Purpose::subscribe, subscribe}, link, frame(id, subscribe, stamp(now)), id, now);
   }
   key_error_.clear();
   const bool gap = links_.serving() == 0;
@@ -491,16 +496,16 @@ void Session::set_clock(const Query& query, const Reply& reply, Time now) {
   clock_at_ = now;
 }
 
-void Session::take_instrument(const Query& query, const Reply& reply, Time now) {
+void Session::handle_instrument(const Query& query, const Reply& reply, Time now) {
   Market& market = markets_[query.market];
   InstrumentReported report;
   if (reply.good()) {
-    const Instrument known = read_instrument(reply.result, market.symbol);
-    market.base = known.base;
-    report = report_of(known, market.product, account_, now);
-    if (known.quote != settings_.currency) {
+    const Instrument listing = read_instrument(reply.result, market.symbol);
+    market.base = listing.base;
+    report = report_of(listing, market.product, account_, now);
+    if (listing.quote != settings_.currency) {
       report.trades = false;
-      report.status = "quoted in " + known.quote + ", but the account currency is " + settings_.currency;
+      report.status = "quoted in " + listing.quote + ", but the account currency is " + settings_.currency;
     }
   } else {
     report.product = market.product;
@@ -510,8 +515,8 @@ void Session::take_instrument(const Query& query, const Reply& reply, Time now) 
     report.at = now;
   }
   instruments_[query.market] = report;
-  if (on_fee_rate) enqueue({About::commission, commission(market.symbol), query.market});
-  say({report});
+  if (on_fee_rate) enqueue({Purpose::commission, commission(market.symbol), query.market});
+  report_to_account({report});
   report_connection("");
 }
 
@@ -520,7 +525,7 @@ void Session::event(const OrderEvent& event, Time now) {
   const auto market = market_of(event.order.symbol);
   if (!market) {
     if (!event.trade) return;
-    if (auto fact = stranger_trade(*event.trade, settings_.currency, account_)) say({*std::move(fact)});
+    if (auto fact = stranger_trade(*event.trade, settings_.currency, account_)) report_to_account({*std::move(fact)});
     return;
   }
   const std::string name = orders_.placed_as(event.order);
@@ -528,7 +533,7 @@ void Session::event(const OrderEvent& event, Time now) {
   Told output;
   orders_.seen(event.order, event.reason, now, output);
   if (event.trade) trade(*event.trade, name, now, output);
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
 }
 
 // Reports an external order, placed manually or by another program. The adapter does not manage it.
@@ -536,7 +541,7 @@ void Session::report_external_order(const OrderEvent& event, std::size_t market,
   if (event.trade) {
     Told output;
     trade(*event.trade, event.order.name, now, output);
-    return carry_out(std::move(output), now);
+    return dispatch(std::move(output), now);
   }
   if (desk_.find(event.order.name)) return;  // one of our orders that closed long ago
   ExecutionReported report;
@@ -553,7 +558,7 @@ void Session::report_external_order(const OrderEvent& event, std::size_t market,
   report.text = "the order was not placed by this node";
   report.at = event.order.at;
   report.account = account_;
-  say({report});
+  report_to_account({report});
 }
 
 // `name` is the client order ID of the trade's order.
@@ -568,7 +573,7 @@ void Session::trade(const TradeSeen& trade, const std::string& name, Time now, T
   }
   ClientOrderId order = own ? *own : order_id_of(name, trade.order);
   if (!own)
-    if (const auto known = desk_.find(name)) order = known->command.order;
+    if (const auto recorded = desk_.find(name)) order = recorded->command.order;
   Message report = trade_report(trade, order, markets_[market], settings_.currency, account_);
   if (auto* with_fee = std::get_if<TradeReported>(&report))
     with_fee->fee_product = product_of_asset(with_fee->fee_asset, markets_);

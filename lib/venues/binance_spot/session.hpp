@@ -47,7 +47,7 @@ class Session : public Speaker {
   std::vector<Action> take_actions() override { return std::exchange(actions_, {}); }
 
  private:
-  enum class About : std::uint8_t {
+  enum class Purpose : std::uint8_t {
     clock,
     handshake_clock,
     logon,
@@ -55,18 +55,18 @@ class Session : public Speaker {
     instrument,
     place,
     cancel,
-    look,
+    look,  // an order's status
     trades_of_order,
-    owner,
+    owner,  // the order behind an unidentified trade
     open_orders,
     trades,
     balances,
     commission,
-    absence_trades,
+    absence_trades,  // these two check for a fill of an order that the venue does not list
     absence_balances
   };
   struct Query {
-    About about = About::clock;
+    Purpose purpose = Purpose::clock;
     Request request{};
     std::size_t market = 0;
     std::string name{};       // client order ID
@@ -107,22 +107,22 @@ class Session : public Speaker {
   void flush(Time now);
   void time_out(Time now);
 
-  void take(const Query& query, Reply reply, Time now);
+  void handle_reply(const Query& query, Reply reply, Time now);
   void handle_success(const Query& query, const Reply& reply, Time now);
   void handle_failure(const Query& query, const Reply& reply, Time now);
   void continue_handshake(const Query& query, const Reply& reply, Time now);
   void set_clock(const Query& query, const Reply& reply, Time now);
-  void take_instrument(const Query& query, const Reply& reply, Time now);
-  void take_refused_order(const Query& query, const Reply& reply, Time now);
+  void handle_instrument(const Query& query, const Reply& reply, Time now);
+  void handle_order_error(const Query& query, const Reply& reply, Time now);
 
   void event(const OrderEvent& event, Time now);
   void report_external_order(const OrderEvent& event, std::size_t market, Time now);
   void trade(const TradeSeen& trade, const std::string& name, Time now, Told& output);
-  void carry_out(Told output, Time now);
-  void carry_out(const Step& step, Time now);
+  void dispatch(Told output, Time now);
+  void dispatch(const Step& step, Time now);
   void send_order(const Step& step, Query query, Time now);
   std::optional<std::string> exit_refusal(const OrderCommanded& order, Time now);
-  void say(std::vector<Message> reports);
+  void report_to_account(std::vector<Message> reports);
   void report_connection(const std::string& why);
 
   // Whether the venue has reported that the symbol does not exist.
@@ -130,12 +130,12 @@ class Session : public Speaker {
   void begin_survey(Time now);
   void continue_survey(Time now);
   void query_trades(std::size_t market, bool of_survey);
-  void take_trades(const Query& query, const Reply& reply, Time now);
-  void take_owner(const Query& query, const OrderSeen& order, Time now);
-  void take_absence_check(const Query& query, const Reply& reply, Time now);
+  void handle_trades(const Query& query, const Reply& reply, Time now);
+  void handle_trade_owner(const Query& query, const OrderSeen& order, Time now);
+  void handle_absence_check(const Query& query, const Reply& reply, Time now);
   Quantity position_in(const std::vector<Balance>& balances, std::size_t market) const;
   void finish_survey(bool complete, Time now);
-  void read_record(Time now);
+  void load_recorded_trades(Time now);
 
   BinanceSettings settings_;
   ApiKey key_;

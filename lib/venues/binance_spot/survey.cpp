@@ -1,4 +1,5 @@
-// The part of Session that collects the account state (a "survey") for reconciliation: open orders, trades and balances.
+// The part of Session that collects the account state (a "survey") for reconciliation: open orders, trades and balances. The desk
+// (BrokerDesk) holds the adapter's record of orders and fills. Told holds the reports and requests that Orders produces.
 #include <algorithm>
 
 #include "venues/binance_spot/session.hpp"
@@ -30,7 +31,7 @@ Money balance_in(const std::vector<Balance>& balances, const std::string& asset)
 
 // Loads the IDs of the trades that the desk has recorded recently, or of all if none is recent. Trade queries resume at the
 // oldest.
-void Session::read_record(Time now) {
+void Session::load_recorded_trades(Time now) {
   for (const Time from : {now + -look_back_ns, Time{}}) {
     bool found = false;
     for (const ExecutionReported& one : desk_.executions(from)) {
@@ -63,7 +64,7 @@ void Session::begin_survey(Time now) {
   for (std::size_t i = 0; i < markets_.size(); ++i) {
     if (is_unknown(i)) continue;
     ++survey_->open;
-    enqueue({About::open_orders, open_orders(markets_[i].symbol), i, {}, 0, true});
+    enqueue({Purpose::open_orders, open_orders(markets_[i].symbol), i, {}, 0, true});
     query_trades(i, true);
   }
 }
@@ -72,15 +73,15 @@ void Session::query_trades(std::size_t market, bool of_survey) {
   const std::string& symbol = markets_[market].symbol;
   const auto& from = trades_[market].from;
   if (of_survey) ++survey_->open;
-  enqueue({About::trades, from ? trades_from(symbol, *from) : newest_trade(symbol), market, {}, 0, of_survey});
+  enqueue({Purpose::trades, from ? trades_from(symbol, *from) : newest_trade(symbol), market, {}, 0, of_survey});
 }
 
 void Session::continue_survey(Time now) {
   if (!survey_ && !state_requests_.empty()) begin_survey(now);
   if (!survey_) return;
   if (survey_->failed || now >= survey_->until) return finish_survey(false, now);
-  const bool known = std::ranges::all_of(instruments_, [](const auto& one) { return one.has_value(); });
-  if (survey_->open > 0 || !known || orders_.unsettled(now)) return;
+  const bool has_instruments = std::ranges::all_of(instruments_, [](const auto& one) { return one.has_value(); });
+  if (survey_->open > 0 || !has_instruments || orders_.unsettled(now)) return;
   if (survey_->stage == Stage::balances) {  // the balances may include trades that have not been reported yet
     survey_->stage = Stage::late_trades;
     for (std::size_t i = 0; i < markets_.size(); ++i)
@@ -91,13 +92,13 @@ void Session::continue_survey(Time now) {
   survey_->stage = Stage::balances;
   survey_->trades_seen_before = trades_seen_;
   ++survey_->open;
-  enqueue({About::balances, {Call::account, {}}, 0, {}, 0, true});
+  enqueue({Purpose::balances, {Call::account, {}}, 0, {}, 0, true});
 }
 
-void Session::take_trades(const Query& query, const Reply& reply, Time now) {
+void Session::handle_trades(const Query& query, const Reply& reply, Time now) {
   const std::vector<TradeSeen> page = read_trades(reply.result);
   Trades& trades = trades_[query.market];
-  if (query.about == About::trades && !trades.from) {  // earlier trades are already part of the opening balances
+  if (query.purpose == Purpose::trades && !trades.from) {  // earlier trades are already part of the opening balances
     trades.from = page.empty() ? 0 : page.back().id + 1;
     return;
   }
@@ -110,39 +111,40 @@ void Session::take_trades(const Query& query, const Reply& reply, Time now) {
       std::vector<TradeSeen>& waiting = trades.ownerless[one.order];
       if (waiting.empty()) {
         if (query.of_survey && survey_) ++survey_->open;
-        enqueue({About::owner, order_numbered(one.symbol, one.order), query.market, {}, one.order, query.of_survey});
+        enqueue({Purpose::owner, order_numbered(one.symbol, one.order), query.market, {}, one.order, query.of_survey});
       }
       if (std::ranges::find(waiting, one.id, &TradeSeen::id) == waiting.end()) waiting.push_back(one);
     }
   }
-  carry_out(std::move(output), now);
-  if (query.about != About::trades || page.empty()) return;
+  dispatch(std::move(output), now);
+  if (query.purpose != Purpose::trades || page.empty()) return;
   trades.from = page.back().id;
   std::erase_if(trades.reported, [&](std::int64_t id) { return id < page.front().id; });
   if (page.size() >= trades_max) query_trades(query.market, query.of_survey && survey_.has_value());
 }
 
-void Session::take_owner(const Query& query, const OrderSeen& order, Time now) {
+void Session::handle_trade_owner(const Query& query, const OrderSeen& order, Time now) {
   auto waiting = trades_[query.market].ownerless.extract(query.number);
   if (!waiting) return;
   Told output;
   orders_.seen(order, {}, now, output);  // it may be one of our in-doubt orders
   for (const TradeSeen& one : waiting.mapped()) trade(one, orders_.placed_as(order), now, output);
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
 }
 
 // The account still holds the coins of a symbol that the venue no longer lists.
 Quantity Session::position_in(const std::vector<Balance>& balances, std::size_t market) const {
-  const Market& its = markets_[market];
-  const std::string asset = its.base.empty() ? its.symbol.substr(0, its.symbol.rfind(settings_.currency)) : its.base;
+  const Market& listing = markets_[market];
+  const std::string asset =
+      listing.base.empty() ? listing.symbol.substr(0, listing.symbol.rfind(settings_.currency)) : listing.base;
   return Quantity::from_units(balance_in(balances, asset).units() / 1'000'000'000);
 }
 
 // The venue's order list may lag. An order is closed as never received only if neither the trades nor the balance show a fill.
-void Session::take_absence_check(const Query& query, const Reply& reply, Time now) {
-  if (query.about == About::absence_trades) {
-    if (trades_[query.market].from) take_trades(query, reply, now);
-    return enqueue({About::absence_balances, {Call::account, {}}, query.market, query.name});
+void Session::handle_absence_check(const Query& query, const Reply& reply, Time now) {
+  if (query.purpose == Purpose::absence_trades) {
+    if (trades_[query.market].from) handle_trades(query, reply, now);
+    return enqueue({Purpose::absence_balances, {Call::account, {}}, query.market, query.name});
   }
   const std::optional<OrderCommanded> order = orders_.note_absence(query.name, now);
   if (!order || !trades_[query.market].ownerless.empty()) return;
@@ -150,7 +152,7 @@ void Session::take_absence_check(const Query& query, const Reply& reply, Time no
   if (possible_fill(desk_, *order, order->quantity, held) != Quantity{}) return;
   Told output;
   orders_.not_found(query.name, now, output);
-  carry_out(std::move(output), now);
+  dispatch(std::move(output), now);
 }
 
 void Session::finish_survey(bool complete, Time now) {
@@ -161,7 +163,7 @@ void Session::finish_survey(bool complete, Time now) {
   report.request = done.query.request;
   report.account = account_;
   report.at = now;
-  if (!complete) return say({report});
+  if (!complete) return report_to_account({report});
   report.complete = true;
   may_lack_trades_ = false;
   report.executions = desk_.executions(done.query.executions_from);
@@ -192,7 +194,7 @@ void Session::finish_survey(bool complete, Time now) {
   }
   report.cash = balance_in(done.balances, settings_.currency);
   for (const DeskOrder& order : unlisted) omit_possible_fill(report, desk_, order);
-  say({report});
+  report_to_account({report});
 }
 
 }  // namespace tally::binance_spot

@@ -1,3 +1,6 @@
+// Broker adapter for FIX 4.4. After each logon, it waits for resent messages, and then runs an inquiry, which queries the status
+// of every open order and compares it with the desk's record. The desk (BrokerDesk) stores orders and fills, and its say()
+// reports to the account. An order's "names" are its ClOrdIDs, and doubt() requests another inquiry.
 #include "venues/fix/fix_adapter.hpp"
 
 #include <algorithm>
@@ -53,8 +56,8 @@ void FixAdapter::start(BrokerDesk& desk) {
   orders_ =
       std::make_unique<FixLine>(settings_.orders, directory_of(false), [this](const FixMessage& one) { on_message(one, false); });
   if (settings_.drop_copy)
-    copy_ = std::make_unique<FixLine>(*settings_.drop_copy, directory_of(true),
-                                      [this](const FixMessage& one) { on_message(one, true); });
+    drop_copy_ = std::make_unique<FixLine>(*settings_.drop_copy, directory_of(true),
+                                           [this](const FixMessage& one) { on_message(one, true); });
   market_.emplace(settings_, symbols_);
   if (settings_.market_data)
     prices_ = std::make_unique<FixLine>(*settings_.market_data, directory_ / "prices",
@@ -63,7 +66,7 @@ void FixAdapter::start(BrokerDesk& desk) {
   stopping_ = false;
   worker_ = std::thread([this] { work(); });
   orders_->session().start();
-  if (copy_) copy_->session().start();
+  if (drop_copy_) drop_copy_->session().start();
   if (prices_) prices_->session().start();
 }
 
@@ -77,7 +80,7 @@ void FixAdapter::stop() {
   worker_.join();
   phase_ = Phase::down;
   prices_.reset();
-  copy_.reset();
+  drop_copy_.reset();
   orders_.reset();
   desk_->connected(false, "stopped");
 }
@@ -97,8 +100,9 @@ std::string FixAdapter::preview(const OrderCommanded& order) const {
 
 std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
   if (!encoder_.trades(order.batch.product)) return "this product is not in the broker settings";
-  const std::optional<DeskOrder> known = desk_->find(std::string(order.order.text()));
-  if (known && (!known->venue_order.empty() || known->filled > Quantity{})) return std::nullopt;  // the broker already has it
+  const std::optional<DeskOrder> recorded = desk_->find(std::string(order.order.text()));
+  if (recorded && (!recorded->venue_order.empty() || recorded->filled > Quantity{}))
+    return std::nullopt;  // the broker already has it
   const bool sends = ready();
   if (const std::optional<bool> before = remember(order.order, sends)) return refusal_unless(*before);
   if (!sends) return not_connected;
@@ -127,25 +131,25 @@ std::optional<bool> FixAdapter::remember(const ClientOrderId& order, bool was_se
 // It is safe to drop a cancel while disconnected. The account repeats it once it learns that the order is still open.
 void FixAdapter::cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) {
   if (!ready()) return;
-  const DeskOrder now = desk_->find(std::string(cancel.order.text())).value_or(order);
-  const std::string name = next_cancel_name(now);
+  const DeskOrder recorded = desk_->find(std::string(cancel.order.text())).value_or(order);
+  const std::string name = next_cancel_name(recorded);
   desk_->name(cancel.order, name);
-  orders_->session().send(encoder_.cancel(now, name, handler_->current_name(now), desk_->now()));
+  orders_->session().send(encoder_.cancel(recorded, name, handler_->current_name(recorded), desk_->now()));
 }
 
 void FixAdapter::change(const OrderChangeCommanded& change, const DeskOrder& order) {
   if (handler_->repeat_answer(change.order, change.number)) return;
-  const DeskOrder now = desk_->find(std::string(change.order.text())).value_or(order);
+  const DeskOrder recorded = desk_->find(std::string(change.order.text())).value_or(order);
   const std::string name = change_name(change.order, change.number);
   // Already sent. The ClOrdID in the order's status will show whether it succeeded.
-  if (std::ranges::find(now.names, name) != now.names.end()) {
+  if (std::ranges::find(recorded.names, name) != recorded.names.end()) {
     handler_->expect_change(change.order, change.number, 0);
     return handler_->doubt();
   }
   const bool sends = ready();
   if (sends) desk_->name(change.order, name);
   handler_->expect_change(change.order, change.number, orders_->logons());
-  if (!sends || !orders_->session().send(encoder_.change(now, change, handler_->current_name(now), desk_->now())))
+  if (!sends || !orders_->session().send(encoder_.change(recorded, change, handler_->current_name(recorded), desk_->now())))
     handler_->changed(change.order, change.number, false, not_connected, desk_->now());
 }
 
@@ -166,13 +170,13 @@ void FixAdapter::ask(const VenueStateRequested& query) {
 }
 
 // ---- incoming messages, on the sessions' threads ----
-void FixAdapter::on_message(const FixMessage& message, bool copied) {
+void FixAdapter::on_message(const FixMessage& message, bool from_drop_copy) {
   if (message.type == "0") {
     const std::lock_guard lock(mutex_);
-    if (!copied && !fence_.empty() && message.text(112) == fence_) fence_passed_ = true;
+    if (!from_drop_copy && !fence_.empty() && message.text(112) == fence_) fence_passed_ = true;
     return wake_.notify_all();
   }
-  if ((message.type == "AO" || message.type == "AP") && !copied) {
+  if ((message.type == "AO" || message.type == "AP") && !from_drop_copy) {
     const std::lock_guard lock(mutex_);
     if (message.find(710)) position_support_ = PositionSupport::responds;
     if (position_request_) position_request_->take(message, encoder_, desk_->now());
@@ -187,14 +191,14 @@ void FixAdapter::on_message(const FixMessage& message, bool copied) {
                 std::string(error.what()) + ": " + readable(message));
     return handler_->doubt();
   }
-  for (const FixReport& report : reports) on_report(report, copied);
-  if (message.type == "9" && !copied) handler_->cancel_refused(message);
-  if ((message.type == "3" || message.type == "j") && !copied) on_reject(message);
+  for (const FixReport& report : reports) on_report(report, from_drop_copy);
+  if (message.type == "9" && !from_drop_copy) handler_->cancel_refused(message);
+  if ((message.type == "3" || message.type == "j") && !from_drop_copy) on_reject(message);
 }
 
-void FixAdapter::on_report(const FixReport& report, bool copied) {
+void FixAdapter::on_report(const FixReport& report, bool from_drop_copy) {
   const bool is_status = report.type == 'I' || !report.request.empty();
-  if (!is_status) return handler_->report(report, copied);
+  if (!is_status) return handler_->report(report, from_drop_copy);
   const std::optional<DeskOrder> order = handler_->find(report);
   if (!order && report.status != '8' && !report.venue_order.empty()) handler_->stranger(report);
   if (order && report.status != '8') handler_->now_goes_by(order->command.order, report.id);
@@ -243,9 +247,9 @@ void FixAdapter::work() {
 void FixAdapter::step() {
   for (const FixMessage& message : orders_->session().take_refused()) on_message(message, false);
   report_session_errors(*orders_, "orders");
-  if (copy_) {
-    for (const FixMessage& message : copy_->session().take_refused()) on_message(message, true);
-    report_session_errors(*copy_, "drop copy");
+  if (drop_copy_) {
+    for (const FixMessage& message : drop_copy_->session().take_refused()) on_message(message, true);
+    report_session_errors(*drop_copy_, "drop copy");
   }
   if (prices_) follow_prices();
   const std::uint64_t logons = orders_->logons();
@@ -282,6 +286,7 @@ void FixAdapter::go_down(const std::string& why) {
   desk_->connected(false, why);
 }
 
+// Sends a TestRequest as a fence: its Heartbeat arrives after all resent messages.
 void FixAdapter::recover() {
   logon_ = orders_->logons();
   FixMessage fence{"1", {{112, "TALLY" + std::to_string(logon_)}}};
@@ -318,23 +323,23 @@ void FixAdapter::begin_inquiry() {
 
 void FixAdapter::drive_inquiry() {
   std::vector<FixMessage> queries;
-  std::optional<FixInquiry> over;
+  std::optional<FixInquiry> finished;
   const Time now = desk_->now();
   {
     std::unique_lock lock(mutex_);
     if (!inquiry_) {
-      const bool wanted = phase_ == Phase::recovering || !state_requests_.empty() || (inquiry_due_ && *inquiry_due_ <= now);
+      const bool is_due = phase_ == Phase::recovering || !state_requests_.empty() || (inquiry_due_ && *inquiry_due_ <= now);
       lock.unlock();
-      if (wanted || handler_->take_doubt()) begin_inquiry();
+      if (is_due || handler_->take_doubt()) begin_inquiry();
       return;
     }
     queries = inquiry_->next(encoder_, now);
-    if (inquiry_->over() && !awaits_positions(now)) over = inquiry_;
+    if (inquiry_->over() && !awaits_positions(now)) finished = inquiry_;
   }
   for (const FixMessage& query : queries) orders_->session().send(query);
-  if (!over) return;
-  const Discrepancies found = reconcile_orders(*over);
-  const bool can_recover_fills = copy_ || settings_.trade_capture;
+  if (!finished) return;
+  const Discrepancies found = reconcile_orders(*finished);
+  const bool can_recover_fills = drop_copy_ || settings_.trade_capture;
   if (!found.missing.empty() && can_recover_fills) {
     if (await_fills_until_ == Time{}) await_fills_until_ = desk_->now() + settings_.answer_ms * ns_per_ms;
     if (settings_.trade_capture && !trades_requested_)
@@ -402,11 +407,11 @@ void FixAdapter::end_absent_orders(Discrepancies& found, const std::optional<std
     }
     const std::optional<DeskOrder> current = desk_->find(std::string(command.order.text()));
     if (!current || !current->venue_order.empty() || current->filled > Quantity{}) continue;  // a report has just arrived
-    FixReport never;
-    never.at = desk_->now();
-    never.text = order_obstacle::text(order_obstacle::not_at_venue,
-                                      "the broker has no record of the order: it never arrived or was rejected");
-    desk_->say({Message(say_report(never, ExecutionType::rejected, order))});
+    FixReport rejection;
+    rejection.at = desk_->now();
+    rejection.text = order_obstacle::text(order_obstacle::not_at_venue,
+                                          "the broker has no record of the order: it never arrived or was rejected");
+    desk_->say({Message(say_report(rejection, ExecutionType::rejected, order))});
   }
 }
 
@@ -514,23 +519,23 @@ void FixAdapter::on_market_data(const FixMessage& message) {
 
 void FixAdapter::follow_prices() {
   report_session_errors(*prices_, "prices");
-  std::vector<FixMessage> wanted;
+  std::vector<FixMessage> subscriptions;
   std::vector<BarObserved> bars;
   {
     const std::lock_guard lock(mutex_);
     bars = market_->closed(desk_->now());
     if (prices_->logons() != prices_logon_ && prices_->session().logged_on())
-      wanted = market_->subscribe(prices_logon_ = prices_->logons());
+      subscriptions = market_->subscribe(prices_logon_ = prices_->logons());
   }
-  for (const FixMessage& message : wanted) prices_->session().send(message);
+  for (const FixMessage& message : subscriptions) prices_->session().send(message);
   if (!bars.empty()) desk_->show(std::move(bars));
 }
 
 void FixAdapter::report_session_errors(FixLine& line, const std::string& session) {
   const std::string complaint = line.take_complaint();
   if (complaint.empty()) return;
-  const bool numbers = complaint.find("too low") != std::string::npos || complaint.find("SeqNum") != std::string::npos;
-  if (numbers)
+  const bool is_sequence_error = complaint.find("too low") != std::string::npos || complaint.find("SeqNum") != std::string::npos;
+  if (is_sequence_error)
     desk_->note(Code::SEQUENCE_NUMBERS, Severity::critical, session,
                 complaint + ". Agree on the next sequence numbers with the broker and set them. Nothing is sent until then");
   else
@@ -539,7 +544,7 @@ void FixAdapter::report_session_errors(FixLine& line, const std::string& session
 
 // ---- sequence numbers ----
 FixNumbers FixAdapter::numbers(bool drop_copy) {
-  FixLine* running = drop_copy ? copy_.get() : orders_.get();
+  FixLine* running = drop_copy ? drop_copy_.get() : orders_.get();
   if (running) return running->session().numbers();
   return FixLine(line_settings(drop_copy), directory_of(drop_copy), [](const FixMessage&) {}).session().numbers();
 }
@@ -549,11 +554,12 @@ std::optional<std::string> FixAdapter::repair(const SequenceRepair& repair, Brok
   if (repair.in.value_or(1) < 1 || repair.out.value_or(1) < 1) return "sequence numbers must be at least 1";
   if (repair.drop_copy && !settings_.drop_copy)
     return "no FIX drop copy session is configured. Add one to the broker's configuration";
-  std::unique_ptr<FixLine> own;
-  FixLine* line = repair.drop_copy ? copy_.get() : orders_.get();
+  std::unique_ptr<FixLine> temporary_line;
+  FixLine* line = repair.drop_copy ? drop_copy_.get() : orders_.get();
   if (!line) {
-    own = std::make_unique<FixLine>(line_settings(repair.drop_copy), directory_of(repair.drop_copy), [](const FixMessage&) {});
-    line = own.get();
+    temporary_line =
+        std::make_unique<FixLine>(line_settings(repair.drop_copy), directory_of(repair.drop_copy), [](const FixMessage&) {});
+    line = temporary_line.get();
   }
   if (line->session().logged_on()) return "the session is logged on, so its sequence numbers need no repair";
   const FixNumbers before = line->session().numbers();

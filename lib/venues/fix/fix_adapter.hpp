@@ -65,8 +65,8 @@ class FixAdapter final : public BrokerAdapter {
   const FixLineSettings& line_settings(bool drop_copy) const;
   std::optional<bool> remember(const ClientOrderId& order, bool was_sent);
   bool is_short_sale(const OrderCommanded& order) const;
-  void on_message(const FixMessage& message, bool copied);
-  void on_report(const FixReport& report, bool copied);
+  void on_message(const FixMessage& message, bool from_drop_copy);
+  void on_report(const FixReport& report, bool from_drop_copy);
   void on_reject(const FixMessage& message);
 
   // The worker thread runs all inquiries and phase transitions.
@@ -99,7 +99,7 @@ class FixAdapter final : public BrokerAdapter {
   BrokerDesk* desk_ = nullptr;
   std::unique_ptr<FixReportHandler> handler_;
   std::unique_ptr<FixLine> orders_;
-  std::unique_ptr<FixLine> copy_;
+  std::unique_ptr<FixLine> drop_copy_;
   std::unique_ptr<FixLine> prices_;
   std::atomic<Phase> phase_{Phase::down};
   std::atomic<std::uint64_t> logon_{0};  // the logon count to which phase_ applies

@@ -1,3 +1,8 @@
+// One round of FIX order status queries: an OrderMassStatusRequest (AF), then an OrderStatusRequest (H) for each unreported
+// order.
+//
+// Asked tracks one order. `names` are its untried ClOrdIDs, and `under` is the one being queried. Its result `word` is none
+// (pending), told (status received), unknown (the broker does not know the order) or silent (no response).
 #include "venues/fix/fix_inquiry.hpp"
 
 #include <algorithm>
@@ -5,7 +10,7 @@
 namespace tally {
 
 FixInquiry::FixInquiry(std::string request, std::vector<DeskOrder> open, std::int64_t timeout_ns, Time now)
-    : request_(std::move(request)), timeout_ns_(timeout_ns), newest_(now) {
+    : request_(std::move(request)), timeout_ns_(timeout_ns), last_activity_(now) {
   for (DeskOrder& order : open) {
     std::vector<std::string> names = order_names(order);
     orders_.push_back({std::move(order), std::move(names), Word::none, {}, {}, {}});
@@ -15,18 +20,18 @@ FixInquiry::FixInquiry(std::string request, std::vector<DeskOrder> open, std::in
 std::vector<FixMessage> FixInquiry::next(const FixOrders& encoder, Time now) {
   if (!begun_) {
     begun_ = true;
-    newest_ = now;
+    last_activity_ = now;
     return {encoder.all_statuses(request_)};
   }
-  if (awaits_mass_status_ && now - newest_ >= std::min(timeout_ns_, quiet_ns)) awaits_mass_status_ = false;
+  if (awaits_mass_status_ && now - last_activity_ >= std::min(timeout_ns_, quiet_ns)) awaits_mass_status_ = false;
   if (awaits_mass_status_) return {};
   std::vector<FixMessage> requests;
-  std::size_t open = 0;
+  std::size_t outstanding = 0;
   for (Asked& query : orders_) {
     if (query.word != Word::none) continue;
     if (!supports_status_request_ || (!query.under.empty() && now - query.asked_at >= timeout_ns_))
       query.word = Word::silent;
-    else if (++open > open_questions_max)
+    else if (++outstanding > open_questions_max)
       break;
     else if (query.under.empty()) {
       query.under = query.names.front();
@@ -38,8 +43,9 @@ std::vector<FixMessage> FixInquiry::next(const FixOrders& encoder, Time now) {
   return requests;
 }
 
+// Handles a status report. OrdStatus 8 (rejected) is taken to mean that the broker does not know the ClOrdID.
 void FixInquiry::heard(const ClientOrderId& order, const FixReport& report, Time now) {
-  newest_ = now;
+  last_activity_ = now;
   if (report.request == request_) {
     ++mass_reports_;
     if (report.last || (report.total >= 0 && mass_reports_ >= report.total)) awaits_mass_status_ = false;

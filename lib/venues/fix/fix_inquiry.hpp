@@ -33,7 +33,7 @@ class FixInquiry {
   // Handles a status report. `order` is empty for an external order.
   void heard(const ClientOrderId& order, const FixReport& report, Time now);
   void refused(const std::string& type, const std::string& name);  // the broker rejected a request of this MsgType
-  bool over() const;
+  bool over() const;                                               // whether every order has a result
   const std::vector<Asked>& orders() const { return orders_; }
 
  private:
@@ -44,7 +44,7 @@ class FixInquiry {
   bool awaits_mass_status_ = true;       // more responses to AF may arrive
   bool supports_status_request_ = true;  // false once the broker has rejected H as a message type
   int mass_reports_ = 0;
-  Time newest_;
+  Time last_activity_;
 };
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// One FIX session ("line"). It keeps the latest reason for being disconnected, and any session error ("complaint") for the
+// adapter to alert.
 #include "venues/fix/fix_line.hpp"
 
 #include <fstream>
@@ -53,32 +55,32 @@ FixLine::~FixLine() { session_->stop(); }
 
 std::string FixLine::why() const {
   const std::lock_guard lock(mutex_);
-  return why_;
+  return disconnect_reason_;
 }
 
 std::string FixLine::take_complaint() {
   const std::lock_guard lock(mutex_);
-  return std::exchange(complaint_, {});
+  return std::exchange(pending_error_, {});
 }
 
-void FixLine::complain(const std::string& text) {
+void FixLine::record_error(const std::string& text) {
   const std::lock_guard lock(mutex_);
-  why_ = text;
-  complaint_ = text;
+  disconnect_reason_ = text;
+  pending_error_ = text;
 }
 
 void FixLine::received(const FixMessage& message) {
-  if (message.type == "5" && !message.text(58).empty()) complain("the broker logged out: " + message.text(58));
+  if (message.type == "5" && !message.text(58).empty()) record_error("the broker logged out: " + message.text(58));
   if (message.type != "5" && message.type != "A") on_message_(message);
 }
 
 // Keeps those QuickFIX log messages that explain why the session is down.
 void FixLine::event(const std::string& text) {
-  if (text.starts_with("MsgSeqNum too low")) return complain("sequence number error from the broker: " + text);
+  if (text.starts_with("MsgSeqNum too low")) return record_error("sequence number error from the broker: " + text);
   for (const char* word : {"Timed out", "Connection failed", "Socket Error", "Received logout", "rejected as malformed"}) {
     if (text.find(word) == std::string::npos) continue;
     const std::lock_guard lock(mutex_);
-    why_ = text;
+    disconnect_reason_ = text;
   }
 }
 

@@ -27,6 +27,7 @@ class FixLine final : private FixSessionEvents {
 
   FixSession& session() { return *session_; }
   std::uint64_t logons() const { return logons_; }
+  // Returns and clears whether the broker requested a resend that we declined.
   bool take_withheld() { return withheld_.exchange(false); }
   std::string why() const;       // the latest reason for being disconnected
   std::string take_complaint();  // returns and clears the broker's logout text or a sequence number error
@@ -37,14 +38,14 @@ class FixLine final : private FixSessionEvents {
   void withheld() override { withheld_ = true; }
   void received(const FixMessage& message) override;
   void event(const std::string& text) override;
-  void complain(const std::string& text);
+  void record_error(const std::string& text);
 
   Heard on_message_;
   std::atomic<std::uint64_t> logons_{0};
   std::atomic<bool> withheld_{false};
   mutable std::mutex mutex_;  // guards the two strings. Held only briefly, because events arrive under the session's lock
-  std::string why_ = "not logged on yet";
-  std::string complaint_;
+  std::string disconnect_reason_ = "not logged on yet";
+  std::string pending_error_;
   std::unique_ptr<FixSession> session_;  // declared last, because its callbacks use the other members
 };
 

@@ -1,3 +1,5 @@
+// Builds bars from FIX market data snapshots (W) and incremental refreshes (X). An Entry is one MDEntry. Its type is '0' (bid),
+// '1' (offer) or '2' (trade), and its action is '0' (new), '1' (change) or '2' (delete).
 #include "venues/fix/fix_market.hpp"
 
 #include <algorithm>
@@ -15,7 +17,7 @@ std::vector<FixMessage> FixMarket::subscribe(std::uint64_t logon) {
     requests_[request] = one.symbol;
     FixMessage message{"V", {{262, request}, {263, "1"}, {264, "1"}, {265, "1"}}};  // subscribe, top of book, incremental
     FixGroup types{267, {{{269, "2"}}}};
-    if (from_ == FixBarsFrom::quotes) types.entries = {{{269, "0"}}, {{269, "1"}}};
+    if (bar_source_ == FixBarsFrom::quotes) types.entries = {{{269, "0"}}, {{269, "1"}}};
     message.groups = {types, {146, {{{55, one.symbol}}}}};
     messages.push_back(std::move(message));
   }
@@ -23,7 +25,7 @@ std::vector<FixMessage> FixMarket::subscribe(std::uint64_t logon) {
 }
 
 std::vector<FixMarket::Entry> FixMarket::entries_of(const FixMessage& message) const {
-  const int first = message.type == "X" ? 279 : 269;
+  const int delimiter_tag = message.type == "X" ? 279 : 269;
   Entry common;
   common.symbol = message.text(55);
   if (const auto subscription = requests_.find(message.text(262)); subscription != requests_.end())
@@ -32,7 +34,7 @@ std::vector<FixMarket::Entry> FixMarket::entries_of(const FixMessage& message) c
   std::vector<Entry> entries;
   std::string day;
   for (const FixField& field : message.fields) {
-    if (field.tag == first) {
+    if (field.tag == delimiter_tag) {
       entries.push_back(common);
       day = message.text(52).substr(0, 8);
     }
@@ -51,22 +53,22 @@ std::vector<FixMarket::Entry> FixMarket::entries_of(const FixMessage& message) c
 
 void FixMarket::take(const FixMessage& message, Time now) {
   for (const Entry& entry : entries_of(message)) {
-    const auto known = std::ranges::find(symbols_, entry.symbol, &FixSymbol::symbol);
-    if (known == symbols_.end()) continue;
-    Book& book = books_[known->product];
-    if (entry.type == '0' || entry.type == '1') take_quote(known->product, entry, now);
-    if (entry.type != '2' || from_ != FixBarsFrom::trades || entry.action != '0' || !entry.price) continue;
+    const auto listing = std::ranges::find(symbols_, entry.symbol, &FixSymbol::symbol);
+    if (listing == symbols_.end()) continue;
+    Book& book = books_[listing->product];
+    if (entry.type == '0' || entry.type == '1') take_quote(listing->product, entry, now);
+    if (entry.type != '2' || bar_source_ != FixBarsFrom::trades || entry.action != '0' || !entry.price) continue;
     // Each snapshot repeats the latest trade, and the first snapshot's trade predates the subscription.
     const bool fresh = message.type == "X" || (book.newest_trade && entry.at > *book.newest_trade);
     book.newest_trade = std::max(book.newest_trade.value_or(entry.at), entry.at);
-    if (fresh) add(known->product, *entry.price, entry.size, entry.at, now);
+    if (fresh) add(listing->product, *entry.price, entry.size, entry.at, now);
   }
 }
 
 void FixMarket::take_quote(const ProductId& product, const Entry& entry, Time now) {
   Book& book = books_[product];
   (entry.type == '0' ? book.bid : book.offer) = entry.action == '2' ? std::nullopt : entry.price;
-  if (from_ != FixBarsFrom::quotes || !book.bid || !book.offer || *book.bid > *book.offer) return;
+  if (bar_source_ != FixBarsFrom::quotes || !book.bid || !book.offer || *book.bid > *book.offer) return;
   const std::int64_t bid = book.bid->units();
   add(product, Price::from_units(bid + (book.offer->units() - bid) / 2), {}, entry.at, now);
 }

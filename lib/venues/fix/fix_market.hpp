@@ -19,7 +19,7 @@ class FixMarket {
   static constexpr std::int64_t lateness_ns = ns_per_s;  // updates that arrive this long after a bar's close are dropped
 
   FixMarket(const FixSettings& settings, std::vector<FixSymbol> symbols)
-      : bar_ns_(settings.bar_s * ns_per_s), from_(settings.bars_from), symbols_(std::move(symbols)) {}
+      : bar_ns_(settings.bar_s * ns_per_s), bar_source_(settings.bars_from), symbols_(std::move(symbols)) {}
 
   // Returns the MarketDataRequests for a new connection, and discards the unfinished bars.
   std::vector<FixMessage> subscribe(std::uint64_t logon);
@@ -47,7 +47,7 @@ class FixMarket {
   void add(const ProductId& product, Price price, Quantity size, Time at, Time now);
 
   std::int64_t bar_ns_;
-  FixBarsFrom from_;
+  FixBarsFrom bar_source_;
   std::vector<FixSymbol> symbols_;
   std::map<std::string, std::string> requests_;  // MDReqID (262) -> symbol
   std::map<ProductId, Book> books_;

@@ -1,3 +1,6 @@
+// Builds outgoing FIX order messages. A "name" is a ClOrdID: <order> for a new order, <order>Rn for its n-th amendment and
+// <order>Cn for its n-th cancel. <order>:short only records that it was sent as a short sale. DeskOrder is our record of an
+// order.
 #include "venues/fix/fix_orders.hpp"
 
 #include <algorithm>
@@ -16,8 +19,8 @@ std::vector<FixField> read_fields(const std::vector<std::string>& texts) {
   return fields;
 }
 
-void add_all(const std::vector<FixField>& more, FixMessage& message) {
-  message.fields.insert(message.fields.end(), more.begin(), more.end());
+void add_all(const std::vector<FixField>& extra, FixMessage& message) {
+  message.fields.insert(message.fields.end(), extra.begin(), extra.end());
 }
 
 const char* side_of(Side side) { return side == Side::buy ? "1" : "2"; }
@@ -56,7 +59,7 @@ const char* time_in_force_of(TimeInForce time) {
 }
 
 // Adds OrderID (37), unless fix_id() has shortened it (marked by '~'), because the broker would not recognize it.
-void name_venue_order(const DeskOrder& order, FixMessage& message) {
+void add_venue_order_id(const DeskOrder& order, FixMessage& message) {
   if (!order.venue_order.empty() && order.venue_order.text().find('~') == std::string_view::npos)
     message.fields.push_back({37, std::string(order.venue_order.text())});
 }
@@ -102,11 +105,11 @@ FixOrders::FixOrders(const FixSettings& settings, const std::vector<FixSymbol>& 
       order_fields_(read_fields(settings.order_fields)) {
   for (const FixSymbol& symbol : symbols) {
     instruments_.push_back({symbol, {}});
-    for (const FixProductFields& more : settings.products)
-      if (more.product == symbol.product) instruments_.back().fields = read_fields(more.fields);
+    for (const FixProductFields& extra : settings.products)
+      if (extra.product == symbol.product) instruments_.back().fields = read_fields(extra.fields);
   }
-  for (const FixProductFields& more : settings.products)
-    if (!trades(more.product)) throw NameError("fix.products: unknown product '" + std::string(more.product.text()) + "'");
+  for (const FixProductFields& extra : settings.products)
+    if (!trades(extra.product)) throw NameError("fix.products: unknown product '" + std::string(extra.product.text()) + "'");
 }
 
 bool FixOrders::trades(const ProductId& product) const {
@@ -194,7 +197,7 @@ FixMessage FixOrders::positions(const std::string& request, Time now) const {
 
 FixMessage FixOrders::cancel(const DeskOrder& order, const std::string& name, const std::string& current, Time now) const {
   FixMessage message{"F", {{41, current}, {11, name}}};
-  name_venue_order(order, message);
+  add_venue_order_id(order, message);
   add_account(message);
   add_instrument(order.command.batch.product, message);
   message.fields.push_back({54, side_of(order)});
@@ -206,7 +209,7 @@ FixMessage FixOrders::cancel(const DeskOrder& order, const std::string& name, co
 FixMessage FixOrders::change(const DeskOrder& order, const OrderChangeCommanded& change, const std::string& current,
                              Time now) const {
   FixMessage message{"G", {{41, current}, {11, change_name(change.order, change.number)}}};
-  name_venue_order(order, message);
+  add_venue_order_id(order, message);
   add_account(message);
   add_instrument(change.product, message);
   message.fields.push_back({54, side_of(order)});
@@ -218,7 +221,7 @@ FixMessage FixOrders::change(const DeskOrder& order, const OrderChangeCommanded&
 
 FixMessage FixOrders::status(const DeskOrder& order, const std::string& name) const {
   FixMessage message{"H", {{11, name}}};
-  name_venue_order(order, message);
+  add_venue_order_id(order, message);
   add_account(message);
   add_instrument(order.command.batch.product, message);
   message.fields.push_back({54, side_of(order)});
@@ -233,7 +236,7 @@ FixMessage FixOrders::all_statuses(const std::string& request) const {
 
 FixMessage FixOrders::trades_of(const DeskOrder& order, const std::string& request) const {
   FixMessage message{"AD", {{568, request}, {569, "1"}, {11, std::string(order.command.order.text())}}};
-  name_venue_order(order, message);
+  add_venue_order_id(order, message);
   return message;
 }
 

@@ -1,3 +1,7 @@
+// Collects the response to a FIX RequestForPositions: its acknowledgement (AO) and position reports (AP).
+//
+// Tags: 703 PosType, 704 LongQty, 705 ShortQty, 710 PosReqID, 727 TotalNumPosReports, 728 PosReqResult, 729 PosReqStatus, 912
+// LastRptRequested.
 #include "venues/fix/fix_positions.hpp"
 
 #include <algorithm>

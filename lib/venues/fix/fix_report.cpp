@@ -1,3 +1,5 @@
+// Parses FIX ExecutionReports (8) and TradeCaptureReports (AE) into FixReport. The say_* functions convert a FixReport to the
+// account's messages. DeskOrder is our record of an order.
 #include "venues/fix/fix_report.hpp"
 
 #include <algorithm>
@@ -220,6 +222,7 @@ std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order) 
   return converted;
 }
 
+// Converts a fill of an order that this node did not place. If `busted`, the result reverses the fill.
 VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool busted) {
   VenueFactReported fact;
   fact.execution = fix_id<ExecutionId>(report.execution);

@@ -1,3 +1,6 @@
+// Forwards a FIX broker's order reports to the desk (BrokerDesk), which records orders and fills and passes them to the account
+// with say(). A report's `type` is its ExecType (150), and its `status` is its OrdStatus (39). The say_* functions convert
+// reports, and doubt() requests an order status query.
 #include "venues/fix/fix_report_handler.hpp"
 
 #include <algorithm>
@@ -18,7 +21,7 @@ std::optional<DeskOrder> FixReportHandler::find(const FixReport& report) const {
   return std::nullopt;
 }
 
-void FixReportHandler::report(const FixReport& report, bool copied) {
+void FixReportHandler::report(const FixReport& report, bool from_drop_copy) {
   const std::optional<DeskOrder> order = find(report);
   if (!order) {
     // Fills resent after a logon may arrive before a new desk record has been restored from the account's journal.
@@ -34,7 +37,7 @@ void FixReportHandler::report(const FixReport& report, bool copied) {
   const ClientOrderId& id = order->command.order;
   if (report.trade()) return traded(report, *order);
   if (report.type == 'G' || report.type == 'H') return revised(with_fees(report, order->command.batch.product), *order);
-  if (copied && (order->closed || !report.ended())) return;
+  if (from_drop_copy && (order->closed || !report.ended())) return;
   switch (report.type) {
     case '0':
     case 'L':
@@ -80,9 +83,10 @@ void FixReportHandler::traded(const FixReport& report, const DeskOrder& order) {
   book_fill(report, order);
   if (report.status != '2') return;
   // If the broker reports Filled below our quantity, it has reduced the order. No more fills will come, so close it.
-  const std::optional<DeskOrder> now = desk_.find(std::string(order.command.order.text()));
-  if (now && !now->closed && now->leaves() > Quantity{} && report.cumulative == now->filled) ended(report, *now);
-  if (!now || now->closed) forget(order.command.order);
+  const std::optional<DeskOrder> updated = desk_.find(std::string(order.command.order.text()));
+  if (updated && !updated->closed && updated->leaves() > Quantity{} && report.cumulative == updated->filled)
+    ended(report, *updated);
+  if (!updated || updated->closed) forget(order.command.order);
 }
 
 void FixReportHandler::ended(const FixReport& report, const DeskOrder& order) {
@@ -141,15 +145,15 @@ bool FixReportHandler::request_refused(const FixMessage& request, const std::str
 
 // ---- trade corrections and busts ----
 std::optional<ExecutionReported> FixReportHandler::trade_of(const FixReport& revision, const DeskOrder& order) const {
-  std::string wanted(fix_id<ExecutionId>(revision.reference).text());
+  std::string execution_id(fix_id<ExecutionId>(revision.reference).text());
   {
     const std::lock_guard lock(mutex_);
-    if (const auto found = corrected_.find(revision.reference); found != corrected_.end()) wanted = found->second.text();
+    if (const auto found = corrected_.find(revision.reference); found != corrected_.end()) execution_id = found->second.text();
   }
   for (const ExecutionReported& trade : desk_.executions({})) {
     if (trade.type != ExecutionType::trade || trade.order != order.command.order) continue;
-    if (trade.execution.text() == wanted) return trade;
-    if (settings_.daily_execution_ids && trade.execution.text().ends_with(":" + wanted)) return trade;
+    if (trade.execution.text() == execution_id) return trade;
+    if (settings_.daily_execution_ids && trade.execution.text().ends_with(":" + execution_id)) return trade;
   }
   return std::nullopt;
 }
@@ -190,6 +194,7 @@ std::string FixReportHandler::current_name(const DeskOrder& order) const {
   return found == current_.end() ? std::string(order.command.order.text()) : found->second;
 }
 
+// Records the ClOrdID under which the broker now knows the order.
 void FixReportHandler::now_goes_by(const ClientOrderId& order, const std::string& name) {
   if (name != order.text() && !change_number(order, name)) return;  // ignore the ClOrdID of a cancel
   const std::lock_guard lock(mutex_);
@@ -213,8 +218,9 @@ bool FixReportHandler::repeat_answer(const ClientOrderId& order, std::uint32_t n
   return response.has_value();
 }
 
-void FixReportHandler::changed(const ClientOrderId& order, std::uint32_t number, bool yes, const std::string& text, Time at) {
-  const OrderChangeReported response{order, number, yes, text, at, desk_.account()};
+void FixReportHandler::changed(const ClientOrderId& order, std::uint32_t number, bool succeeded, const std::string& text,
+                               Time at) {
+  const OrderChangeReported response{order, number, succeeded, text, at, desk_.account()};
   desk_.say({Message(response)});
   const std::lock_guard lock(mutex_);
   const auto found = changes_.find(order);
@@ -234,6 +240,7 @@ void FixReportHandler::forget(const ClientOrderId& order) {
 }
 
 // ---- external orders ----
+// Handles a report for an order that this node did not place.
 void FixReportHandler::stranger(const FixReport& report) {
   const ProductId product = encoder_.product_of(report.symbol);
   const bool busted = report.type == 'H';

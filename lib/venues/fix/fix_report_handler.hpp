@@ -21,8 +21,8 @@ class FixReportHandler {
   FixReportHandler(const FixSettings& settings, const FixOrders& encoder, BrokerDesk& desk)
       : settings_(settings), encoder_(encoder), desk_(desk) {}
 
-  // `copied` marks a report from the drop copy. Its order status is used only if the order session did not report one.
-  void report(const FixReport& report, bool copied);
+  // `from_drop_copy` marks a report from the drop copy. Its order status is used only if the order session did not report one.
+  void report(const FixReport& report, bool from_drop_copy);
   void cancel_refused(const FixMessage& message);  // OrderCancelReject (35=9)
   // Handles a reject (35=3 or j) of an order, cancel or amendment. Returns false if it cannot be applied to an open order.
   bool request_refused(const FixMessage& request, const std::string& reason);
@@ -34,10 +34,10 @@ class FixReportHandler {
 
   // ---- amendments: the last ClOrdID that the broker accepted, and the outcome of the latest request ----
   std::string current_name(const DeskOrder& order) const;
-  void now_goes_by(const ClientOrderId& order, const std::string& name);
+  void now_goes_by(const ClientOrderId& order, const std::string& name);  // sets the current ClOrdID
   void expect_change(const ClientOrderId& order, std::uint32_t number, std::uint64_t logon);
   bool repeat_answer(const ClientOrderId& order, std::uint32_t number);  // false if there is no stored response
-  void changed(const ClientOrderId& order, std::uint32_t number, bool yes, const std::string& text, Time at);
+  void changed(const ClientOrderId& order, std::uint32_t number, bool succeeded, const std::string& text, Time at);
   // Number of the amendment that was sent before this logon and got no response, or 0.
   std::uint32_t open_change(const ClientOrderId& order, std::uint64_t logon) const;
 

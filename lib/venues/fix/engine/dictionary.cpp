@@ -1,3 +1,4 @@
+// Generates a minimal FIX 4.4 data dictionary (XML), which QuickFIX needs to parse repeating groups. All numbers are FIX tags.
 #include "venues/fix/engine/dictionary.hpp"
 
 #include <set>
@@ -13,6 +14,7 @@ struct Group {
   std::vector<Group> groups;
 };
 
+// A message: its MsgType (35), its plain tags and its repeating groups.
 struct Layout {
   const char* type;
   std::vector<int> fields;
@@ -40,7 +42,7 @@ const std::vector<Layout>& layouts() {
   static const std::vector<int> price_fields = {15,  270, 271, 272, 273, 274, 275, 336, 625,  276, 277, 282,
                                                 283, 284, 286, 59,  432, 126, 110, 18,  287,  37,  299, 288,
                                                 289, 346, 290, 546, 811, 58,  354, 355, 1023, 1020};
-  static const auto price_after = [](std::vector<int> first) {
+  static const auto market_data_group = [](std::vector<int> first) {
     first.insert(first.end(), price_fields.begin(), price_fields.end());
     return Group{268, std::move(first), {}};
   };
@@ -62,8 +64,8 @@ const std::vector<Layout>& layouts() {
       {"j", {45, 372, 379, 380, 58}, {}},
       {"AD", {568, 569}, {parties}},
       {"V", {262, 263, 264, 265}, {{267, {269}, {}}, {146, {55, 48, 22, 207}, {}}}},
-      {"W", {262, 55}, {price_after({269})}},
-      {"X", {262}, {price_after({279, 285, 269, 278, 280, 55, 48, 22, 207, 291, 292})}},
+      {"W", {262, 55}, {market_data_group({269})}},
+      {"X", {262}, {market_data_group({279, 285, 269, 278, 280, 55, 48, 22, 207, 291, 292})}},
       {"Y", {262, 281, 58}, {}},
       {"AN", {710, 724, 1, 581, 715, 60}, {parties}},
       {"AO", {721, 710, 727, 728, 729}, {parties, {454, {455, 456}, {}}}},
@@ -77,19 +79,19 @@ const std::vector<Layout>& layouts() {
 
 std::string name_of(int field) { return "F" + std::to_string(field); }
 
-void add_fields(const std::vector<int>& fields, std::set<int>& known, std::string& xml) {
+void add_fields(const std::vector<int>& fields, std::set<int>& used_tags, std::string& xml) {
   for (const int field : fields) {
-    known.insert(field);
+    used_tags.insert(field);
     xml += "<field name='" + name_of(field) + "' required='N'/>";
   }
 }
 
-void add_groups(const std::vector<Group>& groups, std::set<int>& known, std::string& xml) {
+void add_groups(const std::vector<Group>& groups, std::set<int>& used_tags, std::string& xml) {
   for (const Group& group : groups) {
-    known.insert(group.count);
+    used_tags.insert(group.count);
     xml += "<group name='" + name_of(group.count) + "' required='N'>";
-    add_fields(group.fields, known, xml);
-    add_groups(group.groups, known, xml);
+    add_fields(group.fields, used_tags, xml);
+    add_groups(group.groups, used_tags, xml);
     xml += "</group>";
   }
 }
@@ -97,20 +99,20 @@ void add_groups(const std::vector<Group>& groups, std::set<int>& known, std::str
 }  // namespace
 
 std::string fix_data_dictionary() {
-  std::set<int> known;
+  std::set<int> used_tags;
   std::string xml = "<fix major='4' minor='4' type='FIX'>\n<header>";
-  add_fields(header, known, xml);
+  add_fields(header, used_tags, xml);
   xml += "</header>\n<messages>\n";
   for (const Layout& message : layouts()) {
     xml += std::string("<message name='M") + message.type + "' msgtype='" + message.type + "' msgcat='app'>";
-    add_fields(message.fields, known, xml);
-    add_groups(message.groups, known, xml);
+    add_fields(message.fields, used_tags, xml);
+    add_groups(message.groups, used_tags, xml);
     xml += "</message>\n";
   }
   xml += "</messages>\n<trailer>";
-  add_fields(trailer, known, xml);
+  add_fields(trailer, used_tags, xml);
   xml += "</trailer>\n<components/>\n<fields>\n";
-  for (const int field : known)
+  for (const int field : used_tags)
     xml += "<field number='" + std::to_string(field) + "' name='" + name_of(field) + "' type='STRING'/>\n";
   return xml + "</fields>\n</fix>\n";
 }

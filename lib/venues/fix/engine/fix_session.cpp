@@ -1,3 +1,5 @@
+// A FIX 4.4 initiator session on QuickFIX. It never resends an application message, and has the broker resend any message that we
+// failed to process.
 #include "venues/fix/engine/fix_session.hpp"
 
 #include <quickfix/FileStore.h>
@@ -16,35 +18,36 @@ namespace tally {
 namespace {
 
 // Whether QuickFIX accepted the message that this thread is sending. toApp() and toAdmin() set it during the send call.
-thread_local bool handed_over = false;
+thread_local bool accepted_for_sending = false;
 
 // QuickFIX's file store, with two changes. It masks passwords. It also does not advance the incoming sequence number for a
 // message that we failed to process, so that the broker resends it.
 class Store : public FIX::FileStore {
  public:
-  Store(const std::string& path, const FIX::SessionID& id, std::atomic<bool>& uncounted)
-      : FIX::FileStore(path, id), uncounted_(uncounted) {}
+  Store(const std::string& path, const FIX::SessionID& id, std::atomic<bool>& processing_failed)
+      : FIX::FileStore(path, id), processing_failed_(processing_failed) {}
 
   bool set(int number, const std::string& text) throw(FIX::IOException) override {
     return FIX::FileStore::set(number, without_password(text));
   }
   void incrNextTargetMsgSeqNum() throw(FIX::IOException) override {
-    if (!uncounted_.exchange(false)) FIX::FileStore::incrNextTargetMsgSeqNum();
+    if (!processing_failed_.exchange(false)) FIX::FileStore::incrNextTargetMsgSeqNum();
   }
 
  private:
-  std::atomic<bool>& uncounted_;
+  std::atomic<bool>& processing_failed_;
 };
 
 class Stores : public FIX::MessageStoreFactory {
  public:
-  Stores(std::string path, std::atomic<bool>& uncounted) : path_(std::move(path)), uncounted_(uncounted) {}
-  FIX::MessageStore* create(const FIX::SessionID& id) override { return new Store(path_, id, uncounted_); }
+  Stores(std::string path, std::atomic<bool>& processing_failed)
+      : path_(std::move(path)), processing_failed_(processing_failed) {}
+  FIX::MessageStore* create(const FIX::SessionID& id) override { return new Store(path_, id, processing_failed_); }
   void destroy(FIX::MessageStore* store) override { delete store; }
 
  private:
   std::string path_;
-  std::atomic<bool>& uncounted_;
+  std::atomic<bool>& processing_failed_;
 };
 
 // A QuickFIX log that forwards session events and keeps the latest incoming message.
@@ -126,7 +129,7 @@ struct FixSession::Engine : FIX::Application {
       : terms(session_terms),
         events(handler),
         id("FIX.4.4", session_terms.sender, session_terms.target),
-        stores(session_terms.directory, uncounted),
+        stores(session_terms.directory, processing_failed),
         listener(handler) {
     try {
       FIX::SessionSettings settings;
@@ -147,10 +150,10 @@ struct FixSession::Engine : FIX::Application {
   void onLogout(const FIX::SessionID&) override { events.logged_out(); }
 
   void toAdmin(FIX::Message& message, const FIX::SessionID&) override {
-    handed_over = true;
+    accepted_for_sending = true;
     const std::string type = message.getHeader().getField(35);
     for (const FixField& field : terms.fields) put(message, field, type != "A");
-    if (type == "A") uncounted = false;
+    if (type == "A") processing_failed = false;
     if (type == "A" && terms.reset_on_logon && session->getExpectedTargetNum() == 1) message.setField(141, "Y");
     if (type == "A" && !terms.username.empty()) message.setField(553, terms.username);
     if (type == "A" && !terms.password.empty()) message.setField(554, terms.password);
@@ -163,7 +166,7 @@ struct FixSession::Engine : FIX::Application {
       throw FIX::DoNotSend();
     }
     if (!session->isLoggedOn()) throw FIX::DoNotSend();  // otherwise QuickFIX would send it at the next logon, however stale
-    handed_over = true;
+    accepted_for_sending = true;
     for (const FixField& field : terms.fields) put(message, field, true);
     if (message.getHeader().getField(35) == "j") keep_refused(message);
   }
@@ -183,7 +186,7 @@ struct FixSession::Engine : FIX::Application {
     try {
       events.received(read_fix_text(message.toString()));
     } catch (...) {
-      uncounted = true;
+      processing_failed = true;
       session->disconnect();
     }
   }
@@ -201,7 +204,7 @@ struct FixSession::Engine : FIX::Application {
   FixSessionTerms terms;
   FixSessionEvents& events;
   FIX::SessionID id;
-  std::atomic<bool> uncounted{false};
+  std::atomic<bool> processing_failed{false};
   Stores stores;
   Listener listener;
   std::unique_ptr<FIX::SocketInitiator> initiator;
@@ -243,9 +246,9 @@ bool FixSession::send(const FixMessage& message) {
       for (const FixField& field : fields) entry.setField(field.tag, field.value);
       out.addGroup(entry);
     }
-  handed_over = false;
+  accepted_for_sending = false;
   FIX::Session::sendToTarget(out, engine_->id);
-  return handed_over;
+  return accepted_for_sending;
 }
 
 std::vector<FixMessage> FixSession::take_refused() {
