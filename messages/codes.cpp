@@ -1,3 +1,5 @@
+// Builds the table of problem, task, refusal and alert codes from codes.def, and looks up its rows. "Entries" and "exits" are
+// orders that open and close positions.
 #include "messages/codes.hpp"
 
 #include <algorithm>
@@ -24,6 +26,7 @@ constexpr Exits allows_exits{Blocks::never}, blocks_exits_if_critical{Blocks::if
 constexpr CauseCheck unchecked{}, any_subject{Match::any}, same_subject{Match::same};
 constexpr InvestorReads fixed = InvestorReads::explanation, recorded = InvestorReads::recorded_reason;
 constexpr RemedyNode on_any_node = RemedyNode::any, on_that_node = RemedyNode::subject, on_leader = RemedyNode::leader;
+// Names for empty cells. The text then comes from the health check, the remedy's own text, or the entries and exits columns.
 constexpr std::string_view by_check{}, same_in_console{}, by_columns{};
 constexpr RemedyRow task_remedy{by_check, same_in_console, on_any_node};
 constexpr ProblemAlert no_alert{ProblemAlert::Kind::none}, own_alert{ProblemAlert::Kind::by_its_cause};
@@ -36,6 +39,7 @@ constexpr std::string_view set_the_clock =
     "Check this machine's date, and turn on its time service with `timedatectl set-ntp true`.";
 constexpr std::string_view no_current_rate = "Entries in a foreign currency are denied without a current rate.";
 
+// An alert that is raised after `after_ms` and ended by `recovery`. after_settling() also waits for the node to settle.
 constexpr ProblemAlert until(Code recovery, std::string_view text, std::int64_t after_ms = outage_alert_after_ms) {
   return {ProblemAlert::Kind::tracked, after_ms, recovery, text};
 }

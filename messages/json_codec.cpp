@@ -1,3 +1,5 @@
+// The non-template parts of the JSON codec for messages: reading enum choices and an object's fields, with errors that name the
+// path.
 #include "messages/json_codec.hpp"
 
 namespace tally::json_codec {
@@ -12,6 +14,7 @@ std::size_t read_choice(const json::value& value, const JsonPath& path, std::spa
   path.refuse("must be one of " + choices);
 }
 
+// Throws for any key that is neither in `names` nor among the extra keys `also`.
 void refuse_unknown_fields(const json::object& object, const JsonPath& path, std::span<const std::string_view> names,
                            std::initializer_list<std::string_view> also) {
   for (const auto& entry : object) {

@@ -1,3 +1,5 @@
+// JSON for another Tallystick process, which may run an earlier release. A message that uses no newer field is written in its
+// older schema version, so that the peer accepts it.
 #include "messages/json_for_peers.hpp"
 
 #include "messages/formats.hpp"

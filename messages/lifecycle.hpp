@@ -73,7 +73,7 @@ struct OpeningBalance {
 };
 BOOST_DESCRIBE_STRUCT(OpeningBalance, (), (investor, equity, high_water_mark, holdings))
 
-// The treasury has accepted and valued the whole table.
+// The treasury (the entity that books non-trade cash flows) has accepted and valued the whole import table.
 struct BalancesImported {
   static constexpr About about{452, 1, Layer::system, "pnl.ledger", "key", all_fields, Speaker::shard, 7};
   IdempotencyKey key;

@@ -1,3 +1,5 @@
+// Detects inputs that come from the venue (broker), which are exempt from backpressure. A message type's `about.speaker` names
+// its sender.
 #include "messages/never_refused.hpp"
 
 namespace tally {

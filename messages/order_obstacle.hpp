@@ -62,9 +62,9 @@ inline constexpr const char* accepted_order_missing = "the broker accepted the o
 inline std::string text(std::string_view code, std::string_view detail) { return std::string(code).append(": ").append(detail); }
 
 // Encodes a cause. Broker text that happens to start with a code gets the prefix REJECTED, so that it is not decoded as one.
-inline std::string text(OrderCause cause, std::string_view words) {
-  if (!code_of(cause).empty()) return text(code_of(cause), words);
-  return cause_in(words) == OrderCause::other ? std::string(words) : text("REJECTED", words);
+inline std::string text(OrderCause cause, std::string_view detail_text) {
+  if (!code_of(cause).empty()) return text(code_of(cause), detail_text);
+  return cause_in(detail_text) == OrderCause::other ? std::string(detail_text) : text("REJECTED", detail_text);
 }
 
 // Derives the obstacle for an event without an OrderCause, as written before rules version 8. Empty if the refusal is permanent.

@@ -1,4 +1,5 @@
-// Pending entries: entries that met a temporary obstacle and wait for another attempt, and entries that an operator makes late.
+// Pending entries: orders to open a position that met a temporary obstacle and wait for another attempt, or that an operator
+// makes late.
 //
 //   subscription --EntryDeferred--> signal --deadline--> signal --EntriesDue--> subscriptions --IntentCreated--> netting book
 //

@@ -2,7 +2,8 @@
 //
 //   posted deposit, RebalanceInvestors --> treasury --InvestmentDue--> investors --ResizeRequested--> subscriptions
 //
-// The treasury decides when money moves, each investor decides where it goes, and each subscription sizes its own trade.
+// The treasury (the entity that oversees the account's cash) decides when money moves. Each investor entity decides where it
+// goes, and each subscription sizes its own trade.
 #pragma once
 
 #include "messages/groups.hpp"

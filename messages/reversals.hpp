@@ -1,4 +1,5 @@
-// The reversal of a booking. Nothing is edited in place: ordinary ledger events with the opposite amounts follow.
+// Messages that reverse or amend a booking. Nothing is edited in place: ordinary ledger events with the opposite amounts follow.
+// The treasury, which accepts these commands, is the entity that oversees the account's cash.
 #pragma once
 
 #include "messages/accounting.hpp"

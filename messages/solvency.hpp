@@ -1,5 +1,6 @@
 // Messages that keep one investor from spending, losing or withdrawing another investor's money: ceilings, the clearance of
-// payouts, shortfalls, loss limits, and the venue's restrictions on shorts and credit.
+// payouts, shortfalls, loss limits, and the venue's restrictions on shorts and credit. The treasury is the entity that oversees
+// the account's cash.
 #pragma once
 
 #include "messages/ledger.hpp"

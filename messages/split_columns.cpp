@@ -30,7 +30,7 @@ struct AllocationOwner {
   Symbol investor;
   std::uint64_t number = 0;
 
-  bool is(const SplitRow& row) const {
+  bool matches(const SplitRow& row) const {
     return subscription == row.intent.subscription.symbol() && investor == row.investor.symbol() && number == row.intent.number;
   }
 };
@@ -125,13 +125,14 @@ class Arithmetic {
         steps_(wide(step.units())),
         total_(static_cast<std::int64_t>(size_of(split.quantity) / wide(step.units()))),
         value_(wide(split.price.units()) * underlying(split, step)),
-        each_(wide(split.fee.units() / total_) - (split.fee.units() % total_ < 0 ? 1 : 0)),
-        rest_(static_cast<std::int64_t>(split.fee.units() % total_ + (split.fee.units() % total_ < 0 ? total_ : 0)), total_),
+        fee_per_step_(wide(split.fee.units() / total_) - (split.fee.units() % total_ < 0 ? 1 : 0)),
+        fee_remainder_(static_cast<std::int64_t>(split.fee.units() % total_ + (split.fee.units() % total_ < 0 ? total_ : 0)),
+                       total_),
         unit_(wide(split.minimum_unit.units())),
-        whole_(wide(split.minimum_unit.units())) {}
+        exact_unit_(wide(split.minimum_unit.units())) {}
 
   // Converts `quantity` to `steps`. Returns false if it is not a whole number of steps or exceeds the fill.
-  bool counts(Quantity quantity, std::int64_t& steps) const {
+  bool to_steps(Quantity quantity, std::int64_t& steps) const {
     std::uint64_t count = 0;
     const bool whole = steps_.of(size_of(quantity), count);
     steps = static_cast<std::int64_t>(quantity < Quantity{} ? -count : count);
@@ -143,7 +144,7 @@ class Arithmetic {
   // Pro rata, rounded down.
   Wide fee(std::int64_t steps) const {
     const std::int64_t size = steps < 0 ? -steps : steps;
-    return each_ * static_cast<std::uint64_t>(size) + static_cast<std::uint64_t>(rest_.of(size).floor);
+    return fee_per_step_ * static_cast<std::uint64_t>(size) + static_cast<std::uint64_t>(fee_remainder_.of(size).floor);
   }
   struct Settled {
     Money cash;
@@ -160,7 +161,7 @@ class Arithmetic {
     Int128 sum = 0;
     std::uint64_t units = 0;
     const bool adds_up = !__builtin_add_overflow(row.cash.units(), residual, &sum) && wide(sum) == change_of(steps, row.fee);
-    if (adds_up && residual >= 0 && wide(residual) < unit_.divisor() && whole_.of(size_of(row.cash), units)) return true;
+    if (adds_up && residual >= 0 && wide(residual) < unit_.divisor() && exact_unit_.of(size_of(row.cash), units)) return true;
     const auto [cash, rest] = settle(steps, row.fee);
     return cash == row.cash && rest == row.residual;
   }
@@ -177,17 +178,17 @@ class Arithmetic {
   Int128 step_;
   ExactDivisor steps_;
   std::int64_t total_;
-  Wide value_;  // notional of one step
-  Wide each_;   // fee per step, rounded toward minus infinity
-  ProRata rest_;
+  Wide value_;         // notional of one step
+  Wide fee_per_step_;  // fee per step, rounded toward minus infinity
+  ProRata fee_remainder_;
   FixedDivisor unit_;
-  ExactDivisor whole_;
+  ExactDivisor exact_unit_;
 };
 
 // The column values of one FillSplit.
 struct Columns {
   std::uint8_t form = in_full;
-  bool names_remembered = false;
+  bool owners_cached = false;
   Column<std::int64_t> steps;
   Column<Wide> fees;  // differences from the pro-rata fee. Empty if all are 0 or 1, which fee_bits holds
   boost::container::small_vector<std::uint8_t, 8> fee_bits;
@@ -207,25 +208,25 @@ bool fit(const FillSplit& split, std::uint8_t form, Columns& columns) {
   columns.fee_bits.assign((count + 7) / 8, 0);
   std::int64_t* const steps = columns.steps.data();
   std::uint8_t* const fee_bits = columns.fee_bits.data();
-  bool same_names = count == owner_column_cache.owners.size();
-  Wide beyond_all = 0;
+  bool same_owners = count == owner_column_cache.owners.size();
+  Wide fee_excess_bits = 0;
   for (std::size_t begin = 0; begin < count; begin += block_size) {
     const std::size_t end = std::min(count, begin + block_size);
-    bool follows = true;
-    for (std::size_t i = begin; i < end; ++i) follows &= arithmetic.counts(rows[i].quantity, steps[i]);
-    if (!follows) return false;
-    for (std::size_t i = begin; i < end; ++i) follows &= arithmetic.settles(steps[i], rows[i]);
-    if (!follows) return false;
+    bool reproducible = true;
+    for (std::size_t i = begin; i < end; ++i) reproducible &= arithmetic.to_steps(rows[i].quantity, steps[i]);
+    if (!reproducible) return false;
+    for (std::size_t i = begin; i < end; ++i) reproducible &= arithmetic.settles(steps[i], rows[i]);
+    if (!reproducible) return false;
     for (std::size_t i = begin; i < end; ++i) {
-      const Wide beyond = static_cast<Wide>(rows[i].fee.units()) - arithmetic.fee(steps[i]);
-      beyond_all |= beyond;
-      fee_bits[i / 8] |= static_cast<std::uint8_t>((beyond & 1) << i % 8);
+      const Wide fee_excess = static_cast<Wide>(rows[i].fee.units()) - arithmetic.fee(steps[i]);
+      fee_excess_bits |= fee_excess;
+      fee_bits[i / 8] |= static_cast<std::uint8_t>((fee_excess & 1) << i % 8);
     }
-    for (std::size_t i = begin; same_names && i < end; ++i) same_names = owner_column_cache.owners[i].is(rows[i]);
+    for (std::size_t i = begin; same_owners && i < end; ++i) same_owners = owner_column_cache.owners[i].matches(rows[i]);
   }
-  columns.names_remembered = same_names;
-  columns.form = static_cast<std::uint8_t>(form | (beyond_all <= 1 ? 0 : fees_as_numbers));
-  if (beyond_all <= 1) return true;
+  columns.owners_cached = same_owners;
+  columns.form = static_cast<std::uint8_t>(form | (fee_excess_bits <= 1 ? 0 : fees_as_numbers));
+  if (fee_excess_bits <= 1) return true;
   columns.fees.resize(count);
   for (std::size_t i = 0; i < count; ++i) columns.fees[i] = static_cast<Wide>(rows[i].fee.units()) - arithmetic.fee(steps[i]);
   return true;
@@ -241,7 +242,7 @@ Columns columns_of(const FillSplit& split) {
 void store_columns(const Columns& columns, const Rows& rows, StoreWriter& out) {
   out.reserve(varint_size_max);
   out.put_varint(rows.size());
-  if (columns.names_remembered)
+  if (columns.owners_cached)
     put_column(owner_column_cache.bytes.data(), owner_column_cache.bytes.size(), out);
   else
     store_owner_column(rows, out);
@@ -260,8 +261,8 @@ void read_fee_bits(StoreReader& in, const Arithmetic& arithmetic, const Column<s
   const std::span<const std::byte> bits = in.take_bytes((rows.size() + 7) / 8);
   if (rows.size() % 8 != 0 && std::to_integer<int>(bits.back()) >> rows.size() % 8 != 0) in.refuse("bits beyond the last row");
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    const Wide beyond = std::to_integer<unsigned>(bits[i / 8]) >> i % 8 & 1;
-    rows[i].fee = Money::from_units(static_cast<Int128>(arithmetic.fee(steps[i]) + beyond));
+    const Wide fee_excess = std::to_integer<unsigned>(bits[i / 8]) >> i % 8 & 1;
+    rows[i].fee = Money::from_units(static_cast<Int128>(arithmetic.fee(steps[i]) + fee_excess));
   }
 }
 

@@ -1,3 +1,5 @@
+// Builds, at compile time, the table that describes every message type and its fields as data, for the schema and reference
+// pages.
 #include "messages/type_table.hpp"
 
 #include "messages/assert.hpp"
