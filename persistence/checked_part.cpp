@@ -1,3 +1,5 @@
+// Remembers how much of a shard's journal has been verified, so that the next start checks only later entries. The cache row
+// holds the hash chain's link (offset and digest) at the end of that verified prefix. A shard is one account's or venue's log.
 #include "persistence/checked_part.hpp"
 
 #include "persistence/checked_row.hpp"
@@ -16,6 +18,7 @@ std::string body_of(const log_format::Link& link) {
 
 }  // namespace
 
+// The offset of the last verified entry. Returns 0 if none is recorded, or if the record does not match this log.
 Offset end(const Cache& cache, const LogRows& log, log_format::ShardNumber number, Symbol shard) {
   const std::string key = key_of(shard);
   const auto row = cache.read(key);
@@ -31,6 +34,7 @@ Offset end(const Cache& cache, const LogRows& log, log_format::ShardNumber numbe
   }
 }
 
+// Records that all entries up to `link` were verified.
 void put(Cache& cache, Symbol shard, const log_format::Link& link) {
   const std::string key = key_of(shard);
   const CacheRow row{key, checked_value(key, body_of(link))};

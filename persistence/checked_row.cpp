@@ -1,3 +1,4 @@
+// Checksummed cache values: a format byte, a CRC-32C of the key and the body, and then the body.
 #include "persistence/checked_row.hpp"
 
 #include "persistence/crc32c.hpp"

@@ -1,3 +1,4 @@
+// Checks for free disk space before RocksDB writes, because it does not recover from a write that hit a full disk.
 #include "persistence/disk_space.hpp"
 
 #include <sys/statvfs.h>
@@ -26,7 +27,8 @@ DiskFull::DiskFull(const std::filesystem::path& directory)
 
 bool has_room_to_open(const std::filesystem::path& directory) { return has_free_bytes(directory, bytes_to_open); }
 
-// A checkpoint writes the tables, and then copies what was appended to the write-ahead log in the meantime.
+// A checkpoint flushes the write-ahead log (untabled_bytes() is its size) to table files, and then copies what was appended in
+// the meantime.
 bool has_room_to_flush(const std::filesystem::path& journal_directory) {
   return has_free_bytes(journal_directory, 2 * (bytes_to_open + untabled_bytes(journal_directory)));
 }

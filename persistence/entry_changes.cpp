@@ -1,3 +1,5 @@
+// Collects the journal entries that one database write batch appends to or truncates from a shard's log, and writes the net
+// result. A database row may pack several consecutive entries, so a truncation may have to rewrite part of a row.
 #include "persistence/entry_changes.hpp"
 
 namespace tally {
@@ -14,8 +16,8 @@ void EntryChanges::drop(Offset from, Offset to, RowBatch& batch) {
 // The row that contains `offset` is being erased. Saves its entries before `offset`, so that put() writes them again.
 void EntryChanges::keep_before(Offset offset) {
   const log_format::Key begin = log_format::entry_key(shard_, offset);
-  const log_format::Key beyond = log_format::entry_key(shard_ + 1, 0);
-  log_.scan(Family::entries, log_format::view(begin), log_format::view(beyond), 0,
+  const log_format::Key end_key = log_format::entry_key(shard_ + 1, 0);
+  log_.scan(Family::entries, log_format::view(begin), log_format::view(end_key), 0,
             [&](std::string_view key, std::string_view row) {
               const auto parsed = log_format::parse_key('e', key);
               RowValues stored(parsed ? parsed->offset : 0, row);
@@ -43,11 +45,12 @@ void EntryChanges::add(const ValueBlock& block) {
   for (const std::uint32_t size : block.sizes) at += values_.emplace_back(at, size).size();
 }
 
-bool EntryChanges::put(RowBatch& batch, bool packs) const {
+// Writes the collected entries. Returns whether any row holds several.
+bool EntryChanges::put(RowBatch& batch, bool allow_packing) const {
   bool packed = false;
   for (std::size_t at = 0, count = 0; at < values_.size(); at += count) {
     std::size_t bytes = values_[at].size();
-    for (count = 1; packs && at + count < values_.size(); ++count) {
+    for (count = 1; allow_packing && at + count < values_.size(); ++count) {
       bytes += values_[at + count].size();
       if (bytes > packed_row_bytes_max) break;
     }

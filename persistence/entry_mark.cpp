@@ -1,3 +1,4 @@
+// The fingerprint ("mark") of a journal entry: a hash of its stored bytes. Cached data keeps one to detect a replaced journal.
 #include "persistence/entry_mark.hpp"
 
 #include "messages/stored.hpp"

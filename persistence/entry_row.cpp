@@ -1,3 +1,5 @@
+// Database rows that hold one journal entry or several consecutive ones, keyed by the last offset. A packed row consists of a
+// format byte, the number of entries, their sizes, and then their bytes.
 #include "persistence/entry_row.hpp"
 
 #include "persistence/wire.hpp"
@@ -12,9 +14,9 @@ constexpr std::size_t size_bytes = sizeof(std::uint32_t);
 std::vector<std::string_view> joined(std::string_view head, std::span<const std::string_view> values) {
   std::vector<std::string_view> pieces{head};
   for (const std::string_view value : values) {
-    std::string_view& before = pieces.back();
-    if (pieces.size() > 1 && before.data() + before.size() == value.data())
-      before = {before.data(), before.size() + value.size()};
+    std::string_view& previous = pieces.back();
+    if (pieces.size() > 1 && previous.data() + previous.size() == value.data())
+      previous = {previous.data(), previous.size() + value.size()};
     else
       pieces.push_back(value);
   }

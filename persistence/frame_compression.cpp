@@ -1,3 +1,4 @@
+// Zstandard compression of the large Raft replication frames that a lagging follower receives while it catches up.
 #include "persistence/frame_compression.hpp"
 
 #include <zstd.h>

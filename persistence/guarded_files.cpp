@@ -1,3 +1,5 @@
+// A RocksDB file system that works around two of its defects: an abort after a failed write to the info log, and an endless loop
+// on a damaged MANIFEST or WAL record that looks like one from a recycled log.
 #include "persistence/guarded_files.hpp"
 
 #include <fcntl.h>
@@ -30,8 +32,8 @@ class BestEffortInfoLog final : public rocksdb::Logger {
     const std::time_t now = std::time(nullptr);
     std::tm utc{};
     std::size_t size = std::strftime(line.data(), line.size(), "%FT%TZ ", ::gmtime_r(&now, &utc));
-    const int wanted = std::vsnprintf(line.data() + size, line.size() - size, format, arguments);
-    size = std::min(size + static_cast<std::size_t>(std::max(wanted, 0)), line.size() - 1);
+    const int full_length = std::vsnprintf(line.data() + size, line.size() - size, format, arguments);
+    size = std::min(size + static_cast<std::size_t>(std::max(full_length, 0)), line.size() - 1);
     if (line[size - 1] != '\n') line[size++] = '\n';
     if (const ssize_t written = ::write(file_, line.data(), size); written > 0) bytes_ += static_cast<std::size_t>(written);
   }

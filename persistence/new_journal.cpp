@@ -1,3 +1,4 @@
+// Creates a journal atomically for an import or a restore. It is filled in a staging directory, and then moved into place.
 #include "persistence/new_journal.hpp"
 
 #include <algorithm>
@@ -28,8 +29,8 @@ void make_journal(const fs::path& directory, const std::function<void(Journal&)>
                          " is not empty and has no JOURNAL file. Move its files away, or choose another directory");
   StagedDirectory staged(directory, {.replaces = true, .shared = false});
   if (has_journal) {
-    const RocksDbJournal before(directory);
-    for (const replication::ReplicaStatus& replica : before.replicas())
+    const RocksDbJournal existing(directory);
+    for (const replication::ReplicaStatus& replica : existing.replicas())
       throw JournalError("the journal already has entries for shard " + std::string(replica.shard.text()) +
                          ". Use an empty data directory");
   }

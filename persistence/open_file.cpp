@@ -11,25 +11,26 @@
 namespace tally {
 
 OpenFile::OpenFile(std::filesystem::path path, int flags, unsigned mode)
-    : path_(std::move(path)), number_(::open(path_.c_str(), flags | O_CLOEXEC, mode)) {
-  if (number_ < 0) fail();
+    : path_(std::move(path)), descriptor_(::open(path_.c_str(), flags | O_CLOEXEC, mode)) {
+  if (descriptor_ < 0) fail();
 }
 
 OpenFile::~OpenFile() {
-  if (number_ >= 0) ::close(number_);
+  if (descriptor_ >= 0) ::close(descriptor_);
 }
 
-OpenFile::OpenFile(OpenFile&& other) noexcept : path_(std::move(other.path_)), number_(std::exchange(other.number_, -1)) {}
+OpenFile::OpenFile(OpenFile&& other) noexcept
+    : path_(std::move(other.path_)), descriptor_(std::exchange(other.descriptor_, -1)) {}
 
 OpenFile& OpenFile::operator=(OpenFile&& other) noexcept {
   std::swap(path_, other.path_);
-  std::swap(number_, other.number_);
+  std::swap(descriptor_, other.descriptor_);
   return *this;
 }
 
 std::size_t OpenFile::read(std::span<char> to) const {
   for (;;) {
-    const ssize_t size = ::read(number_, to.data(), to.size());
+    const ssize_t size = ::read(descriptor_, to.data(), to.size());
     if (size >= 0) return static_cast<std::size_t>(size);
     if (errno != EINTR) fail();
   }
@@ -37,7 +38,7 @@ std::size_t OpenFile::read(std::span<char> to) const {
 
 void OpenFile::write(std::string_view bytes) const {
   while (!bytes.empty()) {
-    const ssize_t size = ::write(number_, bytes.data(), bytes.size());
+    const ssize_t size = ::write(descriptor_, bytes.data(), bytes.size());
     if (size >= 0)
       bytes.remove_prefix(static_cast<std::size_t>(size));
     else if (errno != EINTR)
@@ -46,11 +47,11 @@ void OpenFile::write(std::string_view bytes) const {
 }
 
 void OpenFile::sync() const {
-  if (::fsync(number_) != 0) fail();
+  if (::fsync(descriptor_) != 0) fail();
 }
 
 bool OpenFile::try_lock() const {
-  if (::flock(number_, LOCK_EX | LOCK_NB) == 0) return true;
+  if (::flock(descriptor_, LOCK_EX | LOCK_NB) == 0) return true;
   if (errno != EWOULDBLOCK) fail();
   return false;
 }

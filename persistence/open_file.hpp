@@ -24,13 +24,13 @@ class OpenFile {
   // False if another process holds the lock.
   bool try_lock() const;
 
-  int number() const { return number_; }
+  int number() const { return descriptor_; }  // the file descriptor
 
  private:
   [[noreturn]] void fail() const;
 
   std::filesystem::path path_;
-  int number_ = -1;
+  int descriptor_ = -1;
 };
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// Owner-only directories, and a scope guard (AsOwnerOf) under which root creates files as a directory's owner.
 #include "persistence/private_directory.hpp"
 
 #include <sys/fsuid.h>
@@ -9,16 +10,16 @@ namespace fs = std::filesystem;
 
 void make_private_directory(const fs::path& directory) {
   fs::create_directories(directory);
-  struct stat now {};
-  if (::stat(directory.c_str(), &now) != 0 || now.st_uid != ::geteuid() || (now.st_mode & 077) == 0) return;
+  struct stat info {};
+  if (::stat(directory.c_str(), &info) != 0 || info.st_uid != ::geteuid() || (info.st_mode & 077) == 0) return;
   fs::permissions(directory, fs::perms::owner_all, fs::perm_options::replace);
 }
 
 AsOwnerOf::AsOwnerOf(const fs::path& directory) {
-  struct stat now {};
-  if (::geteuid() != 0 || ::stat(directory.c_str(), &now) != 0 || now.st_uid == 0) return;
-  ::setfsgid(now.st_gid);  // setfsgid and setfsuid affect only the calling thread
-  ::setfsuid(now.st_uid);
+  struct stat info {};
+  if (::geteuid() != 0 || ::stat(directory.c_str(), &info) != 0 || info.st_uid == 0) return;
+  ::setfsgid(info.st_gid);  // setfsgid and setfsuid affect only the calling thread
+  ::setfsuid(info.st_uid);
   changed_ = true;
 }
 

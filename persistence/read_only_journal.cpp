@@ -1,3 +1,5 @@
+// Read-only access to a journal that no process is writing. Opening verifies each shard (one account's or venue's log), and
+// readers see only committed entries. The watermark files record progress outside the database, so that lost writes are detected.
 #include "persistence/read_only_journal.hpp"
 
 #include <algorithm>
@@ -85,8 +87,8 @@ void ReadOnlyJournal::wait_committed(Symbol shard, Offset offset) {
 std::vector<EntryPtr> ReadOnlyJournal::read(Symbol shard, Offset from, std::size_t count) const {
   const Shard* found = find(shard);
   if (!found || from == 0 || from > found->committed || count == 0) return {};
-  const Offset beyond = count <= found->committed - from ? from + count : found->committed + 1;
-  return read_entries(log_, found->number, shard, from, beyond, read_only_read_bytes_max);
+  const Offset end_offset = count <= found->committed - from ? from + count : found->committed + 1;
+  return read_entries(log_, found->number, shard, from, end_offset, read_only_read_bytes_max);
 }
 
 void ReadOnlyJournal::visit(Symbol shard, Offset from, Offset to, const Visit& visit) const {
@@ -102,6 +104,7 @@ std::vector<Symbol> ReadOnlyJournal::shards() const {
   return names;
 }
 
+// Caches entity snapshots for later readers, with a fingerprint ("witness") of the newest entry that they cover.
 void ReadOnlyJournal::leave_snapshots(Symbol shard, std::span<const SnapshotRow> rows) const {
   Offset newest = 0;
   for (const SnapshotRow& row : rows) newest = std::max(newest, row.offset);
@@ -117,11 +120,12 @@ std::vector<Journal::SnapshotRow> ReadOnlyJournal::snapshots(Symbol shard) const
   return snapshot_rows::newest_of_each(cache_, shard);
 }
 
+// The size of the write-ahead log that has not been flushed to table files.
 std::uint64_t untabled_bytes(const fs::path& journal_directory) {
   std::uint64_t bytes = 0;
-  std::error_code gone;
-  for (const fs::directory_entry& file : fs::directory_iterator(journal_directory / "data", gone))
-    if (file.path().extension() == ".log") bytes += file.file_size(gone);
+  std::error_code ignored_error;
+  for (const fs::directory_entry& file : fs::directory_iterator(journal_directory / "data", ignored_error))
+    if (file.path().extension() == ".log") bytes += file.file_size(ignored_error);
   return bytes;
 }
 

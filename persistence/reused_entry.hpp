@@ -11,14 +11,14 @@ namespace tally {
 class ReusedEntry {
  public:
   Entry& next() {
-    std::swap(entry_, before_);
+    std::swap(entry_, previous_);
     if (!entry_ || entry_.use_count() > 1) entry_ = std::make_shared<Entry>();
     return *entry_;
   }
-  EntryPtr shown() const { return entry_; }
+  EntryPtr shown() const { return entry_; }  // the entry that next() returned last
 
  private:
-  std::shared_ptr<Entry> entry_, before_;
+  std::shared_ptr<Entry> entry_, previous_;
 };
 
 }  // namespace tally

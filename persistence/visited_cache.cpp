@@ -1,3 +1,4 @@
+// The cache of a journal that is open read-only. Changes are buffered in memory, and saved on destruction for the next reader.
 #include "persistence/visited_cache.hpp"
 
 #include <fcntl.h>

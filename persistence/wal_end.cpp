@@ -1,3 +1,5 @@
+// Finds the end of the valid records in a preallocated RocksDB write-ahead log (WAL), and distinguishes a torn final write from
+// corruption.
 #include "persistence/wal_end.hpp"
 
 #include <fcntl.h>
@@ -52,10 +54,10 @@ bool is_zero(std::string_view bytes) { return bytes.find_first_not_of('\0') == s
 // block.
 bool has_hole(std::string_view text, std::size_t at) {
   while (!text.empty()) {
-    const std::size_t share = std::min(text.size(), sector_size - at % sector_size);
-    if (is_zero(text.substr(0, share))) return true;
-    text.remove_prefix(share);
-    at += share;
+    const std::size_t bytes_in_sector = std::min(text.size(), sector_size - at % sector_size);
+    if (is_zero(text.substr(0, bytes_in_sector))) return true;
+    text.remove_prefix(bytes_in_sector);
+    at += bytes_in_sector;
   }
   return false;
 }
@@ -68,25 +70,26 @@ std::uint64_t end_of_wal(const std::filesystem::path& file) {
   std::string buffer(wal_block_size, '\0');
   std::optional<std::uint64_t> end;
   std::uint64_t record = 0;  // file offset of the current, still incomplete record
-  bool inside = false;
-  for (std::uint64_t at = 0; at < size; at += wal_block_size) {
+  bool inside_record = false;
+  for (std::uint64_t block_start = 0; block_start < size; block_start += wal_block_size) {
     std::string_view block(buffer.data(), wal.read(buffer));
-    for (std::size_t in = 0; block.size() - in >= wal_head_size;) {
-      const Fragment fragment = fragment_at(block.substr(in));
-      if (!inside) record = at + in;
+    for (std::size_t offset_in_block = 0; block.size() - offset_in_block >= wal_head_size;) {
+      const Fragment fragment = fragment_at(block.substr(offset_in_block));
+      if (!inside_record) record = block_start + offset_in_block;
       if (!fragment.is_valid) {
-        if (!end && !fragment.is_padding() && !has_hole(fragment.text, in)) return size;
+        if (!end && !fragment.is_padding() && !has_hole(fragment.text, offset_in_block)) return size;
         if (!end) end = record;
         break;
       }
       if (end && fragment.begins_record()) return size;
-      inside = fragment.kind == wal_first || fragment.kind == wal_middle;
-      in += fragment.text.size();
+      inside_record = fragment.kind == wal_first || fragment.kind == wal_middle;
+      offset_in_block += fragment.text.size();
     }
   }
   return end.value_or(size);
 }
 
+// Gives recycled-log record types an unknown type. Only damage produces them here, and RocksDB would loop forever on them.
 void invalidate_recycled_records(std::span<char> bytes, std::uint64_t position) {
   constexpr std::array<std::uint8_t, 6> recycled_kinds{5, 6, 7, 8, 11, 131};
   constexpr char unknown_kind = 0x40;

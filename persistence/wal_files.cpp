@@ -1,3 +1,5 @@
+// Preallocates RocksDB's write-ahead log (WAL) files with zeros, so that syncing an append needs no file metadata update. The
+// zeros are hidden from RocksDB during recovery, and from reported file sizes.
 #include "persistence/wal_files.hpp"
 
 #include <fcntl.h>
@@ -31,11 +33,11 @@ class WalFiles::WalWriter : public rocksdb::FSWritableFileOwnerWrapper {
   WalWriter(WalFiles& files, const std::string& name, std::unique_ptr<rocksdb::FSWritableFile> file)
       : FSWritableFileOwnerWrapper(std::move(file)), files_(files), name_(name), descriptor_(name, O_WRONLY | O_CLOEXEC) {
     const std::lock_guard lock(files_.mutex_);
-    files_.written_[name_] = this;
+    files_.writers_[name_] = this;
   }
   ~WalWriter() override {
     const std::lock_guard lock(files_.mutex_);
-    if (const auto mine = files_.written_.find(name_); mine->second == this) files_.written_.erase(mine);
+    if (const auto registered = files_.writers_.find(name_); registered->second == this) files_.writers_.erase(registered);
   }
 
   IOStatus Append(const Slice& data, const IOOptions& options, Debug* debug) override {
@@ -65,7 +67,7 @@ class WalFiles::WalWriter : public rocksdb::FSWritableFileOwnerWrapper {
   // Preallocates space for further appends. It is skipped after a large append, for which writing the zeros would cost more than
   // the metadata update. Failure, as on a full disk, is ignored.
   void write_zeros(std::size_t bytes) {
-    if (!files_.ahead_ || bytes > zeros_max / appends_ahead) return;
+    if (!files_.preallocates_ || bytes > zeros_max / appends_ahead) return;
     static const std::string zeros(zeros_max, '\0');
     const std::size_t count = std::max(bytes * appends_ahead, zeros_min);
     const ssize_t written = ::pwrite(descriptor_.number(), zeros.data(), count, static_cast<off_t>(size_.load()));
@@ -83,25 +85,27 @@ class WalFiles::WalWriter : public rocksdb::FSWritableFileOwnerWrapper {
 class WalFiles::WalReader : public rocksdb::FSSequentialFileOwnerWrapper {
  public:
   WalReader(std::unique_ptr<rocksdb::FSSequentialFile> file, std::uint64_t end)
-      : FSSequentialFileOwnerWrapper(std::move(file)), left_(end) {}
+      : FSSequentialFileOwnerWrapper(std::move(file)), remaining_(end) {}
 
   IOStatus Read(std::size_t count, const IOOptions& options, Slice* result, char* scratch, Debug* debug) override {
     *result = Slice(scratch, 0);
-    if (left_ == 0) return IOStatus::OK();
-    IOStatus status = FSSequentialFileOwnerWrapper::Read(std::min<std::uint64_t>(count, left_), options, result, scratch, debug);
-    left_ -= result->size();
+    if (remaining_ == 0) return IOStatus::OK();
+    IOStatus status =
+        FSSequentialFileOwnerWrapper::Read(std::min<std::uint64_t>(count, remaining_), options, result, scratch, debug);
+    remaining_ -= result->size();
     return status;
   }
   IOStatus Skip(std::uint64_t count) override {
-    count = std::min(count, left_);
-    left_ -= count;
+    count = std::min(count, remaining_);
+    remaining_ -= count;
     return FSSequentialFileOwnerWrapper::Skip(count);
   }
 
  private:
-  std::uint64_t left_;
+  std::uint64_t remaining_;
 };
 
+// Marks the end of recovery. Later reads need no search for the end of the records.
 void WalFiles::opened() {
   const std::lock_guard lock(mutex_);
   opened_ = true;
@@ -138,7 +142,7 @@ IOStatus WalFiles::NewSequentialFile(const std::string& name, const rocksdb::Fil
 IOStatus WalFiles::GetFileSize(const std::string& name, const IOOptions& options, std::uint64_t* size, Debug* debug) {
   {
     const std::lock_guard lock(mutex_);
-    if (const auto open = written_.find(name); open != written_.end()) return *size = open->second->size(), IOStatus::OK();
+    if (const auto open = writers_.find(name); open != writers_.end()) return *size = open->second->size(), IOStatus::OK();
   }
   return FileSystemWrapper::GetFileSize(name, options, size, debug);
 }

@@ -23,7 +23,7 @@ class WalFiles final : public rocksdb::FileSystemWrapper {
   const char* Name() const override { return "WalFiles"; }
 
   // Enables preallocation.
-  void write_ahead() { ahead_ = true; }
+  void write_ahead() { preallocates_ = true; }
   // Call it once the database has read its logs. Later reads are for copies, and end at the written length.
   void opened();
 
@@ -39,9 +39,9 @@ class WalFiles final : public rocksdb::FileSystemWrapper {
   class WalReader;
 
   std::mutex mutex_;
-  std::map<std::string, const WalWriter*> written_;  // the files open for writing, by name
+  std::map<std::string, const WalWriter*> writers_;  // the files open for writing, by name
   bool opened_ = false;
-  std::atomic<bool> ahead_{false};
+  std::atomic<bool> preallocates_{false};
 };
 
 }  // namespace tally
