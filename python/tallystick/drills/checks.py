@@ -1,4 +1,6 @@
-"""The conditions that must hold after each failover. The broker's own books are the reference."""
+"""The conditions that must hold after each failover of a drill. A "laptop" is one cluster node. The mock broker's books are the
+reference.
+"""
 
 from __future__ import annotations
 

@@ -12,8 +12,9 @@ from ..rehearsal.broker import BrokerRules, MockBroker
 from ..rehearsal.clock import MINUTE, SECOND, ShiftedClock
 from ..rehearsal.plan import Bar, Plan, Product
 
-LATE_ORDERS = {"deadline": "deadline", "unique-id": "unique_id", "neither": ""}  # by the kind of broker
-STRATEGIES = {"AAA": "rules", "BBB": "python"}  # by product
+# Each kind of broker's protection against a delayed order: a deadline, the rejection of a repeated client id, or none.
+LATE_ORDERS = {"deadline": "deadline", "unique-id": "unique_id", "neither": ""}
+STRATEGIES = {"AAA": "rules", "BBB": "python"}  # the strategy that trades each product
 STOP_PRICE, ENTRY_PRICE = Decimal(100), Decimal(101)
 CASH = Decimal(100_000)
 

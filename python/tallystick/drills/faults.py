@@ -26,6 +26,8 @@ FILLER_ENTRIES = 1000  # sized to fill the link for about ten seconds
 
 @dataclass
 class Scene:
+    """The context of one injected fault. `figures` collects its measurements."""
+
     cluster: Cluster
     random: Random
     laptop: Laptop  # the faulty one
@@ -138,7 +140,7 @@ def power_off(scene: Scene) -> Iterator[str]:
 class Kind(NamedTuple):
     inject: Callable[[Scene], Iterator[str]]
     needs_network: bool = True
-    alerts: bool = False  # the phone must get an alert even if the stop-loss fires
+    alerts: bool = False  # the operator must get an alert even if the stop-loss fires
 
 
 # Combined faults are injected in this order, because the earlier kinds need a healthy cluster.

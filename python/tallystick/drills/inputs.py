@@ -1,4 +1,4 @@
-"""The files that a user would give to `tally init`: two strategies, a broker file and its keys."""
+"""Input files for a failover drill, as a user would give them to `tally init`: two strategies, a broker file and its keys."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def decide(bars, parameters, state):
     "keys.yaml": "apiKey: key-of-the-mock-broker\n",
 }
 
-PACKAGE = "drill_indicators"  # on the laptops, the Python strategy imports it
+PACKAGE = "drill_indicators"  # a dummy package that the Python strategy imports, so that a drill can remove it
 
 INIT_OPTIONS = ["--broker", "mock.yaml", "--keys", "keys.yaml", "--product", ",".join(STRATEGIES), "--investor", "ann",
                 *(f"--strategy={strategy}.yaml={product}" for product, strategy in STRATEGIES.items())]

@@ -1,4 +1,5 @@
-"""The adapter process of a laptop that reaches the mock broker over TCP. Like ccxt, it gives up on a request after 10 seconds.
+"""The broker adapter process of a failover drill. It forwards requests to the mock broker over TCP and, like ccxt, gives up on a
+request after 10 seconds.
 
 Arguments: the broker's host and port, and the response to `initialize`, which must not use the network.
 """

@@ -1,4 +1,7 @@
-"""The second part of the laptop-lost drill: injects one or two faults with positions open, then triggers the stop-losses."""
+"""The second part of the laptop-lost drill: injects one or two faults with positions open, then triggers the stop-losses.
+
+A "laptop" is one cluster node. The "phone" is a mock receiver of the operator's alerts and of the dead man's switch's pings.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""One run of a drill. It has a process of its own, so that it can have its own namespaces. Input and output are JSON."""
+"""One run of a failover drill, with JSON input and output. It has its own process, so that it can have its own Linux namespaces.
+A "laptop" is one cluster node, and the "phone" is a mock receiver of alerts.
+"""
 
 from __future__ import annotations
 

@@ -1,1 +1,3 @@
-"""The rehearsal behind `tally drill rehearse`. Internal: docs/internals/rehearsal.md describes the modules."""
+"""Internal package behind `tally drill rehearse`. A rehearsal runs the live system on historical bars against a mock broker,
+injects faults, and compares the result with a backtest. See docs/internals/rehearsal.md.
+"""

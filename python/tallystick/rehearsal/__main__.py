@@ -1,4 +1,6 @@
-"""Runs the rehearsals of `tally drill rehearse`, after the C++ command has validated the options and prepared the directory."""
+"""Runs the rehearsals (simulated live runs with injected faults) of `tally drill rehearse`, after the C++ command has validated
+the options and prepared the directory.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The adapter protocol (docs/reference/adapter-protocol.md) on top of the mock broker."""
+"""The broker adapter protocol (docs/reference/adapter-protocol.md) on top of the mock broker. A fact is a split or a dividend."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The mock broker's books and behaviour, independent of any wire format. It shares no code with the account that it checks."""
+"""The mock broker's books and behaviour, independent of any wire format. It shares no code with the account that it checks.
+
+The plan supplies the bars, the costs and the "facts" (splits and dividends). Times are integer nanoseconds.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The mock broker's settings, errors and records."""
+"""The mock broker's settings, errors and records. Times and durations are integer nanoseconds."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ class BrokerRules:
     queues_while_closed: bool = True
     refuses_reversals: bool = False
     rounds_to_cents: bool = True
-    late_orders: str = "deadline"  # deadline, unique_id, or empty
+    late_orders: str = "deadline"  # how it rejects a delayed order: by "deadline", by "unique_id", or not at all (empty)
     allows_short: bool = True
     allows_credit: bool = True  # only the declared capability. Orders are checked against `buying_power`
     buying_power: Decimal | None = None  # the largest gross exposure, as a multiple of the equity
     sizes: dict[str, SizeLimits] = field(default_factory=dict, hash=False)
     has_grace_time: bool = False  # it may process or list an order up to GRACE_TIME after its deadline
     fills_in_parts: bool = False
-    list_lag: int = 0
+    list_lag: int = 0  # the delay before an order or a fill appears in query results
     clock_offset: int = 0
     has_odd_amounts: bool = False  # the balance and the fees include fractions of a cent
     has_flawed_bars: bool = False
@@ -67,8 +67,8 @@ class Order:
     time: int
     status: str = "open"  # open, filled, canceled, expired, or rejected for lack of funds
     filled: Decimal = Decimal(0)
-    listed_at: int = 0
-    matches_at: int = 0
+    listed_at: int = 0  # when it appears in query results
+    matches_at: int = 0  # the earliest time of its next fill
     stop: Decimal | None = None  # the stop price. A stop is not reduce-only, so a stale stop can open a position
     triggered_at: Decimal | None = None  # the price at which the stop triggered
     limit: Decimal | None = None  # the limit price, if the stop was converted to a stop-limit order

@@ -1,4 +1,4 @@
-"""The shifted clock that all processes of a rehearsal share. Times and durations are integer nanoseconds."""
+"""The simulated clock that all processes of a rehearsal (a simulated live run) share. Times are integer nanoseconds."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The differences between the live account and its backtest, each with its cause."""
+"""The differences between a simulated live run (a rehearsal) and its backtest, each with its cause.
+
+A difference is excused if an injected fault explains it. `plan.life` lists the scheduled investor commands, such as deposits.
+"""
 
 from __future__ import annotations
 
@@ -64,8 +67,8 @@ class Comparison:
         self._size_tolerance = 2 * Decimal(self.plan.backtest["venue"]["taker_fee"]) * broker.rules.has_coin_fees
         self._sliced = {body["intent"] for _, body in live.events("IntentReleased") if body["rule"] == "ASK_AGAIN"}
         self._unexcused: set[str] = set()  # diverged investors with a difference that no fault caused
-        self._other_capital: set[str] = set()  # investors whose capital a fault has changed
-        self._other_position: set[str] = set()  # subscriptions whose current position a fault has changed
+        self._changed_capital: set[str] = set()  # investors whose capital a fault has changed
+        self._changed_position: set[str] = set()  # subscriptions whose current position a fault has changed
 
     def differences(self) -> list[Difference]:
         return sorted([*self._signals(), *self._fills(), *self._equity()], key=lambda difference: difference.time)
@@ -82,37 +85,37 @@ class Comparison:
 
     def _fills(self) -> Iterator[Difference]:
         expected, actual = self._trades_by_bar(self.backtest), self._trades_by_bar(self.live)
-        self._other_capital.update(command["investor"] for at, command in self.plan.life
-                                   if "investor" in command and self._fault_between(at, at + MINUTE))
+        self._changed_capital.update(command["investor"] for at, command in self.plan.life
+                                     if "investor" in command and self._fault_between(at, at + MINUTE))
         assigned = [(at, body) for at, body in self.live.events("DriftResolved") if body["resolution"] == "assigned"]
         for key in sorted(expected.keys() | actual.keys()):
             time, name = key
             while assigned and assigned[0][0] < time + self.plan.bar_length:
                 self._note_assignment(assigned.pop(0)[1])
-            wanted, got = expected.get(key, []), actual.get(key, [])
-            if self._trades_agree(wanted, got):
+            reference, live = expected.get(key, []), actual.get(key, [])
+            if self._trades_agree(reference, live):
                 continue
             investor, denial = self.plan.subscriptions[name].investor, self._limit_denial(name, time)
             excuse = "" if denial else self._fault_since_signal(name, time)
             if excuse:
                 self._changed_by_fault(name)
             elif not denial:
-                excuse = self._inherited(name, wanted, got)
+                excuse = self._earlier_cause(name, reference, live)
             cause = denial or excuse or (
-                self._sizing_cause(wanted[-1], got[-1]) if wanted and got else self._timing_cause(name, time, bool(got)))
+                self._sizing_cause(reference[-1], live[-1]) if reference and live else self._timing_cause(name, time, bool(live)))
             cause = cause or (f"an earlier fill of {investor} differed" if investor in self._diverged else UNKNOWN_CAUSE)
             self._diverged.add(investor)
             if not excuse:
                 self._unexcused.add(investor)
-            yield Difference(time, f"fill of {name}", trades_text(wanted), trades_text(got), cause, bool(excuse))
+            yield Difference(time, f"fill of {name}", trades_text(reference), trades_text(live), cause, bool(excuse))
         for _, drift in assigned:
             self._note_assignment(drift)
 
-    def _sizes_agree(self, wanted: Decimal, got: Decimal) -> bool:
-        return abs(got - wanted) <= abs(wanted) * self._size_tolerance
+    def _sizes_agree(self, reference: Decimal, live: Decimal) -> bool:
+        return abs(live - reference) <= abs(reference) * self._size_tolerance
 
-    def _trades_agree(self, wanted: list[Trade], got: list[Trade]) -> bool:
-        expected, actual = trade_totals(wanted), trade_totals(got)
+    def _trades_agree(self, reference: list[Trade], live: list[Trade]) -> bool:
+        expected, actual = trade_totals(reference), trade_totals(live)
         return expected.keys() == actual.keys() and all(self._sizes_agree(expected[key], actual[key]) for key in expected)
 
     def _profit_tolerance(self, investor: str) -> Decimal:
@@ -130,51 +133,52 @@ class Comparison:
         """Records the effect of an assigned reconciliation break. Only a manual trade and its fee justify an assignment."""
         if all(order.client_id for order in self.broker.orders):
             return
-        self._other_capital.add(drift.get("investor") or self.plan.subscriptions[drift["subscription"]].investor)
+        self._changed_capital.add(drift.get("investor") or self.plan.subscriptions[drift["subscription"]].investor)
         if drift["kind"] == "position":
-            self._other_position.add(drift["subscription"])
+            self._changed_position.add(drift["subscription"])
 
     def _changed_by_fault(self, name: str) -> None:
-        self._other_position.add(name)
-        self._other_capital.add(self.plan.subscriptions[name].investor)
+        self._changed_position.add(name)
+        self._changed_capital.add(self.plan.subscriptions[name].investor)
 
-    def _inherited(self, name: str, wanted: list[Trade], got: list[Trade]) -> str:
+    def _earlier_cause(self, name: str, reference: list[Trade], live: list[Trade]) -> str:
         """Returns the earlier cause that explains a size difference, or "".
 
         After a fault, an exit may close a position of a different size, and an entry may be sized from a different capital.
         """
         investor, _, product = self.plan.subscriptions[name]
-        (wanted_exit, wanted_entry), (got_exit, got_entry) = self.backtest.exit_and_entry(wanted), self.live.exit_and_entry(got)
-        if wanted and got and {trade.price for trade in wanted} != {trade.price for trade in got}:
+        backtest_exit, backtest_entry = self.backtest.exit_and_entry(reference)
+        live_exit, live_entry = self.live.exit_and_entry(live)
+        if reference and live and {trade.price for trade in reference} != {trade.price for trade in live}:
             return ""
-        if not self._sizes_agree(wanted_exit, got_exit) and name not in self._other_position:
+        if not self._sizes_agree(backtest_exit, live_exit) and name not in self._changed_position:
             return ""
-        if self._sizes_agree(wanted_entry, got_entry):
-            self._other_position.discard(name)
+        if self._sizes_agree(backtest_entry, live_entry):
+            self._changed_position.discard(name)
             return "the position was already different"
-        if wanted_entry * got_entry <= 0:
+        if backtest_entry * live_entry <= 0:
             return ""
         # A stop may have closed the entry within the same bar.
-        wanted, got = ([trade for trade in trades if "#stop-" not in trade.intent] for trades in (wanted, got))
-        expected, actual = self.backtest.intents[wanted[-1].intent], self.live.intents[got[-1].intent]
-        size, causes = abs(wanted_entry), []
+        reference, live = ([trade for trade in trades if "#stop-" not in trade.intent] for trades in (reference, live))
+        expected, actual = self.backtest.intents[reference[-1].intent], self.live.intents[live[-1].intent]
+        size, causes = abs(backtest_entry), []
         least = most = size  # a fixed cap follows neither the capital nor the price
         capital = Decimal(expected["virtual_capital"])
         change = Decimal(actual["virtual_capital"]) - capital
-        cause = self._capital_cause(investor, abs(change), got[-1].time)
-        if actual["signal"].startswith("late-") and 0 < abs(change) <= self._exit_cost(expected, wanted[-1].price):
+        cause = self._capital_cause(investor, abs(change), live[-1].time)
+        if actual["signal"].startswith("late-") and 0 < abs(change) <= self._exit_cost(expected, reference[-1].price):
             cause = cause or "the exit before the operator's late entry"
         if cause:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")
-        if any(trade.intent in self._sliced for trade in got):
+        if any(trade.intent in self._sliced for trade in live):
             # The remaining quantity is recalculated after each slice, and can only shrink.
-            prices = [Decimal(intent["price"]) for intent in (expected, *(self.live.intents[trade.intent] for trade in got))]
+            prices = [Decimal(intent["price"]) for intent in (expected, *(self.live.intents[trade.intent] for trade in live))]
             least *= min(prices) / max(prices)
             causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
-        rounding = self.plan.products[product].lot * (2 if investor in self._other_capital else 1) + (most - least) / 10
+        rounding = self.plan.products[product].lot * (2 if investor in self._changed_capital else 1) + (most - least) / 10
         rounding += most * self._size_tolerance
-        if not causes or not least - rounding <= abs(got_entry) <= most + rounding:
+        if not causes or not least - rounding <= abs(live_entry) <= most + rounding:
             return ""
         self._changed_by_fault(name)
         return "; ".join(causes)
@@ -186,7 +190,7 @@ class Comparison:
         return gap + self.broker.fee(quantity, quantity * price * multiplier) + self._rounding
 
     def _capital_cause(self, investor: str, change: Decimal, time: int) -> str:
-        if investor in self._other_capital:
+        if investor in self._changed_capital:
             return "an earlier difference"
         if 0 < change <= self._rounding:
             return "the broker's rounding"
@@ -230,8 +234,8 @@ class Comparison:
             payers = {investor, *(actual if investor in recipients else [])}
             coin_fees = sum(map(self._profit_tolerance, payers)) if self._size_tolerance else 0
             if abs(expected - equity) > rounding + fee_rounding + coin_fees:
-                cause = "the fills differ" if payers & (self._diverged | self._other_capital) else UNKNOWN_CAUSE
-                excused = bool(payers & self._other_capital) and not payers & self._unexcused
+                cause = "the fills differ" if payers & (self._diverged | self._changed_capital) else UNKNOWN_CAUSE
+                excused = bool(payers & self._changed_capital) and not payers & self._unexcused
                 yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, excused)
 
     def _trades_by_bar(self, record: AccountRecord) -> dict[tuple[int, str], list[Trade]]:
@@ -251,9 +255,9 @@ class Comparison:
                 return f"live, the rule '{intent['rule']}' fired on these values: {intent['evidence']}"
         return UNKNOWN_CAUSE
 
-    def _sizing_cause(self, wanted: Trade, got: Trade) -> str:
-        expected, actual = self.backtest.intents[wanted.intent], self.live.intents[got.intent]
-        if wanted.price != got.price:
+    def _sizing_cause(self, reference: Trade, live: Trade) -> str:
+        expected, actual = self.backtest.intents[reference.intent], self.live.intents[live.intent]
+        if reference.price != live.price:
             return "the mock broker fills at the open plus spread and slippage, but one side used quotes, impact or a cross"
         if expected["close"] != actual["close"]:
             return "the position was already different"
@@ -261,7 +265,7 @@ class Comparison:
             for key, name in (("price", "price"), ("virtual_capital", "capital"), ("stop_loss_ratio", "stop ratio")):
                 if expected.get(key) != actual.get(key):
                     return f"the entry was sized with a {name} of {actual.get(key)} instead of {expected.get(key)}"
-        return self._timing_cause(got.subscription, got.time, True)
+        return self._timing_cause(live.subscription, live.time, True)
 
     def _timing_cause(self, name: str, time: int, traded_live: bool) -> str:
         _, source, product = self.plan.subscriptions[name]

@@ -1,4 +1,8 @@
-"""Fault injection for rehearsals. Each fault is a generator that breaks something, yields the duration, and then repairs it."""
+"""Fault injection for rehearsals (simulated live runs).
+
+Each fault is a generator that breaks something, yields the duration, and then repairs it. The Stack is the system under test: the
+node, its broker process and the mock broker. A held order is one whose request or response the mock broker has paused.
+"""
 
 from __future__ import annotations
 

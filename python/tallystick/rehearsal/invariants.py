@@ -1,4 +1,7 @@
-"""The invariants that hold with and without faults. The mock broker and the backtest are the oracles."""
+"""The invariants of a rehearsal (a simulated live run), which hold with and without injected faults.
+
+The mock broker and the backtest are the oracles. The Stack is the system under test. A green status has no warnings.
+"""
 
 from __future__ import annotations
 
@@ -104,9 +107,9 @@ def check_resting_stops(seen: Observation, broker: MockBroker) -> Iterator[Viola
     for product, held in broker.positions.items():
         if not broker.can_fill(product):
             continue
-        left = [order.quantity - order.filled for order in broker.resting_stops(product)]
-        resting = sum(map(Decimal.copy_abs, left), Decimal(0))
-        if resting > abs(held) or any(quantity * held > 0 for quantity in left):
+        unfilled = [order.quantity - order.filled for order in broker.resting_stops(product)]
+        resting = sum(map(Decimal.copy_abs, unfilled), Decimal(0))
+        if resting > abs(held) or any(quantity * held > 0 for quantity in unfilled):
             yield Violation("orphan stop", f"stops for {plain(resting)} {product} rest, but the account holds {plain(held)}")
         shown = sum((Decimal(row["resting"]) for row in seen.stops or [] if row["product"] == product), Decimal(0))
         if seen.stops is not None and shown != resting:

@@ -1,4 +1,6 @@
-"""Back-office activity during a rehearsal: the plan's investor commands, and the resulting bank transfers."""
+"""Back-office activity during a rehearsal (a simulated live run): the scheduled investor commands (`plan.life`), such as deposits
+and withdrawals, and the resulting bank transfers. The Stack is the system under test.
+"""
 
 from __future__ import annotations
 

@@ -26,6 +26,8 @@ DRAWDOWN, AS_IN_BACKTEST = "drawdown", "the backtest misses the entry too"
 
 
 class Call(NamedTuple):
+    """One call-out of the operator, with the problems handled and the commands run."""
+
     time: int
     cause: str  # a fault, DRAWDOWN, AS_IN_BACKTEST, or empty
     problems: list[str]

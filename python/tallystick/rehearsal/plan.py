@@ -1,4 +1,4 @@
-"""The inputs of a rehearsal, as app/drill/rehearsal_plan.cpp and the backtest wrote them."""
+"""The inputs of a rehearsal (a simulated live run), as app/drill/rehearsal_plan.cpp and the backtest wrote them."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ class Plan:
         self.backtest: Json = json.loads((directory / "backtest/configuration.json").read_bytes())
         self.profile: Json = plan["profile"]
         self.services: Json = {}  # further keys of the profile's section `service`, for tests
-        self.of_account: bool = plan["of_account"]
+        self.of_account: bool = plan["of_account"]  # whether it rehearses an existing account's configuration
         self.allows_short: bool = plan["allows_short"]
         self.allows_credit: bool = plan["allows_credit"]
         self.has_quotes: bool = plan["has_quotes"]
@@ -78,7 +78,7 @@ class Plan:
         self.bar_length: int = plan["bar_length"]
         self.timeframe: str = self.backtest["timeframe"]
         self.currency: str = self.backtest["account"]["currency"]
-        self.facts: list[Json] = plan["facts"]
+        self.facts: list[Json] = plan["facts"]  # corporate actions, such as splits and dividends
         self.period_ends: dict[str, list[int]] = plan["period_ends"]  # by name, for weekly and monthly strategies
         self.commands: list[Json] = plan["commands"]
         self.strategies: list[Json] = [{**used, **file} for used, file in zip(self.backtest["strategies"], plan["strategies"])]

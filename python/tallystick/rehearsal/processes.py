@@ -42,6 +42,7 @@ def reserve_port() -> socket.socket:
 
 
 def ending_with_us(command: list[str]) -> list[str]:
+    """Wraps the command so that it is killed when its parent dies."""
     return ["setpriv", "--pdeathsig", "KILL", *command] if shutil.which("setpriv") else command
 
 

@@ -1,4 +1,4 @@
-"""The adapter process of a rehearsal: copies its standard streams to and from the socket of adapter.py."""
+"""The broker adapter process for the mock broker. It copies its standard streams to and from the socket of adapter.py."""
 
 import os
 import select

@@ -1,4 +1,4 @@
-"""The result of one run, as text and as JSON."""
+"""The result of one rehearsal (a simulated live run that is compared with a backtest), as text and as JSON."""
 
 from __future__ import annotations
 
