@@ -68,18 +68,18 @@ std::size_t indenting_tab(std::string_view line) {
 void check_expanded_size(const YAML::Node& root, std::size_t text_bytes) {
   constexpr std::size_t node_bytes = 16, added_bytes_max = std::size_t{4} << 20U;
   std::size_t bytes = 0;
-  for (std::vector<YAML::Node> open{root}; !open.empty();) {
-    const YAML::Node node = open.back();
-    open.pop_back();
+  for (std::vector<YAML::Node> pending{root}; !pending.empty();) {
+    const YAML::Node node = pending.back();
+    pending.pop_back();
     bytes += node.IsScalar() ? node.Scalar().size() : node_bytes * node.size();
     if (bytes > node_bytes * text_bytes + added_bytes_max)
       throw YAML::ParserException(node.Mark(), "aliases (*name) repeat this value too often, or refer to themselves. Use fewer");
     for (const auto& child : node) {
       if (node.IsSequence()) {
-        open.push_back(child);
+        pending.push_back(child);
       } else {
-        open.push_back(child.first);
-        open.push_back(child.second);
+        pending.push_back(child.first);
+        pending.push_back(child.second);
       }
     }
   }

@@ -34,7 +34,7 @@ inline constexpr std::uint64_t each_byte = 0x0101'0101'0101'0101;
   return (word ^ each_byte * '0') << 8 * (8 - size);
 }
 
-// Combines neighbouring digits, then pairs, then groups of four.
+// Converts the result of digit_values() to an integer, by combining neighbouring digits, then pairs, then groups of four.
 [[gnu::always_inline]] constexpr std::int64_t number_of_digits(std::uint64_t digits) {
   digits = (digits * 10 + (digits >> 8)) & 0x00FF'00FF'00FF'00FF;
   digits = (digits * 100 + (digits >> 16)) & 0x0000'FFFF'0000'FFFF;
@@ -51,15 +51,16 @@ template <class D>
   int decimals = 0;
   const auto read_word = [&](std::size_t at, std::size_t size) __attribute__((always_inline)) {
     std::uint64_t digits = digit_values(text.data() + at, size);
-    const std::uint64_t others = ((digits + each_byte * 0x76) | digits) & each_byte * 0x80;
-    if (others != 0) {  // must be the only decimal point, between two digits
-      const std::size_t point = at + size - 8 + static_cast<std::size_t>(std::countr_zero(others)) / 8;
-      if (decimals != 0 || (others & (others - 1)) != 0 || text[point] != decimal || point == 0 || point + 1 == text.size())
+    const std::uint64_t non_digits = ((digits + each_byte * 0x76) | digits) & each_byte * 0x80;
+    if (non_digits != 0) {  // must be the only decimal point, between two digits
+      const std::size_t point = at + size - 8 + static_cast<std::size_t>(std::countr_zero(non_digits)) / 8;
+      if (decimals != 0 || (non_digits & (non_digits - 1)) != 0 || text[point] != decimal || point == 0 ||
+          point + 1 == text.size())
         return false;
       decimals = static_cast<int>(text.size() - point - 1);
-      digits = (digits & -(others << 1)) | (digits & ((others >> 7) - 1)) << 8;
+      digits = (digits & -(non_digits << 1)) | (digits & ((non_digits >> 7) - 1)) << 8;
     }
-    value = (at == 0 ? 0 : value * powers_of_ten[others != 0 ? size - 1 : size]) + number_of_digits(digits);
+    value = (at == 0 ? 0 : value * powers_of_ten[non_digits != 0 ? size - 1 : size]) + number_of_digits(digits);
     return true;
   };
   if (!read_word(0, std::min<std::size_t>(8, text.size()))) return false;
@@ -96,11 +97,11 @@ class DecimalColumn {
     Written<D> written;
     if (!quick_decimal(text, written, decimal)) return false;
     number = written.value;
-    if (text.size() <= 8) expect(static_cast<std::size_t>(written.decimals), decimal);
+    if (text.size() <= 8) cache_format(static_cast<std::size_t>(written.decimals), decimal);
     return true;
   }
 
-  void expect(std::size_t decimals, char decimal) {
+  void cache_format(std::size_t decimals, char decimal) {
     const std::uint64_t point_byte = decimals == 0 ? 0 : std::uint64_t{1} << 8 * (7 - decimals);
     size_min_ = decimals == 0 ? 1 : decimals + 2;
     point_ = point_byte * static_cast<unsigned char>(decimal ^ '0');

@@ -1,3 +1,4 @@
+// Reading of CSV files whose rows differ in width, such as a broker's statement that holds several tables.
 #include "files/tables/ragged_rows.hpp"
 
 #include <algorithm>
@@ -82,7 +83,7 @@ void FormatEvidence::add(const RaggedRow& row) {
   }
 }
 
-char read_ragged_rows(const std::filesystem::path& file, const std::function<void(RaggedRow, std::size_t)>& take) {
+char read_ragged_rows(const std::filesystem::path& file, const std::function<void(RaggedRow, std::size_t)>& on_row) {
   constexpr std::size_t sample_bytes = 8'192;
   RowTexts rows(file);
   rows.hold(sample_bytes);
@@ -103,7 +104,7 @@ char read_ragged_rows(const std::filesystem::path& file, const std::function<voi
       rest.remove_prefix(std::min(text.size() + 1, rest.size()));
       RaggedRow row(line);
       for (const std::string_view cell : cells) row.add(cell);
-      if (row.used_size() > 0) take(std::move(row), text.size() + 1);
+      if (row.used_size() > 0) on_row(std::move(row), text.size() + 1);
     }
   }
   return separator;

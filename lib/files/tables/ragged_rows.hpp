@@ -38,7 +38,7 @@ struct FormatEvidence {
   void add(const RaggedRow& row);
 };
 
-// Calls `take` with each row that is not blank and with its size in bytes. Returns the separator. Throws TextFileError.
-char read_ragged_rows(const std::filesystem::path& file, const std::function<void(RaggedRow, std::size_t)>& take);
+// Calls `on_row` with each row that is not blank and with its size in bytes. Returns the separator. Throws TextFileError.
+char read_ragged_rows(const std::filesystem::path& file, const std::function<void(RaggedRow, std::size_t)>& on_row);
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// Parses the times of a table's held (read-ahead) rows, up to the first row that is too short or has no valid time.
 #include "files/tables/regular_rows.hpp"
 
 #include "files/tables/row_cells.hpp"

@@ -1,3 +1,4 @@
+// Splits a CSV row into cells. Rows without quotes take a fast path that scans 64 bytes at a time.
 #include "files/tables/row_cells.hpp"
 
 #include <algorithm>
@@ -55,16 +56,16 @@ BlockMarks marks_by_byte(std::string_view block, char separator) {
 }  // namespace
 
 std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view unbroken = "\xC2\xA0";
+  constexpr std::string_view no_break_blank = "\xC2\xA0";
   for (;;) {
     if (text.empty()) return text;
     if (text.front() == ' ' || text.front() == '\t')
       text.remove_prefix(1);
     else if (text.back() == ' ' || text.back() == '\t')
       text.remove_suffix(1);
-    else if (text.starts_with(unbroken))
+    else if (text.starts_with(no_break_blank))
       text.remove_prefix(2);
-    else if (text.ends_with(unbroken))
+    else if (text.ends_with(no_break_blank))
       text.remove_suffix(2);
     else
       return text;

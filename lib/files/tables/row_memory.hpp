@@ -56,17 +56,17 @@ class RowMemory {
   };
 
   static std::uint64_t hash(std::string_view text) {
-    constexpr std::uint64_t odd = 0x9E3779B97F4A7C15;
-    std::uint64_t all = text.size() * odd, word = 0;
+    constexpr std::uint64_t multiplier = 0x9E3779B97F4A7C15;
+    std::uint64_t state = text.size() * multiplier, word = 0;
     for (; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
       std::memcpy(&word, text.data(), sizeof word);
-      all = (all ^ word) * odd;
-      all ^= all >> 32;
+      state = (state ^ word) * multiplier;
+      state ^= state >> 32;
     }
     word = 0;
     std::memcpy(&word, text.data(), text.size());
-    all = (all ^ word) * odd;
-    return all ^ all >> 32;
+    state = (state ^ word) * multiplier;
+    return state ^ state >> 32;
   }
 
   std::vector<Row> rows_;

@@ -1,3 +1,4 @@
+// A quick scan of a table's timestamps, which determines whether its rows must be sorted.
 #include "files/tables/row_order.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Reads the rows of a table as text. Rows can be held (read ahead into a buffer) for inspection or reordering.
 #include "files/tables/row_texts.hpp"
 
 #include <utility>
@@ -31,8 +32,8 @@ RowTexts::RowTexts(const std::filesystem::path& file) : RowTexts(std::make_share
 RowTexts::RowTexts(const std::shared_ptr<FileBytes>& file) : file_(file), lines_(file) {
   if (!starts_like_json(lines_.peek())) return;
   convert_json_table(lines_.read_all(), file->path().filename().string(), [&](std::string_view row) {
-    held_.push_back({kept_.size(), row.size(), held_.size() + 1});
-    kept_ += row;
+    held_.push_back({held_text_.size(), row.size(), held_.size() + 1});
+    held_text_ += row;
   });
   holds_all_ = true;
 }
@@ -43,11 +44,11 @@ bool RowTexts::read_any() {
     if (!lines_.next(text_)) return false;
     line_ = lines_.number();
   } while (text_.empty());
-  if (text_.find('"') != std::string_view::npos && open_after(text_, false)) join();
+  if (text_.find('"') != std::string_view::npos && open_after(text_, false)) join_quoted_lines();
   return true;
 }
 
-void RowTexts::join() {
+void RowTexts::join_quoted_lines() {
   joined_ = text_;
   for (bool open = true; open;) {
     std::string_view more;
@@ -66,15 +67,15 @@ bool RowTexts::hold(std::size_t bytes) {
   const std::size_t before = held_.size();
   constexpr std::size_t reserved_bytes_max = std::size_t{1} << 17, usual_row_bytes = 40;
   const std::size_t expected = std::min<std::uint64_t>(file_->size().value_or(0), reserved_bytes_max);
-  kept_.reserve(expected);
+  held_text_.reserve(expected);
   held_.reserve(expected / usual_row_bytes);
   try {
-    while (kept_.size() < bytes) {
+    while (held_text_.size() < bytes) {
       holds_all_ = holds_all_ || !read();
       if (holds_all_) break;
-      Place& place = held_.emplace_back();  // copying a temporary stalls the processor
-      place = {kept_.size(), text_.size(), line_};
-      kept_ += text_;
+      HeldRow& held_row = held_.emplace_back();  // copying a temporary stalls the processor
+      held_row = {held_text_.size(), text_.size(), line_};
+      held_text_ += text_;
     }
   } catch (const TextFileError&) {
     deferred_error_ = std::current_exception();
@@ -83,7 +84,7 @@ bool RowTexts::hold(std::size_t bytes) {
 }
 
 void RowTexts::arrange(const std::vector<std::uint32_t>& order) {
-  std::vector<Place> arranged;
+  std::vector<HeldRow> arranged;
   arranged.reserve(order.size());
   for (const std::uint32_t i : order) arranged.push_back(held_[i]);
   held_ = std::move(arranged);

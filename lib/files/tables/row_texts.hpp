@@ -31,7 +31,7 @@ class RowTexts {
   bool hold(std::size_t bytes);
   std::size_t held() const { return held_.size(); }
   bool holds_all() const { return holds_all_; }  // no row of the file is unread
-  std::string_view held(std::size_t i) const { return {kept_.data() + held_[i].at, held_[i].size}; }
+  std::string_view held(std::size_t i) const { return {held_text_.data() + held_[i].at, held_[i].size}; }
   std::size_t held_line(std::size_t i) const { return held_[i].line; }
   void skip(std::size_t first) { next_held_ = first; }  // makes next() resume at held row `first`
   // Makes next() deliver the held rows with these indexes, in this order. The other held rows are dropped.
@@ -43,7 +43,7 @@ class RowTexts {
   static constexpr std::size_t held_bytes_max = std::size_t{1} << 31;
 
  private:
-  struct Place {
+  struct HeldRow {
     std::size_t at, size, line;
   };
   [[gnu::always_inline]] bool read() {
@@ -52,15 +52,15 @@ class RowTexts {
     return true;
   }
   bool read_any();
-  void join();
+  void join_quoted_lines();
 
   std::shared_ptr<FileBytes> file_;
   TextLines lines_;
   std::string joined_;  // a row of several lines
   std::string_view text_;
   std::size_t line_ = 0;
-  std::string kept_;  // the text of all held rows
-  std::vector<Place> held_;
+  std::string held_text_;  // the text of all held rows
+  std::vector<HeldRow> held_;
   std::size_t next_held_ = 0;
   std::exception_ptr deferred_error_;
   bool holds_all_ = false;

@@ -1,3 +1,4 @@
+// Conversion of the date and time cells of successive table rows to UTC. `east_ns` is a UTC offset, local time minus UTC.
 #include "files/tables/row_time.hpp"
 
 #include <cstring>
@@ -32,7 +33,7 @@ void RowTime::refuse(std::string_view cell) const {
 
 // Fast path for the standard format "2024-01-02T14:30:00Z", with an optional fraction. The date is cached, because most rows have
 // the same date as the previous row.
-bool RowTime::read_documented(std::string_view cell) {
+bool RowTime::read_standard_format(std::string_view cell) {
   if (cell.size() < 20 || cell.size() > 30 || cell.back() != 'Z' || cell[10] != 'T' || cell[13] != ':' || cell[16] != ':')
     return false;
   const auto digit = [&](std::size_t at) { return static_cast<unsigned>(static_cast<unsigned char>(cell[at])) - unsigned{'0'}; };
@@ -54,9 +55,9 @@ bool RowTime::read_documented(std::string_view cell) {
     date_ = cell.substr(0, 10);
   }
   local_ns_ = last_ns_ = date_ns_ + of_day + fraction;
-  model_.cell.clear();
-  zoned_ = true;
-  dated_ = false;
+  pattern_.cell.clear();
+  offset_seen_ = true;
+  dates_only_ = false;
   return true;
 }
 
@@ -74,37 +75,39 @@ bool RowTime::read_documented(std::string_view cell) {
   return true;
 }
 
-[[gnu::always_inline]] inline bool RowTime::read_like_model(std::string_view cell) {
-  const std::string_view model = model_.cell;
-  const std::size_t at = model_.clock_at, end = at + model_.clock_size;
-  if (model.empty() || cell.size() != model.size() || std::memcmp(cell.data(), model.data(), at) != 0) return false;
-  if (end != cell.size() && cell.substr(end) != model.substr(end)) return false;
-  const std::int64_t of_day = clock_ns(&cell[at], model_.clock_size);
+[[gnu::always_inline]] inline bool RowTime::read_like_pattern(std::string_view cell) {
+  const std::string_view pattern = pattern_.cell;
+  const std::size_t at = pattern_.clock_at, end = at + pattern_.clock_size;
+  if (pattern.empty() || cell.size() != pattern.size() || std::memcmp(cell.data(), pattern.data(), at) != 0) return false;
+  if (end != cell.size() && cell.substr(end) != pattern.substr(end)) return false;
+  const std::int64_t of_day = clock_ns(&cell[at], pattern_.clock_size);
   if (of_day < 0) return false;
-  local_ns_ = model_.midnight_ns + of_day;
-  last_ns_ = local_ns_ - model_.east_ns;
+  local_ns_ = pattern_.midnight_ns + of_day;
+  last_ns_ = local_ns_ - pattern_.east_ns;
   return true;
 }
 
-// Caches the timestamp just parsed as the pattern for read_like_model(). Call only if its UTC offset is fixed for the whole day.
-void RowTime::remember_as_model(std::string_view cell, std::int64_t of_day_ns) {
+// Caches the timestamp just parsed for read_like_pattern(). Call only if its UTC offset is fixed for the whole day.
+void RowTime::remember_as_pattern(std::string_view cell, std::int64_t of_day_ns) {
   const std::size_t colon = cell.find(':');
   if (colon == std::string_view::npos || colon < 2 || colon + 3 > cell.size()) return;
   if (cell.find_first_of("mM", colon) != std::string_view::npos) return;  // AM and PM
   const std::size_t at = colon - 2, size = at + 8 <= cell.size() && cell[at + 5] == ':' ? 8 : 5;
   const std::int64_t clock = clock_ns(&cell[at], size);
-  if (clock == of_day_ns - of_day_ns % ns_per_s) model_ = {std::string(cell), at, size, local_ns_ - clock, local_ns_ - last_ns_};
+  if (clock == of_day_ns - of_day_ns % ns_per_s)
+    pattern_ = {std::string(cell), at, size, local_ns_ - clock, local_ns_ - last_ns_};
 }
 
 Time RowTime::at(std::string_view cell, std::string_view of_day) {
-  if (of_day.empty() && ((dated_ ? read_iso_date(cell) : read_like_model(cell)) || read_documented(cell))) return {last_ns_};
+  if (of_day.empty() && ((dates_only_ ? read_iso_date(cell) : read_like_pattern(cell)) || read_standard_format(cell)))
+    return {last_ns_};
   return read_any(cell, of_day);
 }
 
 Time RowTime::read_any(std::string_view cell, std::string_view of_day) {
-  model_.cell.clear();
+  pattern_.cell.clear();
   auto time = settings_.serial_dates ? serial_date(cell) : written_time(cell, settings_.dates);
-  if (!time || !time->day || (zoned_ && !time->east_ns && time->zone.empty())) refuse(cell);
+  if (!time || !time->day || (offset_seen_ && !time->east_ns && time->zone.empty())) refuse(cell);
   day_first_ |= time->order == DateOrder::day_first;
   month_first_ |= time->order == DateOrder::month_first;
   if (settings_.dates == DateOrder::unknown) settings_.dates = time->order;
@@ -115,27 +118,27 @@ Time RowTime::read_any(std::string_view cell, std::string_view of_day) {
                     "' is an ambiguous date. Pass --time day-first or --time month-first");
   if (settings_.serial_times && !time->of_day) time->of_day = 0;
   if (!of_day.empty()) {
-    auto second = settings_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;
-    if (!second) second = written_time(of_day, settings_.dates);
-    if (!second || !second->of_day || second->day) refuse(of_day);
-    time->of_day = second->of_day;
-    time->east_ns = second->east_ns;
-    time->zone = second->zone;
+    auto clock_time = settings_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;
+    if (!clock_time) clock_time = written_time(of_day, settings_.dates);
+    if (!clock_time || !clock_time->of_day || clock_time->day) refuse(of_day);
+    time->of_day = clock_time->of_day;
+    time->east_ns = clock_time->east_ns;
+    time->zone = clock_time->zone;
   }
-  if (!time->of_day && (settings_.instants_only || !dated_)) refuse(cell);
+  if (!time->of_day && (settings_.instants_only || !dates_only_)) refuse(cell);
   local_ns_ = *time->day * ns_per_day + time->of_day.value_or(0);
   if (!time->of_day) return {last_ns_ = local_ns_};
-  dated_ = false;
+  dates_only_ = false;
   last_ns_ = utc_of(*time, local_ns_, cell);
   const bool fixed_offset = time->east_ns || (!settings_.zone && time->zone.empty());
-  if (of_day.empty() && fixed_offset) remember_as_model(cell, *time->of_day);
+  if (of_day.empty() && fixed_offset) remember_as_pattern(cell, *time->of_day);
   return {last_ns_};
 }
 
 // The hour that repeats when daylight saving time ends is disambiguated by the order of the rows.
 std::int64_t RowTime::utc_of(const WrittenTime& time, std::int64_t local_ns, std::string_view cell) {
   if (time.east_ns) {
-    zoned_ = true;
+    offset_seen_ = true;
     return local_ns - *time.east_ns;
   }
   std::optional<Zone> zone = settings_.zone;
@@ -147,7 +150,7 @@ std::int64_t RowTime::utc_of(const WrittenTime& time, std::int64_t local_ns, std
                       "' is an ambiguous time zone. Specify one with --file-zone, e.g. America/Chicago");
   }
   if (!zone) {
-    assumed_ = !settings_.utc_known;
+    utc_assumed_ = !settings_.utc_known;
     return local_ns;
   }
   const LocalInstants found = instants_of(*zone, local_ns);

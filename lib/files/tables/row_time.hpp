@@ -30,8 +30,8 @@ class RowTime {
   // specify a zone. Throws TimeError.
   Time at(std::string_view cell, std::string_view of_day = {});
 
-  bool dated() const { return dated_; }      // all cells so far were plain dates, read as midnight UTC
-  bool assumed() const { return assumed_; }  // UTC was assumed for a timestamp without a zone
+  bool dated() const { return dates_only_; }     // all cells so far were plain dates, read as midnight UTC
+  bool assumed() const { return utc_assumed_; }  // UTC was assumed for a timestamp without a zone
   // The last time as the file shows it, before conversion to UTC.
   std::int64_t local_ns() const { return local_ns_; }
   // Some dates had the day first and others the month.
@@ -40,9 +40,9 @@ class RowTime {
  private:
   Time read_any(std::string_view cell, std::string_view of_day);
   bool read_iso_date(std::string_view cell);
-  bool read_documented(std::string_view cell);
-  bool read_like_model(std::string_view cell);
-  void remember_as_model(std::string_view cell, std::int64_t of_day_ns);
+  bool read_standard_format(std::string_view cell);
+  bool read_like_pattern(std::string_view cell);
+  void remember_as_pattern(std::string_view cell, std::int64_t of_day_ns);
   std::int64_t utc_of(const WrittenTime& time, std::int64_t local_ns, std::string_view cell);
   [[noreturn]] void refuse(std::string_view cell) const;
 
@@ -50,18 +50,18 @@ class RowTime {
   std::string date_;  // cached date, such as "2024-01-02"
   std::int64_t date_ns_ = 0;
   std::int64_t last_ns_ = INT64_MIN;
-  bool zoned_ = false, dated_ = true, assumed_ = false;
+  bool offset_seen_ = false, dates_only_ = true, utc_assumed_ = false;
   std::int64_t local_ns_ = 0;
   bool day_first_ = false, month_first_ = false;
   std::array<char, 8> month_{};  // cached month of the last plain date, such as "2024-01-"
   std::optional<std::int64_t> day_before_month_;
   // The last time that was parsed in full. The next ones mostly differ only in the clock, HH:MM or HH:MM:SS.
-  struct Model {
+  struct CachedPattern {
     std::string cell;  // empty if nothing is cached
     std::size_t clock_at = 0, clock_size = 0;
     std::int64_t midnight_ns = 0;  // local, plus any fraction of a second
     std::int64_t east_ns = 0;
-  } model_;
+  } pattern_;
 };
 
 }  // namespace tally

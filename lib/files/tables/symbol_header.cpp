@@ -1,3 +1,4 @@
+// Parsing of bar file headers that name a symbol for each column, in a row of their own (pandas) or within the name (AAPL.Open).
 #include "files/tables/symbol_header.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// The reader for all tabular input. It checks the order and width of the rows, parses their cells, and collects a note for the
+// user about assumptions and skipped rows. "Held" rows have been read ahead into a buffer.
 #include "files/tables/table_file.hpp"
 
 #include <algorithm>
@@ -14,7 +16,7 @@
 namespace tally {
 namespace {
 
-RowTexts opened(const std::filesystem::path& file, const std::shared_ptr<FileBytes>& bytes) {
+RowTexts open_row_texts(const std::filesystem::path& file, const std::shared_ptr<FileBytes>& bytes) {
   try {
     return bytes ? RowTexts(bytes) : RowTexts(file);
   } catch (const TextFileError& error) {
@@ -52,7 +54,7 @@ std::string missing_column_text(std::string_view name, const std::vector<std::st
 
 TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& table_options,
                      const std::shared_ptr<FileBytes>& bytes)
-    : name_(file.string()), options_(table_options), kind_(kind), rows_(opened(file, bytes)) {
+    : name_(file.string()), options_(table_options), kind_(kind), rows_(open_row_texts(file, bytes)) {
   try {
     layout_ = layout_of(rows_, kind, table_options, name_);
     times_ = RowTime(row_time_settings_of(layout_, kind, table_options));
@@ -91,11 +93,11 @@ void TableFile::group_by(std::vector<std::size_t> columns) {
   series_.resize(series_columns_.size());
 }
 
-void TableFile::expect_order(bool twice, bool late) {
+void TableFile::expect_order(bool allow_ties, bool allow_unsorted) {
   sort_if_needed();
   ordered_ = layout_.time.has_value();
-  twice_ = twice;
-  late_ = late;
+  allow_ties_ = allow_ties;
+  allow_unsorted_ = allow_unsorted;
 }
 
 void TableFile::expect_one_symbol() { one_symbol_ = symbol_ && options_.symbol.empty(); }
@@ -246,7 +248,7 @@ void TableFile::track_series() {
 
 bool TableFile::in_order() {
   if (!increasing_) track_series();
-  if (at_ > last_ || (twice_ && at_ == last_)) {
+  if (at_ > last_ || (allow_ties_ && at_ == last_)) {
     last_ = at_;
     if (!increasing_) memory_.remember(at_, rows_.text());
     return true;
@@ -255,7 +257,7 @@ bool TableFile::in_order() {
     ++repeats_;
     return false;
   }
-  if (late_) return true;
+  if (allow_unsorted_) return true;
   fail(InputProblem::out_of_order,
        at_ == last_
            ? "duplicate timestamp: " + exact_iso_time(at_) + " appears twice with different values. Remove one of the rows"
@@ -281,8 +283,9 @@ bool TableFile::in_order() {
 bool TableFile::has_width() {
   const std::size_t width = layout_.names.size();
   if (cells_.size() == width) return layout_.time || cells_[0] != layout_.written[0] || !is_no_row();
-  const auto behind = cells_.begin() + static_cast<std::ptrdiff_t>(std::min(width, cells_.size()));
-  if (cells_.size() > width && std::all_of(behind, cells_.end(), [](std::string_view cell) { return cell.empty(); })) return true;
+  const auto extra_cells = cells_.begin() + static_cast<std::ptrdiff_t>(std::min(width, cells_.size()));
+  if (cells_.size() > width && std::all_of(extra_cells, cells_.end(), [](std::string_view cell) { return cell.empty(); }))
+    return true;
   if (is_no_row()) return false;
   if (cells_.size() >= width_min_ && cells_.size() < width) {
     cells_.pad(width);
@@ -311,8 +314,8 @@ void TableFile::skip_row_without_time(const char* problem) {
   // Nasdaq.com adds the current session to its daily bars, with a time instead of a date.
   const std::string_view cell = cells_[*layout_.time];
   const auto time = written_time(cell);
-  const bool running = &kind_ == &bar_table && dated_ && time && !time->day && cell.size() > 2 && cell[2] == ':';
-  if (!running) fail(InputProblem::no_time, problem);
+  const bool is_current_session = &kind_ == &bar_table && dated_ && time && !time->day && cell.size() > 2 && cell[2] == ':';
+  if (!is_current_session) fail(InputProblem::no_time, problem);
   leave_out("with a time but no date");
 }
 
@@ -337,9 +340,9 @@ bool TableFile::next() {
 
 // Recognizes blank rows, repeated headers, totals and comments. All except blank rows are counted for the note to the user.
 bool TableFile::is_no_row() {
-  const auto full =
+  const auto filled_cells =
       static_cast<std::size_t>(std::count_if(cells_.begin(), cells_.end(), [](std::string_view cell) { return !cell.empty(); }));
-  if (full == 0) return true;
+  if (filled_cells == 0) return true;
   if (std::equal(cells_.begin(), cells_.end(), layout_.written.begin(), layout_.written.end())) {
     ++headers_;
     return true;
@@ -353,7 +356,7 @@ bool TableFile::is_no_row() {
     ++totals_;
     return true;
   }
-  const bool remark = full == 1 && cells_.size() < layout_.names.size() + 1 && !name_key(first).empty() &&
+  const bool remark = filled_cells == 1 && cells_.size() < layout_.names.size() + 1 && !name_key(first).empty() &&
                       !number_text(first, '.') && !written_time(first) &&
                       name_key(first).find_first_not_of("0123456789") != std::string::npos;
   if (remark && layout_.names.size() > 1) ++remarks_;
@@ -429,6 +432,7 @@ std::int64_t TableFile::day_of(std::size_t column) const {
 
 // ---- notes on assumptions and skipped rows
 
+// Reports the note to the user, at most once.
 void TableFile::say_taken() {
   if (notes_reported_) return;
   notes_reported_ = true;

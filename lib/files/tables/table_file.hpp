@@ -48,8 +48,8 @@ class TableFile {
   // Sorts the rows in memory, with a note, if a series is out of order.
   void sort_if_needed();
   // Like sort_if_needed(), and also skips duplicate rows. Two different rows of one series with the same time are an error,
-  // unless `twice` allows equal times or `late` allows out-of-order rows.
-  void expect_order(bool twice = false, bool late = false);
+  // unless `allow_ties` allows equal times or `allow_unsorted` allows out-of-order rows.
+  void expect_order(bool allow_ties = false, bool allow_unsorted = false);
   // A faster alternative to expect_order() that does not scan the file first. next() throws OrderNotIncreasing as soon as that
   // scan could have made a difference. The caller must then read the file again.
   void assume_increasing() { assumes_increasing_ = true; }
@@ -177,7 +177,7 @@ class TableFile {
   Time at_{INT64_MIN}, last_{INT64_MIN};
   std::optional<std::size_t> symbol_;
   std::string first_symbol_;
-  bool one_symbol_ = false, ordered_ = false, twice_ = false, late_ = false;
+  bool one_symbol_ = false, ordered_ = false, allow_ties_ = false, allow_unsorted_ = false;
   RowMemory memory_;
   std::optional<std::int64_t> usual_step_ns_;
   std::size_t repeats_ = 0, headers_ = 0, totals_ = 0, remarks_ = 0;

@@ -19,21 +19,21 @@ namespace tally {
 class UnpackedBytes::Unpacker {
  public:
   explicit Unpacker(std::shared_ptr<FileBytes> file) : file_(std::move(file)), raw_(std::size_t{1} << 16, '\0') { read(); }
-  Unpacker(Unpacker&&) = default;  // the buffer keeps its address, so left_ stays valid
+  Unpacker(Unpacker&&) = default;  // the buffer keeps its address, so unread_ stays valid
   virtual ~Unpacker() = default;
 
   virtual std::string_view more() {
-    if (left_.empty()) read();
-    return std::exchange(left_, {});
+    if (unread_.empty()) read();
+    return std::exchange(unread_, {});
   }
-  bool begins_with(std::string_view magic) const { return left_.starts_with(magic); }
+  bool begins_with(std::string_view magic) const { return unread_.starts_with(magic); }
   [[noreturn]] void refuse(const std::string& why) const { throw TextFileError(file_->path().filename().string() + " " + why); }
 
  protected:
   void read() {
-    left_ = {raw_.data(), at_end_ ? 0 : file_->read(offset_, raw_)};
-    offset_ += left_.size();
-    at_end_ = left_.size() < raw_.size();
+    unread_ = {raw_.data(), at_end_ ? 0 : file_->read(offset_, raw_)};
+    offset_ += unread_.size();
+    at_end_ = unread_.size() < raw_.size();
   }
   [[noreturn]] void damaged(const std::string& why) const { refuse("is corrupt: " + why); }
 
@@ -47,17 +47,17 @@ class UnpackedBytes::Unpacker {
     if (!file_->size()) refuse("is a zip archive and cannot be read from a pipe. Extract it first");
     return *file_->size();
   }
-  void go_to(std::uint64_t at) {
+  void seek(std::uint64_t at) {
     offset_ = at;
     at_end_ = false;
-    left_ = {};
+    unread_ = {};
   }
 
   std::shared_ptr<FileBytes> file_;
   std::uint64_t offset_ = 0;
   bool at_end_ = false;
   std::string raw_;
-  std::string_view left_;  // the unconsumed part of raw_
+  std::string_view unread_;  // the unconsumed part of raw_
 };
 
 namespace {
@@ -104,16 +104,16 @@ class Gzip final : public Unpacker {
   std::string_view more() override {
     std::string_view piece;
     while (piece.empty()) {
-      if (left_.empty()) read();
-      if (left_.empty()) {
-        if (within_) damaged("the file is truncated");
+      if (unread_.empty()) read();
+      if (unread_.empty()) {
+        if (inside_stream_) damaged("the file is truncated");
         return {};
       }
-      if (!within_ && !begin_member()) return {};
+      if (!inside_stream_ && !begin_member()) return {};
       bool ended = false;
-      const auto unpacked = inflater_.unpack(left_, ended);
+      const auto unpacked = inflater_.unpack(unread_, ended);
       if (!unpacked) damaged(inflater_.why());
-      if (ended) within_ = false;
+      if (ended) inside_stream_ = false;
       piece = *unpacked;
     }
     return piece;
@@ -122,17 +122,17 @@ class Gzip final : public Unpacker {
  private:
   // Returns false at the end of the file. Zero padding after the last member is allowed, as in files from tape.
   bool begin_member() {
-    if (left_.front() != '\0') {
+    if (unread_.front() != '\0') {
       inflater_.begin();
-      return within_ = true;
+      return inside_stream_ = true;
     }
-    for (; !left_.empty(); read())
-      if (left_.find_first_not_of('\0') != std::string_view::npos) damaged("unexpected data follows the compressed stream");
+    for (; !unread_.empty(); read())
+      if (unread_.find_first_not_of('\0') != std::string_view::npos) damaged("unexpected data follows the compressed stream");
     return false;
   }
 
   Inflater inflater_{16 + MAX_WBITS};
-  bool within_ = false;  // inside a gzip member
+  bool inside_stream_ = false;  // inside a gzip member
 };
 
 class Zstd final : public Unpacker {
@@ -145,17 +145,17 @@ class Zstd final : public Unpacker {
   std::string_view more() override {
     std::size_t written = 0;
     while (written == 0) {
-      if (left_.empty()) read();
-      if (left_.empty()) {
-        if (within_) damaged("the file is truncated");
+      if (unread_.empty()) read();
+      if (unread_.empty()) {
+        if (inside_stream_) damaged("the file is truncated");
         return {};
       }
-      ZSTD_inBuffer in{left_.data(), left_.size(), 0};
+      ZSTD_inBuffer in{unread_.data(), unread_.size(), 0};
       ZSTD_outBuffer out{unpacked_.data(), unpacked_.size(), 0};
       const std::size_t code = ZSTD_decompressStream(stream_.get(), &out, &in);
       if (ZSTD_isError(code) != 0) damaged(ZSTD_getErrorName(code));
-      left_.remove_prefix(in.pos);
-      within_ = code != 0;
+      unread_.remove_prefix(in.pos);
+      inside_stream_ = code != 0;
       written = out.pos;
     }
     return std::string_view(unpacked_).substr(0, written);
@@ -164,7 +164,7 @@ class Zstd final : public Unpacker {
  private:
   std::unique_ptr<ZSTD_DStream, std::size_t (*)(ZSTD_DStream*)> stream_;
   std::string unpacked_;
-  bool within_ = false;  // inside a zstd frame
+  bool inside_stream_ = false;  // inside a zstd frame
 };
 
 // Reads a little-endian integer from a zip structure. Bytes past the end read as zero, and a later check then fails.
@@ -182,14 +182,14 @@ class Zip final : public Unpacker {
     find_entry();
     const std::string head = bytes_at(entry_.at, 30);
     if (!head.starts_with("PK\x03\x04")) damaged("the zip directory points to an invalid entry");
-    go_to(entry_.at + 30 + number_at(head, 26, 2) + number_at(head, 28, 2));
+    seek(entry_.at + 30 + number_at(head, 26, 2) + number_at(head, 28, 2));
   }
 
   std::string_view more() override {
     std::string_view piece;
     while (piece.empty() && !ended_) {
-      if (left_.empty()) read();
-      if (left_.empty()) damaged("the file is truncated");
+      if (unread_.empty()) read();
+      if (unread_.empty()) damaged("the file is truncated");
       piece = entry_.stored ? stored() : inflated();
       checksum_ = crc32(checksum_, reinterpret_cast<const Bytef*>(piece.data()), static_cast<uInt>(piece.size()));
       if (ended_ && checksum_ != entry_.checksum) damaged("checksum mismatch");
@@ -205,14 +205,14 @@ class Zip final : public Unpacker {
   };
 
   std::string_view stored() {
-    const std::string_view piece = left_.substr(0, entry_.size - taken_);
-    left_ = {};
-    taken_ += static_cast<std::uint32_t>(piece.size());
-    ended_ = taken_ == entry_.size;
+    const std::string_view piece = unread_.substr(0, entry_.size - stored_bytes_read_);
+    unread_ = {};
+    stored_bytes_read_ += static_cast<std::uint32_t>(piece.size());
+    ended_ = stored_bytes_read_ == entry_.size;
     return piece;
   }
   std::string_view inflated() {
-    const auto unpacked = inflater_.unpack(left_, ended_);
+    const auto unpacked = inflater_.unpack(unread_, ended_);
     if (!unpacked) damaged(inflater_.why());
     return *unpacked;
   }
@@ -231,13 +231,13 @@ class Zip final : public Unpacker {
       const std::string_view name = std::string_view(directory).substr(std::min(at + 46, directory.size()), name_size);
       if (name == "[Content_Types].xml" || name == "content.xml" || name == "Index/Document.iwa")
         refuse("is a spreadsheet workbook. Export the sheet as CSV");
-      if (!name.ends_with('/') && !name.starts_with("__MACOSX/") && ++files == 1) take(directory, at);
+      if (!name.ends_with('/') && !name.starts_with("__MACOSX/") && ++files == 1) select_entry(directory, at);
       at += 46 + name_size + number_at(directory, at + 30, 2) + number_at(directory, at + 32, 2);
       if (at >= directory.size()) break;
     }
     if (files != 1) refuse("is a zip archive with " + std::to_string(files) + " files. Extract it and specify one file");
   }
-  void take(std::string_view directory, std::size_t at) {
+  void select_entry(std::string_view directory, std::size_t at) {
     const std::uint32_t method = number_at(directory, at + 10, 2);
     if ((number_at(directory, at + 8, 2) & 1) != 0) refuse("is a password-protected zip archive. Extract it first");
     if (method != 0 && method != 8) refuse("is a zip archive with an unsupported compression method. Extract it first");
@@ -247,7 +247,7 @@ class Zip final : public Unpacker {
 
   Inflater inflater_{-MAX_WBITS};
   Entry entry_;
-  std::uint32_t taken_ = 0;
+  std::uint32_t stored_bytes_read_ = 0;
   uLong checksum_ = crc32(0, nullptr, 0);
   bool ended_ = false;
 };

@@ -1,3 +1,4 @@
+// Detects a file's encoding (UTF-8, UTF-16 or Windows-1252) and converts its text to UTF-8, chunk by chunk.
 #include "files/tables/utf8_text.hpp"
 
 #include <algorithm>
@@ -30,9 +31,12 @@ bool is_utf8(std::string_view text) {
   for (std::size_t at = 0; at < text.size();) {
     const auto lead = static_cast<unsigned char>(text[at++]);
     if (lead < 0x80) continue;
-    const int more = lead >= 0xF0 && lead < 0xF8 ? 3 : lead >= 0xE0 && lead < 0xF0 ? 2 : lead >= 0xC2 && lead < 0xE0 ? 1 : 0;
-    if (more == 0) return false;
-    for (int i = 0; i < more; ++i, ++at) {
+    const int continuation_bytes = lead >= 0xF0 && lead < 0xF8   ? 3
+                                   : lead >= 0xE0 && lead < 0xF0 ? 2
+                                   : lead >= 0xC2 && lead < 0xE0 ? 1
+                                                                 : 0;
+    if (continuation_bytes == 0) return false;
+    for (int i = 0; i < continuation_bytes; ++i, ++at) {
       if (at == text.size()) return true;
       if ((static_cast<unsigned char>(text[at]) & 0xC0) != 0x80) return false;
     }
@@ -84,42 +88,44 @@ std::string_view Utf8Text::more() {
   }
 }
 
-void Utf8Text::put(char32_t letter) {
+void Utf8Text::append_code_point(char32_t code_point) {
   const auto byte = [&](char32_t value) { text_ += static_cast<char>(value); };
-  if (letter < 0x80) return byte(letter);
-  if (letter < 0x800) {
-    byte(0xC0 | letter >> 6);
+  if (code_point < 0x80) return byte(code_point);
+  if (code_point < 0x800) {
+    byte(0xC0 | code_point >> 6);
   } else {
-    if (letter < 0x10000) {
-      byte(0xE0 | letter >> 12);
+    if (code_point < 0x10000) {
+      byte(0xE0 | code_point >> 12);
     } else {
-      byte(0xF0 | letter >> 18);
-      byte(0x80 | (letter >> 12 & 0x3F));
+      byte(0xF0 | code_point >> 18);
+      byte(0x80 | (code_point >> 12 & 0x3F));
     }
-    byte(0x80 | (letter >> 6 & 0x3F));
+    byte(0x80 | (code_point >> 6 & 0x3F));
   }
-  byte(0x80 | (letter & 0x3F));
+  byte(0x80 | (code_point & 0x3F));
 }
 
 void Utf8Text::decode_1252(std::string_view piece) {
   for (const char c : piece) {
     const auto byte = static_cast<unsigned char>(c);
-    put(byte >= 0x80 && byte < 0xA0 ? cp1252_code_points[byte - 0x80] != 0 ? cp1252_code_points[byte - 0x80] : U'\uFFFD' : byte);
+    append_code_point(
+        byte >= 0x80 && byte < 0xA0 ? cp1252_code_points[byte - 0x80] != 0 ? cp1252_code_points[byte - 0x80] : U'\uFFFD' : byte);
   }
 }
 
 void Utf8Text::decode_utf16(std::string_view piece) {
   for (const char c : piece) {
-    half_ += c;
-    if (half_.size() < 2) continue;
+    partial_unit_ += c;
+    if (partial_unit_.size() < 2) continue;
     const bool little = encoding_ == Encoding::utf16_little;
-    const auto low = static_cast<unsigned char>(half_[little ? 0 : 1]), high = static_cast<unsigned char>(half_[little ? 1 : 0]);
-    half_.clear();
+    const auto low = static_cast<unsigned char>(partial_unit_[little ? 0 : 1]),
+               high = static_cast<unsigned char>(partial_unit_[little ? 1 : 0]);
+    partial_unit_.clear();
     const char32_t unit = static_cast<char32_t>(high) << 8 | low;
     if (unit >= 0xDC00 && unit < 0xE000 && first_surrogate_ != 0)
-      put(0x10000 + ((first_surrogate_ - 0xD800) << 10) + (unit - 0xDC00));
+      append_code_point(0x10000 + ((first_surrogate_ - 0xD800) << 10) + (unit - 0xDC00));
     else if (unit < 0xD800 || unit >= 0xE000)
-      put(unit);
+      append_code_point(unit);
     first_surrogate_ = unit >= 0xD800 && unit < 0xDC00 ? unit : 0;
   }
 }

@@ -19,15 +19,15 @@ class Utf8Text {
   Encoding encoding() const { return encoding_; }
 
  private:
-  void put(char32_t letter);
+  void append_code_point(char32_t code_point);
   void decode_utf16(std::string_view piece);
   void decode_1252(std::string_view piece);
 
   UnpackedBytes bytes_;
   Encoding encoding_ = Encoding::utf8;
-  std::string_view first_;  // the chunk read to detect the encoding, until more() returns it
-  std::string text_;        // the current decoded chunk
-  std::string half_;        // a partial UTF-16 code unit that the next chunk completes
+  std::string_view first_;    // the chunk read to detect the encoding, until more() returns it
+  std::string text_;          // the current decoded chunk
+  std::string partial_unit_;  // a partial UTF-16 code unit that the next chunk completes
   char32_t first_surrogate_ = 0;
 };
 

@@ -1,3 +1,4 @@
+// Parsing of timestamps, dates and times of day in the formats that common programs write.
 #include "files/tables/written_time.hpp"
 
 #include <algorithm>
@@ -56,9 +57,9 @@ class TimeTextCursor {
   std::string_view all() { return std::exchange(rest_, {}); }
 
  private:
-  template <class Is>
-  std::string_view take_while(Is is) {
-    const auto end = std::find_if_not(rest_.begin(), rest_.end(), is);
+  template <class Predicate>
+  std::string_view take_while(Predicate matches) {
+    const auto end = std::find_if_not(rest_.begin(), rest_.end(), matches);
     const std::string_view taken = rest_.substr(0, static_cast<std::size_t>(end - rest_.begin()));
     rest_.remove_prefix(taken.size());
     return taken;
@@ -199,8 +200,8 @@ std::optional<std::int64_t> zone_abbreviation_offset(std::string_view word) {
       {"z", 0},    {"utc", 0}, {"gmt", 0},  {"est", -5}, {"edt", -4}, {"cdt", -5}, {"mst", -7}, {"mdt", -6}, {"pst", -8},
       {"pdt", -7}, {"cet", 1}, {"cest", 2}, {"eet", 2},  {"eest", 3}, {"msk", 3},  {"jst", 9},  {"kst", 9},  {"hkt", 8}};
   const std::string name = lower(word);
-  for (const auto& [known, east] : hours)
-    if (name == known) return east * hour_ns;
+  for (const auto& [abbreviation, east] : hours)
+    if (name == abbreviation) return east * hour_ns;
   return std::nullopt;
 }
 
@@ -311,13 +312,13 @@ std::optional<std::int64_t> iso_day_of(std::string_view text) {
 }
 
 std::optional<WrittenTime> serial_date(std::string_view whole) {
-  constexpr std::int64_t first = 10'000, last = 73'050, of_1970 = 25'569;
+  constexpr std::int64_t first = 10'000, last = 73'050, serial_of_1970 = 25'569;
   TimeTextCursor text(whole);
   const std::int64_t days = number(text.digits());
   const auto fraction = read_day_fraction(text);
   if (!fraction || days < first || days > last) return std::nullopt;
   WrittenTime time;
-  time.day = days - of_1970 + *fraction / ns_per_day;
+  time.day = days - serial_of_1970 + *fraction / ns_per_day;
   if (*fraction > 0) time.of_day = *fraction % ns_per_day;
   return time;
 }
