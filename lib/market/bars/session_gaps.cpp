@@ -1,3 +1,5 @@
+// Detection of bars that are missing during a product's usual trading hours, which are inferred from neighbouring weeks. A
+// "stretch" is a period without bars. It is a gap unless the market was probably closed.
 #include "market/bars/session_gaps.hpp"
 
 #include <algorithm>
@@ -46,7 +48,7 @@ std::optional<bool> SessionGaps::has_bar(std::int64_t at) const {
 }
 
 // Counts the bars at the same time as `at` in the two days (or weeks) before the stretch without bars, and in the two after it.
-SessionGaps::Votes SessionGaps::around(const Stretch& stretch, std::int64_t at, std::int64_t cycle_ns) const {
+SessionGaps::Votes SessionGaps::count_nearby_bars(const Stretch& stretch, std::int64_t at, std::int64_t cycle_ns) const {
   const std::int64_t before = at - ((at - stretch.from) / cycle_ns + 1) * cycle_ns;
   const std::int64_t after = at + (stretch.until - at + cycle_ns - 1) / cycle_ns * cycle_ns;
   Votes votes;
@@ -56,15 +58,15 @@ SessionGaps::Votes SessionGaps::around(const Stretch& stretch, std::int64_t at, 
 }
 
 bool SessionGaps::trades_usually(const Stretch& stretch, std::int64_t at) const {
-  Votes votes = around(stretch, at, week);
+  Votes votes = count_nearby_bars(stretch, at, week);
   if (votes.seen == 0) {
     if (covers_saturday(stretch.from, stretch.until, at)) return false;
-    votes = around(stretch, at, day);
+    votes = count_nearby_bars(stretch, at, day);
   }
   return votes.seen == 0 ? stretch.until - stretch.from < shortest_night : 2 * votes.present > votes.seen;
 }
 
-bool SessionGaps::rests_at_weekends(const Stretch& stretch) const {
+bool SessionGaps::closes_at_weekends(const Stretch& stretch) const {
   const std::int64_t noon = saturday_before(stretch.from) + day / 2;
   for (const std::int64_t at : {noon - week, noon, noon + week})
     if ((at < stretch.from || at >= stretch.until) && has_bar(at).value_or(false)) return false;
@@ -77,7 +79,7 @@ std::uint64_t SessionGaps::missing_in(const Stretch& stretch) const {
   for (std::int64_t at = stretch.from; at < stretch.until; at += length_)
     if (!trades_usually(stretch, at)) return 0;
   const bool whole_day = length >= day / 2 || on_christmas_or_new_year(stretch.from, stretch.until);
-  return whole_day && length <= two_holidays && rests_at_weekends(stretch) ? 0 : static_cast<std::uint64_t>(length / length_);
+  return whole_day && length <= two_holidays && closes_at_weekends(stretch) ? 0 : static_cast<std::uint64_t>(length / length_);
 }
 
 SessionGapsFound SessionGaps::found() const {

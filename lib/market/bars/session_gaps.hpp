@@ -57,13 +57,13 @@ class SessionGaps {
     bool operator==(const Stretch&) const = default;
   };
   struct Votes {
-    int seen = 0, present = 0;
+    int seen = 0, present = 0;  // comparable times within the data, and how many of them have a bar
   };
 
   std::optional<bool> has_bar(std::int64_t at) const;  // nullopt outside the range of the data
-  Votes around(const Stretch& stretch, std::int64_t at, std::int64_t cycle_ns) const;
+  Votes count_nearby_bars(const Stretch& stretch, std::int64_t at, std::int64_t cycle_ns) const;
   bool trades_usually(const Stretch& stretch, std::int64_t at) const;
-  bool rests_at_weekends(const Stretch& stretch) const;
+  bool closes_at_weekends(const Stretch& stretch) const;
   std::uint64_t missing_in(const Stretch& stretch) const;
 
   std::int64_t length_;

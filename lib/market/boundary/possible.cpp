@@ -1,3 +1,5 @@
+// Validation of external input. Bars, prices, venue reports and commands are refused if no market could have produced them.
+// `machine` is the machine's wall clock, and `Judged::goes_on` means that the message is delivered.
 #include "market/boundary/possible.hpp"
 
 #include <algorithm>
@@ -26,8 +28,8 @@ std::string clock_lead_text(Time at, Time machine) {
 bool trades_at(Price price, ProductId product, const Context& context) {
   if (price > Price{}) return true;
   if (product.empty()) return std::ranges::any_of(context.products, &ProductDefined::negative_prices);
-  const ProductDefined* const known = context.find(product);
-  return !known || may_trade_at(price, known->negative_prices);
+  const ProductDefined* const definition = context.find(product);
+  return !definition || may_trade_at(price, definition->negative_prices);
 }
 
 std::string invalid_price_error(Price price, ProductId product) {
@@ -39,8 +41,8 @@ bool exceeds_supported_range(Quantity quantity) { return quantity > quantity_max
 bool exceeds_supported_range(Money amount) { return amount > amount_max || amount < -amount_max; }
 
 bool exceeds_supported_range(Price price, Quantity quantity, ProductId product, const Context& context) {
-  const ProductDefined* const known = context.find(product);
-  return beyond_measure([&] { return notional(price, quantity, known ? multiplier_of(*known) : Multiplier(1)); });
+  const ProductDefined* const definition = context.find(product);
+  return beyond_measure([&] { return notional(price, quantity, definition ? multiplier_of(*definition) : Multiplier(1)); });
 }
 
 // Whether the position's market value at `price` would be out of range. The check is skipped if the price is at most ten times
@@ -109,8 +111,8 @@ void validate_venue_state(VenueStateReported& state, const Context& context, Tim
 }  // namespace
 
 const ProductDefined* Context::find(ProductId product) const {
-  const auto known = std::ranges::find(products, product, &ProductDefined::product);
-  return known == products.end() ? nullptr : &*known;
+  const auto definition = std::ranges::find(products, product, &ProductDefined::product);
+  return definition == products.end() ? nullptr : &*definition;
 }
 
 std::optional<Refusal> refusal(const BarObserved& bar, const Context& context) {
@@ -187,36 +189,36 @@ std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Cont
 }
 
 std::optional<Refusal> refusal(const InstrumentReported& instrument, const Context&) {
-  const bool below = instrument.lot < Quantity{} || instrument.tick < Price{} || instrument.quantity_min < Quantity{} ||
-                     instrument.quantity_max < Quantity{} || instrument.notional_min < Money{} ||
-                     instrument.notional_max < Money{};
-  if (!below) return std::nullopt;
+  const bool any_negative = instrument.lot < Quantity{} || instrument.tick < Price{} || instrument.quantity_min < Quantity{} ||
+                            instrument.quantity_max < Quantity{} || instrument.notional_min < Money{} ||
+                            instrument.notional_max < Money{};
+  if (!any_negative) return std::nullopt;
   return Refusal{impossible_quantity, std::string(instrument.product.text()), "a lot size, tick size or order limit is negative"};
 }
 
 std::optional<Refusal> refusal(const Message& command, const Context& context) {
-  const auto priced = [&](const std::optional<Price>& price, ProductId product) -> std::optional<Refusal> {
+  const auto check_price = [&](const std::optional<Price>& price, ProductId product) -> std::optional<Refusal> {
     if (!price || trades_at(*price, product, context)) return std::nullopt;
     return Refusal{impossible_price, std::string(product.text()), invalid_price_error(*price, product)};
   };
   if (const auto* correction = std::get_if<CorrectFill>(&command)) {
     const FillShares& fill = correction->fill;
-    if (auto why = priced(correction->price, fill.batch.product)) return why;
+    if (auto why = check_price(correction->price, fill.batch.product)) return why;
     if (!correction->price || !exceeds_supported_range(*correction->price, fill.quantity, fill.batch.product, context))
       return std::nullopt;
     return Refusal{impossible_amount, std::string(correction->execution.text()),
                    "the notional of " + abs(fill.quantity).text() + " at " + correction->price->text() + " is out of range"};
   }
   if (const auto* drift = std::get_if<ResolveDrift>(&command))
-    return priced(drift->price, context.drifted && drift->price ? context.drifted(drift->drift) : ProductId{});
+    return check_price(drift->price, context.drifted && drift->price ? context.drifted(drift->drift) : ProductId{});
   return std::nullopt;
 }
 
 namespace {
 
 // A fee that the venue withheld in the traded asset (`kept`) cannot exceed the traded quantity.
-void validate_reported_trade(TradeReported& trade, const auto& take, Judged& result) {
-  take(trade.trade, std::string(trade.trade.execution.text()));
+void validate_reported_trade(TradeReported& trade, const auto& check_report, Judged& result) {
+  check_report(trade.trade, std::string(trade.trade.execution.text()));
   if (!result.goes_on ||
       (trade.kept >= Quantity{} && trade.kept <= trade.trade.last_quantity && !exceeds_supported_range(trade.fee_amount)))
     return;
@@ -235,29 +237,29 @@ Judged validate(Message& input, const Context& context, Time now) {
     result.goes_on = false;
     return result;
   }
-  const auto take = [&](auto& fact, const std::string& subject) {
-    if (auto why = refusal(fact, context)) {
+  const auto check_report = [&](auto& body, const std::string& subject) {
+    if (auto why = refusal(body, context)) {
       result.refused.push_back(*std::move(why));
       result.goes_on = false;
-    } else if (is_future(fact.at, context.machine)) {
+    } else if (is_future(body.at, context.machine)) {
       result.refused.push_back(
           {impossible_time, subject,
-           "the report is dated " + clock_lead_text(fact.at, context.machine) + ", so the current time is used instead"});
-      fact.at = now;
+           "the report is dated " + clock_lead_text(body.at, context.machine) + ", so the current time is used instead"});
+      body.at = now;
     }
   };
   if (auto* report = std::get_if<ExecutionReported>(&input))
-    take(*report, std::string(report->execution.text()));
+    check_report(*report, std::string(report->execution.text()));
   else if (auto* fact = std::get_if<VenueFactReported>(&input))
-    take(*fact, std::string(fact->execution.text()));
+    check_report(*fact, std::string(fact->execution.text()));
   else if (auto* trade = std::get_if<TradeReported>(&input))
-    validate_reported_trade(*trade, take, result);
+    validate_reported_trade(*trade, check_report, result);
   else if (auto* revision = std::get_if<TradeRevisionReported>(&input))
-    take(*revision, std::string(revision->execution.text()));
+    check_report(*revision, std::string(revision->execution.text()));
   else if (auto* change = std::get_if<OrderChangeReported>(&input))
-    take(*change, std::string(change->order.text()));
+    check_report(*change, std::string(change->order.text()));
   else if (auto* instrument = std::get_if<InstrumentReported>(&input))
-    take(*instrument, std::string(instrument->product.text()));
+    check_report(*instrument, std::string(instrument->product.text()));
   else if (auto* state = std::get_if<VenueStateReported>(&input))
     validate_venue_state(*state, context, now, result);
   return result;

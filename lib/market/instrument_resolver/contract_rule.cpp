@@ -1,3 +1,5 @@
+// Selection and rolling of futures and options contracts. meant() returns the contract to trade, stays() whether to keep a held
+// one, ends() whether its last trading day has come, and read_at() the contract whose bars the strategy reads.
 #include "market/instrument_resolver/contract_rule.hpp"
 
 #include <stdexcept>

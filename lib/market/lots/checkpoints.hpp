@@ -26,7 +26,7 @@ BOOST_DESCRIBE_STRUCT(LotCheckpoints, (), (lot_checkpoints))
 void keep_lots(LotCheckpoints& kept, const ExecutionId& booking, Lots before, const Lots& after, Money proceeds,
                Multiplier multiplier);
 
-// Like take(), and also records a checkpoint under the fill's execution id.
+// Applies the fill to the lots, records a checkpoint under its execution id, and returns the realized P&L.
 Money take_and_keep(LotCheckpoints& kept, Lots& lots, const LotFill& fill);
 
 // Books `reversal`, which carries the original booking's execution id, and returns the realized P&L. If the lots were traded

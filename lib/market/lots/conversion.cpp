@@ -1,3 +1,5 @@
+// Applies corporate actions ("facts") to FIFO lots. A row is one subscription's part of the event. take() applies a fill to the
+// lots and returns the realized P&L.
 #include "market/lots/conversion.hpp"
 
 #include <algorithm>
@@ -135,21 +137,21 @@ Money correct_imported_lot(Lots& lots, const PositionsConverted& event, Multipli
 // Allocates a return of capital to the lots held at the ex-date. It reduces their cost basis no further than zero, and any excess
 // is realized.
 Money return_capital(Lots& lots, Time ex_date, const CashRow& row, Multiplier multiplier) {
-  Money left = row.amount();
+  Money unallocated = row.amount();
   Quantity entitled = row.position;
   Money realized;
   for (Lot& lot : lots) {
     if (lot.opened_at > ex_date || sign(lot.quantity) != sign(entitled)) continue;
     const Quantity part = abs(lot.quantity) < abs(entitled) ? lot.quantity : entitled;
-    const Money share = prorated(left, part, entitled);
+    const Money share = prorated(unallocated, part, entitled);
     const Money cost = cost_basis(lot, multiplier) - share;
     const bool exhausted = sign(cost) == -sign(lot.quantity);
     set_cost_basis(lot, exhausted ? Money{} : cost, multiplier);
     if (exhausted) realized -= cost;
-    left -= share;
+    unallocated -= share;
     entitled -= part;
   }
-  return realized + left;
+  return realized + unallocated;
 }
 
 // The payment corrects the cost of a fraction that the split added, or else the proceeds of a fraction that it removed.
@@ -166,22 +168,23 @@ Money reprice_fraction(Lots& lots, Time split_at, Money amount, Multiplier multi
 ExecutionId fact_execution(std::uint64_t fact) { return ExecutionId("fact:" + std::to_string(fact)); }
 
 Money corrected_cost(const PositionsConverted& correction, Money cost, Quantity quantity) {
-  const OpeningLot &was = correction.lots.at(0), &is = correction.lots.at(1);
-  return was.cost == Money{} ? prorated(is.cost, quantity, is.quantity) : prorated(is.cost, cost, -was.cost);
+  const OpeningLot &original = correction.lots.at(0), &corrected = correction.lots.at(1);
+  return original.cost == Money{} ? prorated(corrected.cost, quantity, corrected.quantity)
+                                  : prorated(corrected.cost, cost, -original.cost);
 }
 
 void rescale_lots(Lots& lots, Quantity position, Multiplier multiplier) {
   const Quantity before = position_of(lots);
   if (before == position) return;
   Lots scaled;
-  Quantity seen, given;
+  Quantity old_total, new_total;
   Money cost;  // includes the cost of preceding lots that were rounded to zero
   for (Lot lot : lots) {
     cost += cost_basis(lot, multiplier);
-    seen += lot.quantity;
-    lot.quantity = prorated(position, seen, before) - given;
+    old_total += lot.quantity;
+    lot.quantity = prorated(position, old_total, before) - new_total;
     if (lot.quantity == Quantity{}) continue;
-    given += lot.quantity;
+    new_total += lot.quantity;
     set_cost_basis(lot, std::exchange(cost, {}), multiplier);
     scaled.push_back(lot);
   }

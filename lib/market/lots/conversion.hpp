@@ -1,7 +1,8 @@
 // Changes of FIFO lots that are not trades: splits, deliveries, returns of capital and settlements.
 //
 // Every function conserves money: cost basis after + cost basis delivered == cost basis before - cash received + realized P&L.
-// A converted lot keeps its execution id and its open date. A lot that a fact opens has the execution id "fact:NUMBER".
+// A converted lot keeps its execution id and its open date. A lot that a corporate action ("fact") opens has the execution id
+// "fact:NUMBER". A row is one subscription's part of the event.
 #pragma once
 
 #include "market/lots/lots.hpp"

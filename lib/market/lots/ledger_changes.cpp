@@ -1,3 +1,5 @@
+// Decodes each event that moves money or positions into uniform changes of one owner's balances. A drift is a reconciliation
+// break. A fact is a corporate action or a payment that is not a trade.
 #include "market/lots/ledger_changes.hpp"
 
 #include <boost/mp11/algorithm.hpp>

@@ -1,3 +1,5 @@
+// Finds the investor who owes a broker's deposit or withdrawal fee, by matching booked transfers by date and amount. `fee.beside`
+// holds the amounts of the broker's transfers that may have caused the fee.
 #include "market/lots/transfer_fee.hpp"
 
 #include <algorithm>

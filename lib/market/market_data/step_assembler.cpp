@@ -1,3 +1,4 @@
+// Groups bars into time steps. A step holds the bars of all products that close at the same time.
 #include "market/market_data/step_assembler.hpp"
 
 #include <algorithm>
@@ -23,6 +24,7 @@ void StepAssembler::add(const BarObserved& bar, Time now) {
   ++waiting_bars_;
 }
 
+// Steps up to `time` no longer wait for this product.
 void StepAssembler::pass(ProductId product, Time time) {
   Time& passed = series_.at(product).passed;
   passed = std::max(passed, time);
