@@ -1,3 +1,5 @@
+// Command admission. It validates a command and completes it, which means filling in the fields that the entity handling it
+// cannot know. A fact is a corporate action or a payment that is not a trade.
 #include "node/account/admission/admit.hpp"
 
 #include <algorithm>
@@ -40,10 +42,11 @@ std::string refusal_of_form(const Message& command, const AdmissionContext& cont
   if (context.products.empty()) return "";
   for (const ProductId named : products_named_in(command)) {
     if (std::ranges::find(context.products, named, &ProductDefined::product) != context.products.end()) continue;
-    std::string known;
+    std::string product_list;
     for (const ProductDefined& product : context.products)
-      if (known.size() < products_listed_bytes) known += (known.empty() ? "" : ", ") + std::string(product.product.text());
-    return "PRODUCT_UNKNOWN: this account has no product '" + std::string(named.text()) + "'. Its products are " + known;
+      if (product_list.size() < products_listed_bytes)
+        product_list += (product_list.empty() ? "" : ", ") + std::string(product.product.text());
+    return "PRODUCT_UNKNOWN: this account has no product '" + std::string(named.text()) + "'. Its products are " + product_list;
   }
   return "";
 }

@@ -48,11 +48,11 @@ struct AdmissionContext {
   std::function<PositionHistory(ProductId)> positions{};  // supplied by a host without a journal
   Offset end = 0;                                         // last journal entry to read (0 means the journal's end at first use)
   std::span<const Entry> unrecorded{};                    // a preview's hypothetical entries, which follow `end`
-  ShardReading* entities = nullptr;                       // null: built on first use
-  std::shared_ptr<ShardReading> built{};
-  std::vector<std::string> notes{};  // warnings for the sender
+  ShardReading* entities = nullptr;                       // the entities' states; if null, built on first use
+  std::shared_ptr<ShardReading> built{};                  // owns `entities` if they were built on first use
+  std::vector<std::string> notes{};                       // warnings for the sender
 
-  // Both need a journal.
+  // The entities' states, and the offset of the last journal entry to read. Both need a journal.
   ShardReading& reading();
   Offset history_end();
 

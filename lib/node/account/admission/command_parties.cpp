@@ -1,3 +1,5 @@
+// The parties to each command. `investor` and `provider` may send it besides an operator. The `named_*` lists are checked for
+// typos.
 #include "node/account/admission/command_parties.hpp"
 
 namespace tally {

@@ -1,3 +1,5 @@
+// Fills in the fields of a command that the entity handling it cannot see, from the journal. A fact is a corporate action or a
+// payment that is not a trade.
 #include "node/account/admission/complete_command.hpp"
 
 #include "actors/broker_session/broker_session.hpp"
@@ -63,12 +65,13 @@ std::string refusal_by_stopped_entity(const Message& command, AdmissionContext& 
   if (!booking && !imports && (!change || !change->product)) return "";
   const auto& stopped = context.reading().core().stopped;
   for (const auto& [entity, waiting] : stopped) {
-    const char* held = imports && must_wait_for(TreasuryCommand::other, entity.kind) ? "a trade or a transfer" : nullptr;
-    if (change && entity.kind == EntityKind::netting_book) held = "a fill of this subscription";
+    const char* pending_input = imports && must_wait_for(TreasuryCommand::other, entity.kind) ? "a trade or a transfer" : nullptr;
+    if (change && entity.kind == EntityKind::netting_book) pending_input = "a fill of this subscription";
     if (booking && entity.kind == EntityKind::treasury && !is_booked_key(*booking, context))
-      held = "a fact on which this one depends";
-    if (held)
-      return "ENTITY_STOPPED: " + text_of(entity) + " is stopped and may hold " + held + ". Resume it first (see `tally tree`)";
+      pending_input = "a fact on which this one depends";
+    if (pending_input)
+      return "ENTITY_STOPPED: " + text_of(entity) + " is stopped and may hold " + pending_input +
+             ". Resume it first (see `tally tree`)";
   }
   return "";
 }
@@ -77,9 +80,11 @@ void note_uncorrected_part(const CorrectFill& correction, AdmissionContext& cont
   const Order* order = context.reading().state<BrokerSession>(context.account).find(correction.order);
   const ToldTrade* trade = order ? order->judged(correction.execution) : nullptr;
   if (!trade || trade->booked == abs(trade->quantity)) return;
-  const auto& all = context.reading().state<NettingBook>(correction.fill.batch.product.symbol()).corrections;
-  const auto made = all.find({correction.order, correction.execution});
-  if (made != all.end() && std::ranges::find(made->second, correction.key, &Correction::key) != made->second.end()) return;
+  const auto& corrections = context.reading().state<NettingBook>(correction.fill.batch.product.symbol()).corrections;
+  const auto previous = corrections.find({correction.order, correction.execution});
+  if (previous != corrections.end() &&
+      std::ranges::find(previous->second, correction.key, &Correction::key) != previous->second.end())
+    return;
   context.notes.push_back("the venue traded " + abs(trade->quantity).text() + " in " + std::string(correction.execution.text()) +
                           ", but the fill was booked as " + trade->booked.text() +
                           " (whole lots). Only the booked fill is corrected. " +

@@ -1,3 +1,5 @@
+// Reads from the journal the daily balances and prices by which a periodic cost is allocated to investors. The cost (`fact`) is
+// interest, a borrow fee or an account charge.
 #include "node/account/admission/cost_period.hpp"
 
 #include <algorithm>

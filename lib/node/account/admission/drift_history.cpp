@@ -1,3 +1,4 @@
+// Breaks an open drift (a reconciliation break) down into the differences that it accumulated, each with its holders at the time.
 #include "node/account/admission/drift_history.hpp"
 
 #include <algorithm>
@@ -10,7 +11,7 @@
 namespace tally {
 namespace {
 
-struct RecordedFact {
+struct DatedDriftPart {
   EffectiveTime when;
   ExecutionId trade;
   DriftPart part;
@@ -31,19 +32,19 @@ class DriftTrail {
 
   std::vector<DriftPart> parts(std::map<SubscriptionId, Quantity> positions) && {
     const std::vector<PositionChange> changes = positions_.changes();
-    std::ranges::stable_sort(facts_, std::greater{}, &RecordedFact::when);
+    std::ranges::stable_sort(differences_, std::greater{}, &DatedDriftPart::when);
     std::vector<DriftPart> all;
     auto change = changes.begin();
-    for (RecordedFact& fact : facts_) {
-      for (; change != changes.end() && change->when > fact.when; ++change)
+    for (DatedDriftPart& difference : differences_) {
+      for (; change != changes.end() && change->when > difference.when; ++change)
         for (const DriftHolder& row : change->rows) positions[row.subscription] -= row.position;
-      if (const auto* trade = positions_.trade(fact.trade)) {
-        fact.part.holders = *trade;
-      } else if (fact.part.holders.empty()) {
+      if (const auto* trade = positions_.trade(difference.trade)) {
+        difference.part.holders = *trade;
+      } else if (difference.part.holders.empty()) {
         for (const auto& [subscription, position] : positions)
-          if (position != Quantity{}) fact.part.holders.push_back({subscription, position});
+          if (position != Quantity{}) difference.part.holders.push_back({subscription, position});
       }
-      append(all, std::move(fact.part));
+      append(all, std::move(difference.part));
     }
     return all;
   }
@@ -73,8 +74,8 @@ class DriftTrail {
   void note_assigned_trade(const Entry& entry, std::uint64_t drift, const DriftOrigin& origin) {
     auto assignees = assignees_.extract(drift);
     if (!assignees) return;
-    if (drift + 1 == last_found_ && facts_.back().when == EffectiveTime{origin.last_at, entry.offset})
-      facts_.back().part.holders = assignees.mapped();
+    if (drift + 1 == last_found_ && differences_.back().when == EffectiveTime{origin.last_at, entry.offset})
+      differences_.back().part.holders = assignees.mapped();
     assignees_[origin.replaces] = std::move(assignees.mapped());
   }
 
@@ -82,21 +83,21 @@ class DriftTrail {
     const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
     if (found.drift != wanted_) return note_assigned_trade(entry, found.drift, origin);
     last_found_ = found.drift;
-    if (!facts_.empty()) {  // each DriftDetected carries the running total
-      facts_.back().part.quantity -= found.difference;
-      facts_.back().part.amount -= found.amount;
+    if (!differences_.empty()) {  // each DriftDetected carries the running total
+      differences_.back().part.quantity -= found.difference;
+      differences_.back().part.amount -= found.amount;
     }
     const std::string cause = found.cause.substr(0, found.cause.find(':'));  // without the quantity and price that may follow
     const ExecutionId fee_of = found.kind == DriftKind::cash ? origin.trade : ExecutionId{};
-    facts_.push_back({{origin.last_at, entry.offset}, fee_of, {found.difference, found.amount, cause, {}}});
-    if (facts_.size() == 1) oldest_ = origin.first_at;
+    differences_.push_back({{origin.last_at, entry.offset}, fee_of, {found.difference, found.amount, cause, {}}});
+    if (differences_.size() == 1) oldest_ = origin.first_at;
     wanted_ = origin.replaces;
   }
 
   std::uint64_t wanted_;  // the next drift to find in the chain of replacements, or 0 when done
   PositionTrail positions_;
   Time oldest_;
-  std::vector<RecordedFact> facts_;
+  std::vector<DatedDriftPart> differences_;
   std::uint64_t last_found_ = 0;
   std::map<std::uint64_t, std::vector<DriftHolder>> assignees_;  // keyed by the number of a position drift
   std::vector<DriftHolder> shares_;                              // shares of the assignment that is being read
@@ -106,14 +107,14 @@ class DriftTrail {
 }  // namespace
 
 std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product) {
-  LedgerPositions today = ledger_positions(context);
-  DriftTrail trail(drift, PositionTrail(product, std::move(today.drifts)));
+  LedgerPositions current = ledger_positions(context);
+  DriftTrail trail(drift, PositionTrail(product, std::move(current.drifts)));
   for_each_entry_backwards(context, [&](const Entry& entry) {
     if (!trail.needs(entry)) return false;
     for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) trail.take(entry, event->body);
     return true;
   });
-  return std::move(trail).parts(std::move(today.positions[product]));
+  return std::move(trail).parts(std::move(current.positions[product]));
 }
 
 std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,

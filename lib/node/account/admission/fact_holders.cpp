@@ -1,3 +1,5 @@
+// Completes a BookFact command, which books a corporate action or a non-trade payment (a "fact"), with the subscriptions that
+// held the product at its effective time.
 #include "node/account/admission/fact_holders.hpp"
 
 #include <algorithm>
@@ -25,7 +27,7 @@ std::optional<Time> holding_time_of(const AccountFact& fact) {
 void write_trade_holders(BookFact& command, AdmissionContext& context) {
   std::vector<FactHolder>& holders = command.holders.emplace();
   const AccountFact& fact = *command.fact;
-  const auto take = [&](const Entry& entry) {
+  const auto add_holders_from = [&](const Entry& entry) {
     if (!holders.empty()) return;
     for (const Event& event : entry.events)
       for_each_ledger_change(event.body, [&](const LedgerChange& change) {
@@ -33,9 +35,9 @@ void write_trade_holders(BookFact& command, AdmissionContext& context) {
           holders.push_back({change.investor, change.subscription, change.quantity});
       });
   };
-  std::for_each(context.unrecorded.rbegin(), context.unrecorded.rend(), take);
+  std::for_each(context.unrecorded.rbegin(), context.unrecorded.rend(), add_holders_from);
   for (const EntryPtr& entry : entries_with_trade(*context.journal, context.account, fact.trade, context.history_end()))
-    take(*entry);
+    add_holders_from(*entry);
   sort_holders(holders);
 }
 

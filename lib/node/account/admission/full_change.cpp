@@ -1,3 +1,4 @@
+// Converts a partial ChangeSubscription into a full one, for a cluster in which some node does not support partial changes.
 #include "node/account/admission/full_change.hpp"
 
 #include "actors/investor/investor.hpp"

@@ -1,3 +1,5 @@
+// Cached summaries of the ledger changes and prices in a prefix of the journal, so that a backdated booking need not read all of
+// it. A fact is a corporate action or a non-trade payment. `kept_fold` is the cache of state derived from the journal.
 #include "node/account/admission/ledger_summary.hpp"
 
 #include <algorithm>
@@ -72,7 +74,8 @@ LedgerSummary extended_summary(const LedgerSummary& earlier, const Journal& jour
   return summary;
 }
 
-// Summary n ends at entry n * summary_stride. For each power of two, the two newest odd multiples are kept.
+// Summary n ends at journal entry n * summary_stride. For each power of two, the two newest odd multiples are kept, so summaries
+// are dense near the end of the journal and sparser further back.
 bool is_kept_summary(Offset number, Offset newest) { return newest - number < Offset{4} << std::countr_zero(number); }
 
 std::string summary_row_name(Offset number) {

@@ -1,3 +1,4 @@
+// Compares imported opening balances with the broker's holdings, and refuses an import that does not match.
 #include "node/account/admission/opening_comparison.hpp"
 
 #include <algorithm>
@@ -14,37 +15,38 @@ namespace tally {
 namespace {
 
 // Computes the holdings by the broker's convention, in which the notional of a margined position is not debited from cash.
-BrokerHoldings holdings_after_import(const ReconciliationState& compared, const std::vector<OpeningRow>& rows) {
-  BrokerHoldings books{{}, {{"", compared.cash}}};
-  for (const auto& [currency, balance] : compared.foreign) books.cash[currency] = balance.ours;
-  for (const auto& [product, position] : compared.positions) {
+BrokerHoldings holdings_after_import(const ReconciliationState& reconciliation, const std::vector<OpeningRow>& rows) {
+  BrokerHoldings books{{}, {{"", reconciliation.cash}}};
+  for (const auto& [currency, balance] : reconciliation.foreign) books.cash[currency] = balance.ours;
+  for (const auto& [product, position] : reconciliation.positions) {
     if (position.base_currency.empty()) books.positions[product] = position.ours;
     if (position.margined && position.reference)
       books.cash[position.currency] += notional(*position.reference, position.ours, position.multiplier);
   }
   for (const OpeningRow& row : rows) {
-    books.cash[row.currency == compared.currency ? "" : row.currency] += row.cash;
+    books.cash[row.currency == reconciliation.currency ? "" : row.currency] += row.cash;
     books.positions[row.product] += row.quantity;
   }
   return books;
 }
 
 // The report time alone is not enough, because a bar-driven clock is zero until the first bar.
-bool has_broker_report(const ReconciliationState& compared) {
-  return compared.folded_to != Time{} || compared.clean || !compared.drifts.empty();
+bool has_broker_report(const ReconciliationState& reconciliation) {
+  return reconciliation.folded_to != Time{} || reconciliation.clean || !reconciliation.drifts.empty();
 }
 
 std::string refusal_by_holdings(const ImportBalances& table, const char* remedy, AdmissionContext& context) {
   if (!context.venue || !context.venue().external) return "";
-  const ReconciliationState& compared = context.reading().state<Reconciliation>(context.account);
-  if (compared.sends_booked) return "";  // this broker reports no holdings
+  const ReconciliationState& reconciliation = context.reading().state<Reconciliation>(context.account);
+  if (reconciliation.sends_booked) return "";  // this broker reports no holdings
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
-  if (std::string why = refusal_by_reference_price(compared, treasury, table.rows); !why.empty()) return why;
+  if (std::string why = refusal_by_reference_price(reconciliation, treasury, table.rows); !why.empty()) return why;
   if (table.allow_difference) return "";
-  if (!has_broker_report(compared))
+  if (!has_broker_report(reconciliation))
     return "OPENING_UNVERIFIED: the broker has not reported its holdings yet. Run `tally reconcile`, then retry";
   try {
-    const std::string difference = opening_difference(compare_opening(compared, table.rows, reported_holdings(compared)));
+    const std::string difference =
+        opening_difference(compare_opening(reconciliation, table.rows, reported_holdings(reconciliation)));
     if (difference.empty()) return "";
     return "OPENING_DIFFERS: " + difference + " as of its last report. Run `tally reconcile` and retry, or " + remedy;
   } catch (const DecimalError&) {
@@ -64,29 +66,29 @@ Boxed<ImportBalances> import_approved_by(const Message& command, AdmissionContex
 
 }  // namespace
 
-BrokerHoldings reported_holdings(const ReconciliationState& compared) {
+BrokerHoldings reported_holdings(const ReconciliationState& reconciliation) {
   BrokerHoldings broker;
-  for (const auto& [product, position] : compared.positions)
+  for (const auto& [product, position] : reconciliation.positions)
     if (position.base_currency.empty()) broker.positions[product] = position.reported;
-  if (compared.balance) broker.cash[""] = *compared.balance;
-  for (const auto& [currency, balance] : compared.foreign)
+  if (reconciliation.balance) broker.cash[""] = *reconciliation.balance;
+  for (const auto& [currency, balance] : reconciliation.foreign)
     if (balance.reported) broker.cash[currency] = *balance.reported;
   return broker;
 }
 
-std::vector<OpeningComparison> compare_opening(const ReconciliationState& compared, const std::vector<OpeningRow>& rows,
+std::vector<OpeningComparison> compare_opening(const ReconciliationState& reconciliation, const std::vector<OpeningRow>& rows,
                                                std::optional<BrokerHoldings> broker) {
-  BrokerHoldings books = holdings_after_import(compared, rows);
+  BrokerHoldings books = holdings_after_import(reconciliation, rows);
   std::vector<OpeningComparison> lines;
   const auto add = [&](OpeningComparison line, Money unit) {
-    line.differs = line.broker && abs(*line.broker - line.books) >= std::max(unit, compared.balance_rounding);
+    line.differs = line.broker && abs(*line.broker - line.books) >= std::max(unit, reconciliation.balance_rounding);
     if (line.books != Money{} || line.differs) lines.push_back(std::move(line));
   };
   for (const auto& [currency, amount] : books.cash) {
-    OpeningComparison line{currency.empty() ? compared.currency : currency, true, amount};
+    OpeningComparison line{currency.empty() ? reconciliation.currency : currency, true, amount};
     if (broker && broker->cash.contains(currency)) line.broker = broker->cash[currency];
-    add(std::move(line),
-        compared.foreign.contains(currency) ? compared.foreign.at(currency).minimum_unit : compared.minimum_unit);
+    add(std::move(line), reconciliation.foreign.contains(currency) ? reconciliation.foreign.at(currency).minimum_unit
+                                                                   : reconciliation.minimum_unit);
   }
   if (broker)
     for (const auto& [product, quantity] : broker->positions) books.positions.try_emplace(product);
@@ -105,13 +107,13 @@ std::string opening_difference(const std::vector<OpeningComparison>& lines) {
          line->broker.value_or(Money{}).text();
 }
 
-std::string refusal_by_reference_price(const ReconciliationState& compared, const TreasuryState& treasury,
+std::string refusal_by_reference_price(const ReconciliationState& reconciliation, const TreasuryState& treasury,
                                        const std::vector<OpeningRow>& rows) {
   std::map<ProductId, std::optional<Price>> used;
   for (const OpeningRow& row : rows)
     if (treasury.markets.contains(row.product) && (row.price || !used.contains(row.product)))
       used[row.product] = row.price ? row.price : treasury.markets.at(row.product).price;
-  for (const auto& [product, held] : compared.positions)
+  for (const auto& [product, held] : reconciliation.positions)
     if (held.margined && held.reference && used.contains(product) && held.reference != used.at(product))
       return "OPENING_DIFFERS: the broker's cash balance values " + std::string(product.text()) + " at " +
              held.reference->text() + ". Nothing was imported. Give that price in the column `price`";

@@ -27,9 +27,9 @@ struct OpeningComparison {
 BOOST_DESCRIBE_STRUCT(OpeningComparison, (), (name, is_cash, books, broker, differs))
 
 // The broker's holdings as of the last reconciliation.
-BrokerHoldings reported_holdings(const ReconciliationState& compared);
+BrokerHoldings reported_holdings(const ReconciliationState& reconciliation);
 
-std::vector<OpeningComparison> compare_opening(const ReconciliationState& compared, const std::vector<OpeningRow>& rows,
+std::vector<OpeningComparison> compare_opening(const ReconciliationState& reconciliation, const std::vector<OpeningRow>& rows,
                                                std::optional<BrokerHoldings> broker);
 
 // Describes the first line that differs. This function and the two below return an empty string if the check passes.
@@ -37,7 +37,7 @@ std::string opening_difference(const std::vector<OpeningComparison>& lines);
 
 // A margined position must be imported at its settlement or entry price, because the broker's cash includes its P&L only up to
 // that price.
-std::string refusal_by_reference_price(const ReconciliationState& compared, const TreasuryState& treasury,
+std::string refusal_by_reference_price(const ReconciliationState& reconciliation, const TreasuryState& treasury,
                                        const std::vector<OpeningRow>& rows);
 
 // Checks an import, or the approval of one, against the broker's last report.

@@ -1,3 +1,4 @@
+// Reconstructs who held a product at a past time, by undoing the later ledger changes in the current positions.
 #include "node/account/admission/position_history.hpp"
 
 #include <algorithm>
@@ -44,11 +45,11 @@ LedgerPositions ledger_positions(AdmissionContext& context) {
     sums.through = entry.offset;
     for (const Event& event : entry.events) sums.fold(event.body);
   };
-  LedgerPositions known = ledger_summary(*context.journal, context.account, context.history_end(), Time{INT64_MAX}).ledger.sums;
-  for_each_entry(*context.journal, context.account, known.through + 1, context.history_end(),
-                 [&](const Entry& entry) { fold(known, entry); });
-  for (const Entry& entry : context.unrecorded) fold(known, entry);
-  return known;
+  LedgerPositions totals = ledger_summary(*context.journal, context.account, context.history_end(), Time{INT64_MAX}).ledger.sums;
+  for_each_entry(*context.journal, context.account, totals.through + 1, context.history_end(),
+                 [&](const Entry& entry) { fold(totals, entry); });
+  for (const Entry& entry : context.unrecorded) fold(totals, entry);
+  return totals;
 }
 
 void for_each_entry_backwards(AdmissionContext& context, const std::function<bool(const Entry&)>& visit) {
@@ -82,13 +83,13 @@ PositionHistory position_history(AdmissionContext& context, ProductId product, T
 }
 
 void for_each_mark(const Message& event, const std::function<void(const PeriodMark&)>& visit) {
-  const auto take = [&](const auto& mark) {
+  const auto visit_if_set = [&](const auto& mark) {
     if (mark.price != Price{} || mark.at != Time{})
       visit({mark.product, mark.at, mark.price, mark.rate ? mark.rate->price : Price{}});
   };
-  if (const auto* captured = std::get_if<MarkCaptured>(&event)) take(*captured);
-  if (const auto* reached = std::get_if<PriceReached>(&event)) take(*reached);
-  if (const auto* close = std::get_if<ClosingMarksRecorded>(&event)) std::ranges::for_each(close->marks, take);
+  if (const auto* captured = std::get_if<MarkCaptured>(&event)) visit_if_set(*captured);
+  if (const auto* reached = std::get_if<PriceReached>(&event)) visit_if_set(*reached);
+  if (const auto* close = std::get_if<ClosingMarksRecorded>(&event)) std::ranges::for_each(close->marks, visit_if_set);
 }
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// Collects the changes of one product's positions. take() receives the account's events from the newest to the oldest. A drift is
+// a reconciliation break.
 #include "node/account/admission/position_trail.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Pro rata allocation of a drift (a reconciliation break) among subscriptions, by their positions in the product.
 #include "node/account/admission/pro_rata.hpp"
 
 #include <algorithm>
@@ -38,13 +39,13 @@ struct HeldLots {
 std::vector<Quantity> sizes_by_lots(Quantity whole, const std::vector<DriftHolder>& holders, const HeldLots& held, Quantity lot) {
   std::vector<std::int64_t> lots(holders.size());
   allot(held.rows, held.all, static_cast<std::int64_t>(whole.units() / lot.units()), lots);
-  const bool all = whole == abs(held_by(holders));
+  const bool is_entire_position = whole == abs(held_by(holders));
   std::vector<Quantity> sizes;
   std::size_t largest_remaining = 0;
-  const auto left_of = [&](std::size_t i) { return abs(holders[i].position) - sizes[i]; };
+  const auto remaining_position = [&](std::size_t i) { return abs(holders[i].position) - sizes[i]; };
   for (std::size_t i = 0; i < holders.size(); ++i) {
-    whole -= sizes.emplace_back(all ? abs(holders[i].position) : Quantity::from_units(lot.units() * lots[i]));
-    if (left_of(i) > left_of(largest_remaining)) largest_remaining = i;
+    whole -= sizes.emplace_back(is_entire_position ? abs(holders[i].position) : Quantity::from_units(lot.units() * lots[i]));
+    if (remaining_position(i) > remaining_position(largest_remaining)) largest_remaining = i;
   }
   sizes[largest_remaining] += whole;
   return sizes;
@@ -117,11 +118,12 @@ std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& 
   std::map<SubscriptionId, std::pair<Quantity, Money>> sums;
   for (const DriftPart& part : drift_history(context, command.drift, product)) {
     if (part.quantity == Quantity{} && part.amount == Money{}) continue;
-    OpenDrift fact = open->second;
-    fact.difference = part.quantity;
-    fact.amount = part.amount;
+    OpenDrift partial_drift = open->second;
+    partial_drift.difference = part.quantity;
+    partial_drift.amount = part.amount;
     const ProRataBasis by_reason = basis_named_by(command.reason).value_or(ProRataBasis::net_side);
-    const auto shares = pro_rata(fact, part.holders, lot, command.among.value_or(basis_named_by(part.cause).value_or(by_reason)));
+    const auto shares =
+        pro_rata(partial_drift, part.holders, lot, command.among.value_or(basis_named_by(part.cause).value_or(by_reason)));
     if (shares.empty()) return {};
     for (const DriftShare& share : shares) {
       sums[share.subscription].first += share.quantity.value_or(Quantity{});

@@ -1,3 +1,4 @@
+// Checks whether another investor already uses a subscription name. The index of owners is built incrementally from the journal.
 #include "node/account/admission/subscription_names.hpp"
 
 #include <algorithm>

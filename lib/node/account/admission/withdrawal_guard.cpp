@@ -1,3 +1,5 @@
+// Refuses a withdrawal or a fee charge while the investor's equity is uncertain, because of a stale price or an open drift
+// (reconciliation break). Each function returns an error, or an empty string if the command may proceed.
 #include "node/account/admission/withdrawal_guard.hpp"
 
 #include <algorithm>
