@@ -1,4 +1,6 @@
 // The part of AccountConfiguration that starts the account. The other parts are in configuration_*.cpp.
+// A bundle is one version of the configuration: the profile and the files that it references. The "named" profile is the file
+// passed with --profile. "Local keys" are settings that apply to this node only.
 #include "node/account/bundle/account_configuration.hpp"
 
 #include <spdlog/spdlog.h>
@@ -49,6 +51,7 @@ AccountConfiguration::AccountConfiguration(Ports ports)
 
 AccountConfiguration::~AccountConfiguration() { stop_watching(); }
 
+// Loads the active version from the journal. A follower also unpacks it to disk.
 void AccountConfiguration::follow() {
   const Lock lock(mutex_);
   if (ports_.has_entries && !ports_.has_entries()) return;

@@ -40,9 +40,9 @@ class AccountConfiguration {
     DataDirectory data{};
     Symbol account{};
     std::shared_ptr<Journal> journal{};
-    std::function<AccountNode&(Profile)> build{};
-    std::function<void()> tear_down{};
-    std::function<void()> wake{};  // makes the owner thread call serve(). If unset, the caller is the owner
+    std::function<AccountNode&(Profile)> build{};  // starts the account with this profile
+    std::function<void()> tear_down{};             // stops it
+    std::function<void()> wake{};                  // makes the owner thread call serve(). If unset, the caller is the owner
 
     // The rest is optional.
     // The --profile file. Never set in a cluster, where it could override a later version.
@@ -151,9 +151,9 @@ class AccountConfiguration {
 
   std::timed_mutex proposing_;  // one proposal at a time
   std::recursive_mutex scan_mutex_;
-  std::string stamps_seen_;
-  std::chrono::steady_clock::time_point settled_at_;
-  std::string stamps_taken_;
+  std::string stamps_seen_;                           // fingerprint of the local files at the last scan
+  std::chrono::steady_clock::time_point settled_at_;  // when that fingerprint counts as stable
+  std::string stamps_taken_;                          // the last fingerprint that was processed
 
   mutable std::recursive_mutex mutex_;  // guards the members below. Never held while waiting for the account or the leader
   BundleLog log_;

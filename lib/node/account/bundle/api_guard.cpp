@@ -1,3 +1,5 @@
+// Checks a configuration change from the API, which must not run commands on a node or read its other files. A bundle is one
+// version of the configuration. A file's roles are the ways in which the bundle uses it, such as strategy, data or program.
 #include "node/account/bundle/api_guard.hpp"
 
 #include <spdlog/spdlog.h>

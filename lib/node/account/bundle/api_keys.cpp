@@ -1,3 +1,4 @@
+// The allow-lists of the keys that the API may change in a profile and in a strategy file.
 #include "node/account/bundle/api_keys.hpp"
 
 #include <spdlog/spdlog.h>

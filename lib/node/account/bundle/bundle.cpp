@@ -1,3 +1,5 @@
+// A bundle is one version of an account's configuration: the profile, the files that it references, and the ML models. This file
+// collects, compares and serializes bundles.
 #include "node/account/bundle/bundle.hpp"
 
 #include <openssl/evp.h>
@@ -111,8 +113,8 @@ Bundle collect_bundle(const std::string& profile, const std::string& profile_nam
     if (file.name == bundled_profile)
       throw ProfileError(profile_name + ": only the profile can be called profile.yaml. Rename that file");
     const BundleItem* listed = bundle.find(file.name);
-    const BundleItem* known = listed ? listed : base.find(file.name);
-    BundleItem item = lookup(file, owner).value_or(known ? *known : BundleItem{file});
+    const BundleItem* existing = listed ? listed : base.find(file.name);
+    BundleItem item = lookup(file, owner).value_or(existing ? *existing : BundleItem{file});
     item.file.kind = std::max(file.kind, listed ? listed->file.kind : file.kind);  // later enumerators are more restricted
     bundle.put(item);
     item.file.kind = file.kind;
@@ -151,7 +153,7 @@ boost::json::array bundle_json(const Bundle& bundle, const Bundle& base) {
     if (as_utf8(name) != name)  // JSON encoding would alter the name, so it would no longer match the profile
       throw BadRequest("the file name '" + as_utf8(name) + "' is not valid UTF-8. Rename the file, and save the YAML as UTF-8");
     boost::json::object row{{"file", json_codec::write(item.file)}};
-    if (const BundleItem* known = base.find(name); item.content && (!known || known->file.hash != item.file.hash)) {
+    if (const BundleItem* existing = base.find(name); item.content && (!existing || existing->file.hash != item.file.hash)) {
       row["base64"] = to_base64(*item.content);
       bytes += item.content->size();
     }
@@ -167,11 +169,11 @@ Bundle bundle_from_json(const boost::json::array& files, const Bundle& base) {
   for (const boost::json::value& row : files) {
     BundleItem item;
     json_codec::read(row.at("file"), JsonPath(), item.file);
-    const BundleItem* known = base.find(item.file.name);
+    const BundleItem* existing = base.find(item.file.name);
     if (const auto* content = row.as_object().if_contains("base64"))
       item = BundleItem::of(item.file.name, item.file.kind, from_base64(content->as_string()), item.file.executable);
-    else if (known && known->file.hash == item.file.hash)
-      item.content = known->content;
+    else if (existing && existing->file.hash == item.file.hash)
+      item.content = existing->content;
     else if (!item.file.hash.empty())
       throw BadRequest("the request lacks the content of " + item.file.name);
     item.file.size = item.content ? item.content->size() : 0;  // the bundle's limit must not depend on the sender's figure

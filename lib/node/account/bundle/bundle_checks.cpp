@@ -1,3 +1,5 @@
+// Validation of a new version of an account's configuration (a bundle). A strategy's role is a placeholder that the profile binds
+// to a product.
 #include "node/account/bundle/bundle_checks.hpp"
 
 #include <spdlog/spdlog.h>
@@ -59,6 +61,7 @@ void check_held_roles(const LoggedStrategy& running, const strategy::Program& ne
   }
 }
 
+// Whether the subscription has a position, or an intent that is active or pending.
 bool is_in_market(const Subscription::State& state) {
   return state.position != Quantity{} || wishes::works(state) || state.pending;
 }
@@ -148,12 +151,12 @@ void check_strategy_syntax(const std::string& name, const std::string& text) {
 
 // A new name or symbol that differs from another only in case is most likely the same instrument, whose position would be split.
 void check_distinct_products(const Profile& before, const Profile& after) {
-  std::set<ProductId> known;
-  for (const ProductDefined& defined : before.products) known.insert(defined.product);
+  std::set<ProductId> existing_products;
+  for (const ProductDefined& defined : before.products) existing_products.insert(defined.product);
   std::map<std::string, ProductId> names, symbols;
   const auto claim = [&](std::map<std::string, ProductId>& owners, const std::string& text, ProductId product) {
     const ProductId other = owners.try_emplace(boost::to_lower_copy(text), product).first->second;
-    if (other != product && !(known.contains(other) && known.contains(product)))
+    if (other != product && !(existing_products.contains(other) && existing_products.contains(product)))
       throw BadRequest(
           fmt::format("the names or symbols of the products {} and {} differ only in case. Use one of them. If they are "
                       "different instruments, run tally config apply on a node",
@@ -229,16 +232,16 @@ std::string with_known_products(const std::string& profile, const std::string& b
   if (next.incomplete_products.empty()) return profile;
   std::set<std::string> items;
   for (const ProductId product : next.incomplete_products) items.insert('[' + std::string(product.text()) + ']');
-  std::vector<YamlChange> known = yaml_changes(profile, before);
-  std::erase_if(known, [](const YamlChange& change) { return change.path.size() < 3 || change.path[0] != "products"; });
-  for (const YamlChange& change : known)
+  std::vector<YamlChange> omitted_terms = yaml_changes(profile, before);
+  std::erase_if(omitted_terms, [](const YamlChange& change) { return change.path.size() < 3 || change.path[0] != "products"; });
+  for (const YamlChange& change : omitted_terms)
     if (change.path[2] == "symbol" || (change.path[2] == "margin" && !change.after)) items.erase(change.path[1]);
-  std::erase_if(known, [&](const YamlChange& change) {
+  std::erase_if(omitted_terms, [&](const YamlChange& change) {
     const std::string& key = change.path[2];
     return change.before || !items.contains(change.path[1]) ||
            (key != "lot" && key != "tick" && key != "multiplier" && key != "margin");
   });
-  return with_yaml_changes(profile, known);
+  return with_yaml_changes(profile, omitted_terms);
 }
 
 }  // namespace tally

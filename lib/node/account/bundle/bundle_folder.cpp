@@ -1,3 +1,4 @@
+// Unpacks versions of an account's configuration (bundles) to disk, and points a symlink to the active one.
 #include "node/account/bundle/bundle_folder.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// The history of an account's configuration versions (bundles), rebuilt from its journal. To fold a journal entry is to apply it
+// to this history, and `folded` is the last offset applied. `kept_fold` caches the result.
 #include "node/account/bundle/bundle_log.hpp"
 
 #include <algorithm>

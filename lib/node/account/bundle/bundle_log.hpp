@@ -24,7 +24,7 @@ struct BundleLog {
   static constexpr std::size_t versions_max = 256;
   static constexpr std::size_t models_max = 4;  // per model name
 
-  Offset folded = 0;
+  Offset folded = 0;                                      // the last journal entry that fold() has applied
   std::vector<BundleVersion> versions{};                  // the newest ones, ascending; includes the one in force
   std::map<std::string, std::vector<Offset>> contents{};  // file hash -> offsets of the entries that store its chunks
   TransferStatus approval = TransferStatus::requested;    // status of the version that awaits approval

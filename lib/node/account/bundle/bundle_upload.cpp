@@ -1,3 +1,5 @@
+// Stages a profile and its files (a bundle) in a temporary file for the node to read. If the given path is another file of the
+// active configuration, that file is `forced`: it replaces the active one, and the profile stays unchanged.
 #include "node/account/bundle/bundle_upload.hpp"
 
 #include <unistd.h>

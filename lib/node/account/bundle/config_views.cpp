@@ -1,3 +1,4 @@
+// Implements the config_read operation, which returns the version history, one file, or the listing of one version.
 #include "node/account/bundle/config_views.hpp"
 
 #include <algorithm>

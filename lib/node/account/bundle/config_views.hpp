@@ -16,7 +16,7 @@ struct ConfigVersion {
   BundleOrigin origin = BundleOrigin::file;
   std::string node{};
   std::string reason{};
-  std::uint64_t transfer = 0;
+  std::uint64_t transfer = 0;  // the number of the approval request, if one was needed
   OperatorId approved_by{};
   std::vector<BundleChange> changes{};
 };

@@ -1,4 +1,5 @@
-// The part of AccountConfiguration that the leader uses to apply and record a change.
+// The part of AccountConfiguration that the leader uses to apply and record a change. A bundle is one version of the
+// configuration. A request for a second operator's approval is tracked as a "transfer".
 #include <spdlog/spdlog.h>
 
 #include <boost/json.hpp>
@@ -188,7 +189,7 @@ ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecor
 AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& profile, const BundleRecorded& record) {
   const StartingPoint point = starting_point(*ports_.journal, ports_.account);
   std::optional<ShardReading> copy;
-  std::optional<Message> guarded;
+  std::optional<Message> needs_approval;
   EffectiveSettings before;
   for (Message& command : profile_commands(profile, point, node_->format())) {
     if (is_configured(point, command)) continue;
@@ -202,8 +203,8 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
     std::vector<Message> input;
     node_->market().capture(command, input);
     input.push_back(command);
-    if (auto kept = overrides_to_keep(copy->state<RiskAuthority>(ports_.account), point, command))
-      input.push_back(*std::move(kept));
+    if (auto overrides = overrides_to_keep(copy->state<RiskAuthority>(ports_.account), point, command))
+      input.push_back(*std::move(overrides));
     bool waits = false;
     for (const Entry& entry : copy->try_out(std::move(input), node_->time().now()))
       for (const Event& event : entry.events) {
@@ -213,7 +214,7 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
           waits = step->transfer.status == TransferStatus::requested;
       }
     if (!waits) continue;
-    if (guarded)
+    if (needs_approval)
       throw Denied("TWO_APPROVALS: fees, protection and the transfer policy each need an approval. Change them one at a time");
     const auto sign = [&](auto* request) {
       if (request) std::tie(request->key, request->by) = std::tie(record.key, record.by);
@@ -221,12 +222,12 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
     sign(std::get_if<SetFeeTerms>(&command));
     sign(std::get_if<SetInstructions>(&command));
     sign(std::get_if<SetTransferPolicy>(&command));
-    guarded = std::move(command);
+    needs_approval = std::move(command);
   }
   if (!copy) return {};
   EffectiveSettings after = effective_settings(*copy, ports_.account);
-  if (guarded) assume_command(after, *guarded);
-  return {std::move(guarded), setting_changes(before, after)};
+  if (needs_approval) assume_command(after, *needs_approval);
+  return {std::move(needs_approval), setting_changes(before, after)};
 }
 
 void AccountConfiguration::take_effect(const CheckedBundle& next, const BundleRecorded& record, bool reloads) {

@@ -1,5 +1,5 @@
-// The part of AccountConfiguration that turns an operator's request into a proposal. It runs on the node that received the
-// request.
+// The part of AccountConfiguration that turns an operator's request into a proposal for the leader. It runs on the node that
+// received the request. A bundle is one version of the configuration: the profile and the files that it references.
 #include <spdlog/spdlog.h>
 
 #include <boost/json.hpp>
@@ -23,8 +23,8 @@ namespace {
 Bundle with_replaced_files(const Bundle& base, const json::object& files) {
   const std::string profile = files.contains(bundled_profile) ? text_at(files, bundled_profile) : base.profile();
   Bundle bundle = collect_bundle(profile, bundled_profile, base, [&](const BundleFile& file, const BundleFile&) {
-    const BundleItem* known = base.find(file.name);
-    const bool executable = known && known->file.executable;
+    const BundleItem* active = base.find(file.name);
+    const bool executable = active && active->file.executable;
     return files.contains(file.name) ? std::optional(BundleItem::of(file.name, file.kind, text_at(files, file.name), executable))
                                      : std::nullopt;
   });
@@ -188,11 +188,11 @@ Bundle AccountConfiguration::uploaded(const json::object& request, std::vector<s
   std::set<std::string> changed;  // names of changed owner files. A strategy is accepted together with all its files
   const auto lookup = [&](const BundleFile& file, const BundleFile& owner) -> std::optional<BundleItem> {
     const json::value* source = upload.at("sources").as_object().if_contains(file.name);
-    const BundleItem *item = offered.find(file.name), *known = bundle_.find(file.name);
+    const BundleItem *item = offered.find(file.name), *active = bundle_.find(file.name);
     if (!source || !item) return std::nullopt;
     const std::string path = text_at(source->as_object(), "path");
     const Time modified{source->at("modified").to_number<std::int64_t>()};
-    if (!known || known->file.hash == item->file.hash) return *item;
+    if (!active || active->file.hash == item->file.hash) return *item;
     if (was_uploaded_after(log_, file.name, modified)) {
       notes.push_back("Ignored: " + path + " is older than the upload of that name. To use it, run touch on it and apply again");
       return std::nullopt;

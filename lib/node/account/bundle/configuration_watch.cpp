@@ -219,14 +219,14 @@ void AccountConfiguration::report_to(NodeHealth& health) const {
   constexpr std::size_t tasks_max = 100;
   const Lock lock(mutex_);
   const std::string node = in_cluster() ? "Node " + ports_.node + ": " : "";
-  const auto here = [&](std::string_view code, const std::string& remedy) {
+  const auto local_remedy = [&](std::string_view code, const std::string& remedy) {
     return as_utf8(with_own_directory(code, remedy, std::filesystem::absolute(ports_.data.path).string()));
   };
   for (const auto& [subject, problem] : problems_) {
     const std::string text =
         (problem.code == Code::CONFIG_EDIT_REFUSED ? "An edit was refused: " : "") + first_and_last_line(problem.text);
     health.problems.push_back(
-        {problem.code, "warning", node + text, ports_.node, problem.since.ns, here(problem.code, problem.remedy)});
+        {problem.code, "warning", node + text, ports_.node, problem.since.ns, local_remedy(problem.code, problem.remedy)});
   }
   std::set<std::string> listed;
   for (const DifferingFile& file : differing_) {
@@ -238,7 +238,7 @@ void AccountConfiguration::report_to(NodeHealth& health) const {
     else
       health.tasks.push_back(
           problem_of(Code::CONFIG_FILE_DIFFERS, as_utf8(node + file.path + " differs from the version in force."),
-                     std::string(ports_.account.text()), here(text_of(Code::CONFIG_FILE_DIFFERS), forcing_remedy(file))));
+                     std::string(ports_.account.text()), local_remedy(text_of(Code::CONFIG_FILE_DIFFERS), forcing_remedy(file))));
   }
 }
 

@@ -1,3 +1,4 @@
+// Lists the settings that both a profile and a command can change as keys and text values, so that they can be compared.
 #include "node/account/bundle/effective_settings.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,5 @@
+// Decides whether a local configuration file replaces the active version (the version "in force"). A file's baseline is the
+// content that the node last accepted. The "named" profile is the file passed with --profile.
 #include "node/account/bundle/file_state.hpp"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Detects edits of a node's configuration files, by comparing each file with its baseline (the content that the node last
+// accepted). A bundle is one version of the configuration. The "kept" profile is the copy in the data directory, the "named" one
+// was passed with --profile, and the "founding" one added the account to its cluster.
 #include "node/account/bundle/local_files.hpp"
 
 #include <spdlog/spdlog.h>
@@ -177,18 +180,19 @@ std::optional<NamedProfile> LocalFiles::named_profile(const Bundle& base) const 
 std::string LocalFiles::edited_profile(const Bundle& base, const BundleLog& log, NamedAtStart named, LocalEdit& edit) {
   if (base.empty()) return edit.profiles["kept"] = edit.profiles["named"] = *read_own_profile(first_profile()).content;
   const BundleItem in_force = *with_local_keys(base).find(bundled_profile);
-  std::optional<std::string> taken;
-  const auto consider = [&](const char* slot, const fs::path& path, const std::optional<std::string>& baseline, NamedAtStart as) {
+  std::optional<std::string> edited_text;
+  const auto consider = [&](const char* baseline_key, const fs::path& path, const std::optional<std::string>& baseline,
+                            NamedAtStart named_status) {
     const auto text = read_if_there(path);
     if (!text) return;
     const BundleItem item =
         text == baseline ? BundleItem::of(bundled_profile, BundleFileKind::profile, *text) : read_own_profile(path);
-    FileState state = file_state({*item.content, *in_force.content, baseline, log.has_listed(item.file), true, as});
-    if (state == FileState::edited && taken && !has_same_settings(*item.content, *taken)) state = FileState::conflict;
+    FileState state = file_state({*item.content, *in_force.content, baseline, log.has_listed(item.file), true, named_status});
+    if (state == FileState::edited && edited_text && !has_same_settings(*item.content, *edited_text)) state = FileState::conflict;
     if (state == FileState::edited)
-      taken = edit.profiles[slot] = *item.content;
+      edited_text = edit.profiles[baseline_key] = *item.content;
     else if (state != FileState::conflict)
-      profiles_[slot] = *item.content;
+      profiles_[baseline_key] = *item.content;
     const bool will_be_rewritten = state == FileState::outdated && path == kept_profile();
     if (state == FileState::in_force || will_be_rewritten) return;
     const std::string full = bundle_name(fs::absolute(path));
@@ -196,16 +200,17 @@ std::string LocalFiles::edited_profile(const Bundle& base, const BundleLog& log,
                               state == FileState::conflict ? conflict_text(full, item, in_force, baseline.has_value()) : "",
                               full});
   };
-  const bool has_two = named_ && !names_kept_profile();
-  if (has_two) consider("named", *named_, profiles_.contains("named") ? std::optional(profiles_["named"]) : std::nullopt, named);
-  if (!has_two || named != NamedAtStart::yes) {
-    consider("kept", kept_profile(), kept_baseline(), has_two ? NamedAtStart::no : named);
+  const bool has_two_profiles = named_ && !names_kept_profile();
+  if (has_two_profiles)
+    consider("named", *named_, profiles_.contains("named") ? std::optional(profiles_["named"]) : std::nullopt, named);
+  if (!has_two_profiles || named != NamedAtStart::yes) {
+    consider("kept", kept_profile(), kept_baseline(), has_two_profiles ? NamedAtStart::no : named);
   } else if (const auto kept = read_if_there(kept_profile())) {
     if (*kept != kept_baseline().value_or(base.profile()))
       spdlog::warn("--profile overrides the edit of {}. Make that edit in {}", kept_profile().string(), named_->string());
     edit.profiles["kept"] = *kept;
   }
-  return taken ? without_local_keys(*taken, base) : base.profile();
+  return edited_text ? without_local_keys(*edited_text, base) : base.profile();
 }
 
 std::optional<BundleItem> LocalFiles::edited_file(const BundleFile& file, const BundleFile& owner, const Bundle& base,

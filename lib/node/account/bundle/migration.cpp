@@ -1,3 +1,5 @@
+// Checks for a cluster account whose configuration files are not in the journal yet. A node's outdated files must not change the
+// journaled settings or strategies. `written` is the profile's modification time.
 #include "node/account/bundle/migration.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Rules that keep the name of a file uploaded through the API from referring to an unrelated file on the node.
 #include "node/account/bundle/uploaded_names.hpp"
 
 #include <algorithm>
