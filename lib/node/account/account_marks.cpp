@@ -1,4 +1,5 @@
-// The part of AccountNode that connects it to its LiveMarks.
+// The part of AccountNode that connects it to LiveMarks, which fetches the current prices (marks) that value a live account. The
+// `capture` hook adds the prices that an input needs to its journal entry. The `told` hook receives each committed entry.
 #include "actors/host/live/process_clock.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/marks/live_marks.hpp"

@@ -1,4 +1,4 @@
-// The part of AccountNode that receives bars and prices.
+// The part of AccountNode that receives bars and prices. ground() returns the context for validating them.
 #include "actors/host/backtest/time_step.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/step_follower.hpp"
@@ -51,6 +51,7 @@ void AccountNode::see(std::span<const MarkCaptured> marks, std::span<const MidPr
   tell_marks(std::move(valid_marks));
 }
 
+// Adds the exchange rates to the marks and publishes them.
 void AccountNode::tell_marks(std::vector<MarkCaptured> marks) {
   market_.attach_rates(marks);
   if (!marks.empty()) steps_->publish(std::move(marks));
@@ -76,6 +77,7 @@ void AccountNode::make_time_steps() {
   step_follower_ = std::make_unique<StepFollower>(*steps_);
 }
 
+// Feeds one time step of bars to the built-in venue, including the bars' opens if the step needs them.
 void AccountNode::play(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source,
                        const Node::Done& done) {
   const std::lock_guard lock(step_mutex_);
@@ -87,6 +89,7 @@ void AccountNode::play(std::span<const BarObserved> bars, std::span<const BarQuo
   match(valid, quotes, source, done);
 }
 
+// Feeds closed bars to the built-in venue, after running the treasury's deadlines that are due by their open.
 void AccountNode::show(std::span<const BarObserved> bars, const std::string& source, const Node::Done& done) {
   const std::lock_guard lock(step_mutex_);
   const std::vector<BarObserved> valid = valid_bars(bars, done);
@@ -141,8 +144,8 @@ std::optional<Time> AccountNode::deadline_by(EntityKind kind, Time time) {
 }
 
 Price AccountNode::half_spread_of(ProductId product) const {
-  for (const ProductDefined& known : profile_.products)
-    if (known.product == product) return Price::from_units(known.tick.units() * profile_.venue.half_spread_ticks);
+  for (const ProductDefined& definition : profile_.products)
+    if (definition.product == product) return Price::from_units(definition.tick.units() * profile_.venue.half_spread_ticks);
   return {};
 }
 

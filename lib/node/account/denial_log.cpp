@@ -1,3 +1,4 @@
+// Logs the denials in each journal entry, with a rate limit per rule.
 #include "node/account/denial_log.hpp"
 
 #include <spdlog/spdlog.h>
@@ -24,11 +25,11 @@ void DenialLog::take(const Entry& entry, Clock::time_point now) {
       logged->second.suppressed += denied.count;
       continue;
     }
-    const std::string more = logged->second.suppressed == 1 ? " (1 earlier denial was not logged)"
-                             : logged->second.suppressed > 1
-                                 ? " (" + std::to_string(logged->second.suppressed) + " earlier denials were not logged)"
-                                 : "";
-    spdlog::info("denied in journal entry {}: {}{}", entry.offset, text_of(denied), more);
+    const std::string suppressed_note =
+        logged->second.suppressed == 1  ? " (1 earlier denial was not logged)"
+        : logged->second.suppressed > 1 ? " (" + std::to_string(logged->second.suppressed) + " earlier denials were not logged)"
+                                        : "";
+    spdlog::info("denied in journal entry {}: {}{}", entry.offset, text_of(denied), suppressed_note);
     logged->second = {now, 0};
   }
 }

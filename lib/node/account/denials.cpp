@@ -1,3 +1,4 @@
+// A summary of an account's denials by rule, and of its trading halts. fold() adds one journal entry to it.
 #include "node/account/denials.hpp"
 
 #include <algorithm>

@@ -18,15 +18,15 @@ struct FactShare {
   Money tax{};
   Money fee{};
   Quantity position_change{};
-  SubscriptionId receiver{};
-  Quantity delivered{};
+  SubscriptionId receiver{};  // the subscription that receives another product, as in a spin-off
+  Quantity delivered{};       // the quantity that it receives
 };
 BOOST_DESCRIBE_STRUCT(FactShare, (),
                       (investor, subscription, position, amount, unpaid, tax, fee, position_change, receiver, delivered))
 
 class FactShares {
  public:
-  // Ignores everything but CashAttributed, PositionsConverted and PositionsSettled.
+  // Adds an event. Ignores everything but CashAttributed, PositionsConverted and PositionsSettled.
   void take(const Message& event);
 
   std::vector<FactShare> rows() const;  // ascending by investor and subscription

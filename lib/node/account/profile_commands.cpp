@@ -1,3 +1,5 @@
+// Builds the events and commands by which a profile (the configuration file) configures its account. `point` holds the
+// configuration that the journal has recorded so far.
 #include "node/account/profile_commands.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Refuses profile changes that would invalidate existing positions or amounts. `point` holds the recorded configuration.
 #include "node/account/profile_guard.hpp"
 
 #include <functional>
@@ -13,7 +14,7 @@
 namespace tally {
 namespace {
 
-Quantity rest_of(Quantity held, Quantity lot) {
+Quantity odd_lot_remainder(Quantity held, Quantity lot) {
   return lot > Quantity{} ? Quantity::from_units(abs(held).units() % lot.units()) : Quantity{};
 }
 
@@ -46,10 +47,12 @@ std::optional<Change> change_of(const ProductDefined& before, const ProductDefin
   if (before.contract && (!after->contract || option_terms(after->contract) != option_terms(before.contract)))
     return Change{"changes the contract terms of " + name, is_held,
                   "That position is in the old contract. Restore the old terms, and add a product with another name"};
-  if (rest_of(before.lot, after->lot) == Quantity{}) return std::nullopt;  // the new lot size divides the old one
+  if (odd_lot_remainder(before.lot, after->lot) == Quantity{}) return std::nullopt;  // the new lot size divides the old one
   return Change{
       "sets a lot size of " + after->lot.text() + " for " + name + " (previously " + before.lot.text() + ")",
-      [was = before.lot, is = after->lot](Quantity position) { return rest_of(position, is) > rest_of(position, was); },
+      [old_lot = before.lot, new_lot = after->lot](Quantity position) {
+        return odd_lot_remainder(position, new_lot) > odd_lot_remainder(position, old_lot);
+      },
       "That quantity is not a multiple of the new lot size. Start with the old value, close the position, then change it"};
 }
 

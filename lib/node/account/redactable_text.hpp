@@ -27,13 +27,13 @@ class RedactableText {
   using Piece = std::variant<std::string, Name, Amount, Figure>;
 
   RedactableText() = default;
-  RedactableText(const char* words) : pieces_{std::string(words)} {}
+  RedactableText(const char* literal) : pieces_{std::string(literal)} {}
 
   RedactableText& operator<<(const Piece& piece) {
     pieces_.push_back(piece);
     return *this;
   }
-  RedactableText& operator<<(const char* words) { return *this << Piece(std::string(words)); }
+  RedactableText& operator<<(const char* literal) { return *this << Piece(std::string(literal)); }
   RedactableText& operator<<(Quantity quantity) { return *this << Piece(Amount{quantity}); }
   template <class Decimal>
   requires std::same_as<Decimal, Price> || std::same_as<Decimal, Money> || std::same_as<Decimal, Ratio> RedactableText&

@@ -1,3 +1,4 @@
+// Rate-limited alerts for input that failed validation. `machine` is the system time, and `now` is the account's time.
 #include "node/account/refusal_log.hpp"
 
 #include <spdlog/spdlog.h>
@@ -10,9 +11,9 @@ std::optional<AlertTriggered> RefusalLog::take(const boundary::Refusal& refusal,
   std::lock_guard lock(mutex_);
   RuleAlerts& alerts = alerts_[refusal.rule];
   ++alerts.count;
-  const std::int64_t quiet = machine - alerts.last;
-  if (alerts.count > 1 && quiet >= 0 && quiet < alerts.pause_ns) return std::nullopt;
-  const bool is_recurring = alerts.count > 1 && quiet < 2 * alerts.pause_ns;
+  const std::int64_t since_last_alert = machine - alerts.last;
+  if (alerts.count > 1 && since_last_alert >= 0 && since_last_alert < alerts.pause_ns) return std::nullopt;
+  const bool is_recurring = alerts.count > 1 && since_last_alert < 2 * alerts.pause_ns;
   alerts.pause_ns = is_recurring ? std::min(2 * alerts.pause_ns, pause_last_ns) : pause_first_ns;
   alerts.last = machine;
   AlertTriggered alert{refusal.rule, Severity::critical, refusal.subject, "refused: " + refusal.reason, now};
@@ -21,10 +22,11 @@ std::optional<AlertTriggered> RefusalLog::take(const boundary::Refusal& refusal,
   return alert;
 }
 
+// Whether an invalid report may trigger a reconciliation. The limit is a token bucket.
 bool RefusalLog::may_ask(Time machine) {
   std::lock_guard lock(mutex_);
-  const Time least = machine + -request_burst_max * request_interval_ns;
-  budget_used_until_ = std::max(budget_used_until_, least);
+  const Time full_bucket_time = machine + -request_burst_max * request_interval_ns;
+  budget_used_until_ = std::max(budget_used_until_, full_bucket_time);
   if (budget_used_until_ > machine + -request_interval_ns) return false;
   budget_used_until_ = budget_used_until_ + request_interval_ns;
   return true;

@@ -1,3 +1,5 @@
+// The direction that each signal source last signalled. A subscription that enters late on an underlying is first moved to the
+// futures or option contract that its source holds.
 #include "node/account/source_directions.hpp"
 
 #include "actors/signal/signal.hpp"

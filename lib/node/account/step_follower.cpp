@@ -1,3 +1,5 @@
+// The account's side of the lockstep protocol with a simulated venue process. The venue announces each step (the bars of one
+// close time), and waits for the account's Ready response.
 #include "node/account/step_follower.hpp"
 
 #include <spdlog/spdlog.h>
@@ -57,9 +59,9 @@ venue_protocol::Ready StepFollower::follow(const venue_protocol::Step& step) {
   const Time close_time = step.bars.empty() ? Time{} : step.bars.front().closed_at;
   if (std::exchange(close_time_, close_time) != close_time) steps_.close();
   if (step.bars.empty()) return {step.number};
-  const std::optional<Time> opening = steps_.approach(step.bars);
-  if (!opening) steps_.hold(step.bars);
-  return {step.number, opening};
+  const std::optional<Time> open_time = steps_.approach(step.bars);
+  if (!open_time) steps_.hold(step.bars);
+  return {step.number, open_time};
 }
 
 }  // namespace tally

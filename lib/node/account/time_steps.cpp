@@ -1,3 +1,6 @@
+// Sequences each bar of an account on a simulated venue as a backtest does. approach() advances the clock through the deadlines
+// before the bar's close. hold() defers prices and timers while the venue matches orders, and close() releases them. "Opening"
+// refers to trading at the bar's open. A fact is a corporate action.
 #include "node/account/time_steps.hpp"
 
 #include <boost/json.hpp>
@@ -26,16 +29,16 @@ bool stops_clock(const Deadline& deadline, int stops) {
 // The part of a running investor's state that awaits_open() reads.
 Investor::State slots_of_investor(Node& node, Symbol account, Symbol investor) {
   Investor::State state;
-  boost::json::value shown;
+  boost::json::value state_json;
   try {
-    shown = node.state_of(account, {Investor::kind, investor});
+    state_json = node.state_of(account, {Investor::kind, investor});
   } catch (const std::future_error&) {  // the shard is restarting
     return state;
   }
-  if (!shown.is_object()) return state;
-  for (const auto& [name, group] : shown.at("groups").as_object())
+  if (!state_json.is_object()) return state;
+  for (const auto& [name, group] : state_json.at("groups").as_object())
     json_codec::read(group, JsonPath(), state.groups[GroupId(std::string_view(name))]);
-  for (const auto& [name, holding] : shown.at("holdings").as_object())
+  for (const auto& [name, holding] : state_json.at("holdings").as_object())
     json_codec::read(holding, JsonPath(), state.holdings[SubscriptionId(std::string_view(name))]);
   return state;
 }
@@ -44,7 +47,8 @@ Investor::State slots_of_investor(Node& node, Symbol account, Symbol investor) {
 
 std::optional<Time> TimeSteps::approach(std::span<const BarObserved> bars) {
   if (bars.empty() || phase_ == Phase::matching) return std::nullopt;
-  const std::optional<Time> opening = take_deadlines(bars.front().closed_at, phase_ == Phase::idle ? bars : bars.first(0));
+  const std::optional<Time> opening =
+      advance_through_deadlines(bars.front().closed_at, phase_ == Phase::idle ? bars : bars.first(0));
   if (!opening) return std::nullopt;
   enter(Phase::opening);
   node_.hold_prices(account_);
@@ -56,7 +60,7 @@ std::optional<Time> TimeSteps::approach(std::span<const BarObserved> bars) {
 
 // Advances the clock through the deadlines before `close_time`. If the venue must first trade at the open of `to_open`, stops
 // early and returns that time.
-std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const BarObserved> to_open) {
+std::optional<Time> TimeSteps::advance_through_deadlines(Time close_time, std::span<const BarObserved> to_open) {
   TimeAuthority& time = node_.time();
   const bool had_bars = time.now().ns >= ns_per_day;  // otherwise the clock jumps to the first one
   if (time.mode() == TimeAuthority::Mode::live || !had_bars || close_time <= time.now()) return std::nullopt;
@@ -68,7 +72,7 @@ std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const B
     enter(Phase::open);
   const auto state_of = [this](Symbol investor) { return slots_of_investor(node_, account_, investor); };
   for (int stops = 0; !stopping_; ++stops) {
-    take_due_deadlines();
+    fire_due_deadlines();
     const Time now = time.now();
     const std::vector<Deadline> deadlines = node_.deadlines(account_);
     const auto next = std::ranges::find_if(deadlines, [&](const Deadline& deadline) {
@@ -97,7 +101,7 @@ std::optional<Time> TimeSteps::period_end_before(std::span<const BarObserved> ba
 void TimeSteps::close_periods(Time end) {
   facts_held_at_ = end.ns;
   node_.time().set(end);
-  take_due_deadlines();
+  fire_due_deadlines();
   ports_.close_periods(end);
   release_facts();
 }
@@ -112,7 +116,7 @@ void TimeSteps::release_facts() {
   }
   facts_held_at_ = INT64_MIN;
   holds_fact_ = false;
-  if (is_due) take_due_deadlines();
+  if (is_due) fire_due_deadlines();
 }
 
 void TimeSteps::hold(std::span<const BarObserved> bars) {
@@ -169,7 +173,7 @@ void TimeSteps::enter(Phase phase) {
 
 // Uses see_prices() or hold_prices() instead of Node::clock_moved(), because settle() waits for these messages and for the
 // deadlines before them.
-void TimeSteps::take_due_deadlines() {
+void TimeSteps::fire_due_deadlines() {
   if (phase_ == Phase::idle)
     node_.see_prices(account_, {});
   else

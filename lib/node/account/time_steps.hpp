@@ -49,12 +49,12 @@ class TimeSteps {
   // `opening` and `matching` last while the venue's fills arrive.
   enum class Phase : std::uint8_t { idle, opening, open, matching, closing };
 
-  std::optional<Time> take_deadlines(Time close_time, std::span<const BarObserved> to_open);
+  std::optional<Time> advance_through_deadlines(Time close_time, std::span<const BarObserved> to_open);
   std::optional<Time> period_end_before(std::span<const BarObserved> bars) const;
   void close_periods(Time end);
   void release_facts();
   void enter(Phase phase);
-  void take_due_deadlines();
+  void fire_due_deadlines();
   void settle();
 
   Node& node_;

@@ -1,3 +1,4 @@
+// Detects likely typos in the investor and signal source names of a command. A "doubt" is a warning about such a name.
 #include "node/account/typo_warnings.hpp"
 
 #include "actors/treasury/treasury.hpp"

@@ -1,3 +1,5 @@
+// Keeps an account at one kind of venue, so that simulated and real trades are not mixed. An objection is the reason why the
+// account must not use a venue, or empty if it may.
 #include "node/account/venue_guard.hpp"
 
 #include <algorithm>

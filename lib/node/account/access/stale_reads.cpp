@@ -1,3 +1,4 @@
+// Detection of stale reads from a cluster node that is stopped, cut off from the leader or catching up.
 #include "node/account/access/stale_reads.hpp"
 
 #include <boost/json.hpp>

@@ -1,4 +1,5 @@
-// The bids and asks of a feed's bars, for a simulated venue. They are built as in a backtest over the same tape.
+// The bids and asks of a feed's bars, for a simulated venue. They are built as in a backtest over the feed's recording (its
+// tape).
 #pragma once
 
 #include <span>

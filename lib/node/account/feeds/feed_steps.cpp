@@ -1,3 +1,5 @@
+// Groups a feed's bars into time steps (bars that close at the same time). Each step carries the offset in the feed's recording
+// from which a restart would rebuild it.
 #include "node/account/feeds/feed_steps.hpp"
 
 #include <algorithm>
@@ -21,13 +23,13 @@ std::int64_t shortest_followed_bar_ns(const FeedSetting& setting) {
 
 }  // namespace
 
-FeedSteps::FeedSteps(const FeedSetting& setting, std::map<ProductId, Time> known)
+FeedSteps::FeedSteps(const FeedSetting& setting, std::map<ProductId, Time> newest_closes)
     : setting_(setting),
       products_(followed_products(setting)),
       shortest_ns_(shortest_followed_bar_ns(setting)),
       wait_ns_(std::max(bars::default_step_wait_ns(shortest_ns_), setting.lateness_ms * ns_per_ms)),
       assembler_(products_, wait_ns_),
-      newest_(std::move(known)) {}
+      newest_(std::move(newest_closes)) {}
 
 void FeedSteps::add(const BarObserved& bar, Offset record, Time received_at) {
   const auto [newest, is_first] = newest_.try_emplace(bar.product, bar.closed_at);
@@ -37,7 +39,7 @@ void FeedSteps::add(const BarObserved& bar, Offset record, Time received_at) {
   if (first_record_.try_emplace(bar.closed_at, record).second) records_.insert(record);
 }
 
-bool FeedSteps::may_come(const FeedProduct& product, Time step, Time now) const {
+bool FeedSteps::may_still_get_bar(const FeedProduct& product, Time step, Time now) const {
   // The product had no tick in this bar.
   if (product.from != FeedBarsFrom::venue && now > step + setting_.lateness_ms * ns_per_ms) return false;
   const auto newest = newest_.find(product.product);
@@ -50,7 +52,7 @@ std::optional<FeedStep> FeedSteps::next(Time now) {
   const auto step = assembler_.oldest();
   if (!step) return std::nullopt;
   for (const FeedProduct& product : setting_.products)
-    if (assembler_.awaits(product.product) && !may_come(product, step->closed_at, now))
+    if (assembler_.awaits(product.product) && !may_still_get_bar(product, step->closed_at, now))
       assembler_.pass(product.product, step->closed_at);
   if (now < step->deadline && !assembler_.is_complete()) return std::nullopt;
   FeedStep ready{assembler_.pop(), *records_.begin(), assembler_.closed_through()};

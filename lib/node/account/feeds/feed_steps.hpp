@@ -21,8 +21,8 @@ struct FeedStep {
 
 class FeedSteps {
  public:
-  // `known` holds the newest close of each product that the node already has.
-  FeedSteps(const FeedSetting& setting, std::map<ProductId, Time> known);
+  // `newest_closes` holds the newest close of each product that the node already has.
+  FeedSteps(const FeedSetting& setting, std::map<ProductId, Time> newest_closes);
 
   void add(const BarObserved& bar, Offset record, Time received_at);
   // Returns the next step that is complete or overdue. Every record received up to `now` must have been added.
@@ -32,7 +32,7 @@ class FeedSteps {
   std::int64_t wait_ns() const { return wait_ns_; }
 
  private:
-  bool may_come(const FeedProduct& product, Time step, Time now) const;
+  bool may_still_get_bar(const FeedProduct& product, Time step, Time now) const;
 
   FeedSetting setting_;
   std::vector<ProductId> products_;

@@ -1,3 +1,4 @@
+// Builds one product's bars from a tape (a recording of market data), for backtests and model training.
 #include "node/account/feeds/tape_bars.hpp"
 
 #include <algorithm>
@@ -31,15 +32,15 @@ struct TapeSymbol {
 
 TapeSymbol find_tape_symbol(const std::filesystem::path& tape, const std::string& symbol, const std::string& product) {
   std::map<ProductId, std::int64_t> resolutions;
-  const auto found = [&](ProductId id, std::int64_t length_ns) {
+  const auto note_resolution = [&](ProductId id, std::int64_t length_ns) {
     std::int64_t& shortest = resolutions.try_emplace(id, length_ns).first->second;
     shortest = std::min(shortest, length_ns);
   };
   visit_tape(tape, [&](const Message& message) {
     if (const auto* bar = std::get_if<MarketBar>(&message); bar && bar->final)
-      found(bar->product, bar->closed_at - bar->opened_at);
-    if (const auto* trade = std::get_if<TradeTick>(&message)) found(trade->product, 0);
-    if (const auto* quote = std::get_if<QuoteTick>(&message)) found(quote->product, 0);
+      note_resolution(bar->product, bar->closed_at - bar->opened_at);
+    if (const auto* trade = std::get_if<TradeTick>(&message)) note_resolution(trade->product, 0);
+    if (const auto* quote = std::get_if<QuoteTick>(&message)) note_resolution(quote->product, 0);
   });
   if (resolutions.empty()) throw TextFileError("the tape " + tape.string() + " has no bars, trades or quotes");
   std::string listed;

@@ -1,4 +1,4 @@
-// The bars of one product on a recorded tape, for backtests and model training.
+// The bars of one product on a tape (a recording of market data), for backtests and model training.
 //
 // Bars come from the first of these that the tape has: the venue's final bars, trades, or the mid of quotes. Shorter bars are
 // combined. Buckets are aligned to UTC. The whole series is held in memory, so late and backfilled records count too.

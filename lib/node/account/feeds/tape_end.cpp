@@ -1,3 +1,4 @@
+// Finds where each product's bars end on a tape (a recording of market data), by reading growing windows back from its end.
 #include "node/account/feeds/tape_end.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Serves price history from a node's recorded market data (tapes), for a broker that has no history.
 #include "node/account/feeds/tape_history.hpp"
 
 #include <algorithm>

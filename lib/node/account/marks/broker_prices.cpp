@@ -1,3 +1,4 @@
+// Converts a broker's quotes, bar history and market hours into valuation prices (marks) and market closures.
 #include "node/account/marks/broker_prices.hpp"
 
 #include "market/market_data/book_hash.hpp"
@@ -27,18 +28,18 @@ QuoteReply last_close_in(const std::function<HistoryReply(const BarQuery&)>& his
 
 }  // namespace
 
-QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time known,
+QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time newer_than,
                               Time now, std::initializer_list<const char*> intervals) {
   QuoteReply quote;
   for (const char* interval : intervals) {
     for (const std::int64_t window : {30 * one_minute_ns, ns_per_day, 6 * ns_per_day}) {
       const Time from = now + -window;
       quote = last_close_in(history, {product, interval, from, now});
-      if (quote.status != QueryStatus::ok || quote.at != Time{} || from <= known) break;
+      if (quote.status != QueryStatus::ok || quote.at != Time{} || from <= newer_than) break;
     }
     if (quote.status != QueryStatus::unsupported) break;
   }
-  if (quote.at <= known) quote.at = {};
+  if (quote.at <= newer_than) quote.at = {};
   return quote;
 }
 

@@ -8,9 +8,9 @@
 
 namespace tally {
 
-// A substitute for a quote: the close of the newest bar after `known`, in the first of `intervals` that the broker serves. An
-// empty interval means the interval of the live bars. If the status is ok and `at` is zero, the broker has no such bar.
-QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time known,
+// A substitute for a quote: the close of the newest bar after `newer_than`, in the first of `intervals` that the broker serves.
+// An empty interval means the interval of the live bars. If the status is ok and `at` is zero, the broker has no such bar.
+QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time newer_than,
                               Time now, std::initializer_list<const char*> intervals = {"1m", "5m", "15m", "1h", "", "1d"});
 
 // The time under which a quote is recorded. It never postdates a bar that is about to arrive, because strategies must be sized on

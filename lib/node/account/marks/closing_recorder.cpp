@@ -1,3 +1,5 @@
+// A worker that records each day's closing prices (marks) in the account's journal. Bars come from the venue's recording (the
+// tape), or else from the broker's history. "Awaited" days are those whose marks the treasury is waiting for.
 #include "node/account/marks/closing_recorder.hpp"
 
 #include <future>

@@ -1,7 +1,8 @@
-// Records each day's closing marks in the account's journal, in a worker.
+// Records each day's closing prices (marks) in the account's journal, on a worker thread.
 //
-// It continues after the last recorded day, or else after the last sealed period. Bars come from the venue's tape, and from the
-// broker's history if the tape begins too late. A day waits a bounded time for its last bars and for a running reconciliation.
+// It continues after the last recorded day, or else after the last closed ("sealed") accounting period. Bars come from the
+// venue's recording (the tape), and from the broker's history if the tape begins too late. A day waits a bounded time for its
+// last bars and for a running reconciliation.
 #pragma once
 
 #include "node/core/worker.hpp"

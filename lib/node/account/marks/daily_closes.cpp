@@ -1,3 +1,4 @@
+// Reduces bars to each day's closing prices (marks), and tracks which days have yet to be recorded in the journal.
 #include "node/account/marks/daily_closes.hpp"
 
 #include "node/core/market_view.hpp"

@@ -1,3 +1,5 @@
+// Fetches the last close before a split, merger or spin-off (a "fact"), at which it pays cash in lieu of fractional shares.
+// `ports.see` publishes a price to the account.
 #include "node/account/marks/fact_prices.hpp"
 
 #include "actors/treasury/fact_booking.hpp"

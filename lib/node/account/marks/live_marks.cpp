@@ -1,3 +1,5 @@
+// Decides which quotes and closing prices (marks) a live account fetches for each input and committed event. To capture data is
+// to journal it with the input. A slot is one of the limited positions that a subscription group may hold.
 #include "node/account/marks/live_marks.hpp"
 
 #include <algorithm>
@@ -70,7 +72,7 @@ void add_rotating_products(const Investor::State& investor, ProductId exited, st
 
 }  // namespace
 
-LiveMarks::LiveMarks(MarkPorts ports) : ports_(std::move(ports)), quotes_(ports_), closings_(ports_) {}
+LiveMarks::LiveMarks(MarkPorts ports) : ports_(std::move(ports)), quotes_(ports_), closing_recorder_(ports_) {}
 
 // Journal entries committed during the start can only add to held_ and awaiting_slot_, so the initial state is merged into them.
 std::shared_ptr<void> LiveMarks::start() {
@@ -91,10 +93,10 @@ std::shared_ptr<void> LiveMarks::start() {
     });
   }
   quotes_.start();
-  closings_.start(treasury.periods.closed_until, treasury.waiting.ends);
+  closing_recorder_.start(treasury.periods.closed_until, treasury.waiting.ends);
   return {this, [](LiveMarks* marks) {
             marks->quotes_.stop();
-            marks->closings_.stop();
+            marks->closing_recorder_.stop();
           }};
 }
 
@@ -117,7 +119,7 @@ void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
   const bool receives_bars = ports_.venue_is_remote() || !ports_.profile.feeds.empty();
   if (!receives_bars || !ports_.can_record(awaited)) return;
   captured.emplace_back(awaited);
-  closings_.await(deadline->at);
+  closing_recorder_.await(deadline->at);
 }
 
 void LiveMarks::take_committed(const Entry& entry) {
@@ -153,11 +155,11 @@ void LiveMarks::take_event(const Message& event) {
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
     if (completed->cash) balance_reported_ = true;
     quotes_.take_reconciliation();
-    return closings_.set_reconciling(false);
+    return closing_recorder_.set_reconciling(false);
   }
   if (const auto* converted = std::get_if<PositionsConverted>(&event)) quotes_.take_conversion(*converted);
   if (const auto* request = std::get_if<RequestReconciliation>(&event); request && request->cause == "reconnect") {
-    closings_.set_reconciling(true);
+    closing_recorder_.set_reconciling(true);
     return quotes_.expire_hours();
   }
   if (const auto* set = std::get_if<DeadlineSet>(&event)) {
@@ -231,7 +233,7 @@ void LiveMarks::prepare(const Message& input) {
 void LiveMarks::prepare_entry(ProductId product) {
   if (quotes_.is_supported()) quotes_.refresh(held_products(product), PriceNeed::entry, entry_price_timeout);
   quotes_.refresh({product}, PriceNeed::cap, entry_price_timeout);
-  closings_.flush(entry_price_timeout);
+  closing_recorder_.flush(entry_price_timeout);
 }
 
 // A subscription group reinvests the proceeds of a sale as soon as the fill is booked. Fresh quotes are fetched first, because
@@ -251,7 +253,7 @@ void LiveMarks::prepare_fill(ProductId product) {
 void LiveMarks::prepare_valuation(bool wait) {
   if (wait) {
     quotes_.refresh(held_products(), PriceNeed::valuation, valuation_price_timeout);
-    return closings_.flush(entry_price_timeout / 4);
+    return closing_recorder_.flush(entry_price_timeout / 4);
   }
   {
     const std::lock_guard lock(mutex_);

@@ -16,7 +16,8 @@ class LiveMarks {
   // Its threads run until the returned handle is destroyed.
   [[nodiscard]] std::shared_ptr<void> start();
 
-  // These two run on the shard's thread, and do not wait.
+  // These two run on the shard's thread, and do not wait. capture() appends the market data to journal with `input`.
+  // take_committed() reacts to a committed journal entry.
   void capture(const Message& input, std::vector<Message>& captured);
   void take_committed(const Entry& entry);
 
@@ -50,7 +51,7 @@ class LiveMarks {
   Time polled_at_{};
 
   QuoteFetcher quotes_;
-  ClosingRecorder closings_;
+  ClosingRecorder closing_recorder_;
 };
 
 }  // namespace tally

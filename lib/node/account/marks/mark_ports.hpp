@@ -13,7 +13,7 @@ struct MarkPorts {
   const Profile& profile;
   const Journal& journal;
   MarketView& market;
-  std::shared_ptr<BarTape> tape;
+  std::shared_ptr<BarTape> tape;  // the venue's recorded bars
   std::function<Time()> now{};
   std::function<bool()> connected{};                 // whether the venue is connected
   std::function<bool(const Message&)> can_record{};  // false until every cluster node supports the message

@@ -1,3 +1,5 @@
+// Searches for a product's last close up to a past time, in the venue's recorded bars (the tape) and then in the broker's
+// history. `query.known` is the time of the newest price that the caller already has.
 #include "node/account/marks/past_close.hpp"
 
 #include <condition_variable>
@@ -62,14 +64,14 @@ class PastCloseSearch {
       if (piece.through < next) break;
       for (const EntryPtr& entry : piece.entries)
         for (const Event& event : entry->events)
-          if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && take(*bar)) return true;
+          if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && consider_bar(*bar)) return true;
       next = piece.through + 1;
     }
     return false;
   }
 
   // Returns true if the product's next bar would close after `until`.
-  bool take(const BarObserved& bar) {
+  bool consider_bar(const BarObserved& bar) {
     if (bar.product != query_.product) return false;
     if (std::max(query_.known, found_.at) < bar.closed_at && bar.closed_at <= query_.until) {
       found_.price = bar.close;

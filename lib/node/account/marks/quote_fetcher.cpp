@@ -1,3 +1,5 @@
+// A worker that fetches quotes and market hours from the broker, within its rate limit. A request's PriceNeed is the purpose of
+// the price, which determines how old it may be.
 #include "node/account/marks/quote_fetcher.hpp"
 
 #include <spdlog/spdlog.h>
@@ -201,25 +203,26 @@ void QuoteFetcher::fetch_hours() {
 // Updates a product's market hours. Returns false if they must be fetched again.
 bool QuoteFetcher::take_session(MarketSession session) {
   const ProductId product = session.product;
-  const MarketClosure known = last_closure(product);
-  const bool was_closed = is_closed(known, ports_.now());
+  const MarketClosure last_known_closure = last_closure(product);
+  const bool was_closed = is_closed(last_known_closure, ports_.now());
   const bool is_new = session.open && session.next_change &&
                       std::exchange(announced_closes_[product], *session.next_change) != *session.next_change;
-  if (const Time now = ports_.now(); is_new && !session.last_open && now - known.opens_at > hours_valid_ns) {
+  if (const Time now = ports_.now(); is_new && !session.last_open && now - last_known_closure.opens_at > hours_valid_ns) {
     // The market may have been closed until now. A zero-length closure does not affect the age of prices, but it keeps earlier
     // bars from counting as overdue.
     ports_.market.set(MarketHoursReported{product, {now, now}, now});
     return true;
   }
   if (session.open && was_closed) {  // the market opened earlier than announced
-    session.last_close = known.closed_at;
+    session.last_close = last_known_closure.closed_at;
     session.last_open = ports_.now();
   } else if (!session.open && !session.last_close) {
-    session.last_close = was_closed || session.next_change == known.opens_at ? known.closed_at : infer_last_close(product);
+    session.last_close = was_closed || session.next_change == last_known_closure.opens_at ? last_known_closure.closed_at
+                                                                                          : infer_last_close(product);
     if (!session.last_close) return false;
   }
   const std::optional<MarketClosure> closure = closure_of(session, ports_.now());
-  if (!closure || (*closure == known && !unrecorded_.contains(product))) return true;
+  if (!closure || (*closure == last_known_closure && !unrecorded_.contains(product))) return true;
   const MarketHoursReported hours{product, *closure, ports_.now()};
   unrecorded_.insert(product);
   if (ports_.can_record(hours)) {
@@ -256,15 +259,15 @@ void QuoteFetcher::take_reconciliation() {
 
 // Whether to withhold a quote because it may reflect a split that is not booked yet. PriceNeed::now does not wait for the
 // catch-up after an outage, because a group's sale can be booked during it and the purchase must follow at once.
-bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured& known, Price quoted) {
+bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured& last_mark, Price quoted) {
   if (request.need != PriceNeed::now && ports_.tape->progress().phase == BarPhase::awaiting_facts) return true;
-  if (!is_price_jump(known.price, quoted, split_factor_min)) return false;
+  if (!is_price_jump(last_mark.price, quoted, split_factor_min)) return false;
   {
     const std::lock_guard lock(mutex_);
-    if (converted_at_[request.product] >= known.at) return false;
+    if (converted_at_[request.product] >= last_mark.at) return false;
     Jump& jump = jumps_[request.product];
-    if (jump.from == known.at) return !jump.reconciled;
-    jump = {request, known.at};
+    if (jump.from == last_mark.at) return !jump.reconciled;
+    jump = {request, last_mark.at};
   }
   ports_.record(RequestReconciliation{fresh_key(), "price jump"}, nullptr);
   return true;
@@ -296,15 +299,15 @@ QuoteReply QuoteFetcher::fetch_quote(ProductId product) {
 // Returns the time of the broker's newest price, zero if that cannot be known, or nullopt after a temporary failure.
 std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   const ProductId product = request.product;
-  const auto known = ports_.market.mark(product);
-  const Time known_at = known ? known->at : Time{};
+  const auto last_mark = ports_.market.mark(product);
+  const Time known_at = last_mark ? last_mark->at : Time{};
   const auto history = [this](const BarQuery& query) { return fetch_history(query); };
   QuoteReply quote = fetch_quote(product);
   if (request.need == PriceNeed::cap) return std::nullopt;
   if (quote.status == QueryStatus::unsupported) quote = quote_from_history(history, product, known_at, ports_.now());
   const Time now = ports_.now();
   const bool is_newer = quote.status == QueryStatus::ok && quote.at > known_at;
-  const bool withheld = is_newer && known && may_precede_split(request, *known, quote.price);
+  const bool withheld = is_newer && last_mark && may_precede_split(request, *last_mark, quote.price);
   if (quote.status == QueryStatus::ok && quote.at != Time{} && !withheld) {
     const MarketClosure closure = last_closure(product);
     if (is_closed(closure, now)) quote.bid.reset();  // the book of a closed market is thin or empty

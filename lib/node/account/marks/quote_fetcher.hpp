@@ -50,9 +50,9 @@ class QuoteFetcher {
 
   QuoteCaptured entry_quote(ProductId product) const;
 
-  void take_conversion(const PositionsConverted& converted);
-  void take_reconciliation();
-  void expire_hours();
+  void take_conversion(const PositionsConverted& converted);  // notes a booked corporate action, such as a split
+  void take_reconciliation();                                 // requests the quotes again that were withheld after a price jump
+  void expire_hours();                                        // makes the worker fetch the market hours again
   void set_mark_age_max(std::int64_t ms);
   // False once the venue has shown that it has no adapter to query.
   bool is_supported() const { return supported_; }
@@ -84,7 +84,7 @@ class QuoteFetcher {
   bool take_session(MarketSession session);
   std::optional<Time> infer_last_close(ProductId product);
   std::optional<Time> fetch_price(const Request& request);
-  bool may_precede_split(const Request& request, const MarkCaptured& known, Price quoted);
+  bool may_precede_split(const Request& request, const MarkCaptured& last_mark, Price quoted);
   HistoryReply fetch_history(const BarQuery& query);
   MarketClosure last_closure(ProductId product) const;
 
