@@ -1,3 +1,4 @@
+// Extracts the newest orders from the venue server's history of received requests, so that a restart loses none.
 #include "node/broker/arrived_orders.hpp"
 
 #include <sstream>

@@ -1,3 +1,5 @@
+// Reads from the journal whether an account's broker process may run and trade live. A copy of a journal is recognized by its
+// different generation number.
 #include "node/broker/broker_authorization.hpp"
 
 #include "node/storage/cached_fold.hpp"

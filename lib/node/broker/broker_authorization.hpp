@@ -9,13 +9,13 @@
 namespace tally {
 
 struct BrokerAuthorization {
-  Offset through = 0;
+  Offset through = 0;  // the last journal entry applied
   std::optional<LiveModeSet> mode{};
   std::optional<BrokerConnectionAssigned> assignment{};
-  std::uint64_t first_generation = 0;
-  std::string last_sender{};  // the broker process that the account used last
+  std::uint64_t first_generation = 0;  // the journal's generation at the first start, from which a copy's differs
+  std::string last_sender{};           // the broker process that the account used last
 
-  // Folds the entries that were committed since the last call.
+  // Applies the journal entries that were committed since the last call.
   void follow(const Journal& journal, Symbol account);
 
   bool approves(VenueId venue) const { return mode && mode->live && mode->venue == venue; }

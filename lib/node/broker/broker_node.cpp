@@ -1,3 +1,6 @@
+// The core of a broker process. It passes the account's requests to the adapter and the adapter's reports back, and writes both
+// to its own journal (the record). BrokerDesk is the interface through which the adapter calls this class.
+// A placement is one attempt to send an order. An extract lists the orders and fills in the account's journal.
 #include "node/broker/broker_node.hpp"
 
 #include <spdlog/spdlog.h>
@@ -180,6 +183,7 @@ std::string BrokerNode::log_in(AccountId account, Time created) {
   return {};
 }
 
+// Queues a request from the account's node.
 void BrokerNode::take(Message message, const std::string& producer, Done done) {
   {
     std::lock_guard lock(queue_mutex_);
@@ -229,6 +233,7 @@ void BrokerNode::settle() {
   journal_->wait_committed(shard_, end);
 }
 
+// Registers the listener to notify of commits and of the need to reconcile.
 void BrokerNode::ring(VenueListener listener) {
   std::lock_guard lock(listener_mutex_);
   listener_ = std::move(listener);
@@ -314,15 +319,15 @@ Outcome BrokerNode::handle(const OrderCancelCommanded& cancel, const std::string
   std::unique_lock lock(mutex_);
   const bool is_stop = is_stop_id(cancel.order.text());
   if (is_stop && live_) adopt_orphan(cancel.order, producer);
-  const DeskOrder* known = record_.find(std::string(cancel.order.text()));
-  if (!known) {
+  const DeskOrder* recorded_order = record_.find(std::string(cancel.order.text()));
+  if (!recorded_order) {
     const std::string why = "the broker process has no record of this order";
     return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, why)}, broker_), {}};
   }
-  if (known->closed) return {true, {}, record(record_.story_of(cancel.order), broker_ + "/again", Filter::none), {}};
+  if (recorded_order->closed) return {true, {}, record(record_.story_of(cancel.order), broker_ + "/again", Filter::none), {}};
   if (is_stop && !live_)
     return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, dry_run_refusal)}, broker_), {}};
-  const DeskOrder order = *known;
+  const DeskOrder order = *recorded_order;
   const Offset offset = record({cancel}, producer);
   lock.unlock();
   guarded(*this, std::string(cancel.order.text()), [&] { adapter_.cancel(cancel, order); });
@@ -335,9 +340,9 @@ Outcome BrokerNode::handle(const OrderChangeCommanded& change, const std::string
     return {true, {}, record({std::move(report)}, broker_), {}};
   };
   if (auto before = record_.answer_to(change)) return respond_with(*std::move(before));
-  const DeskOrder* known = record_.find(std::string(change.order.text()));
-  if (!known) return respond_with(unchanged(change, "the broker process has no record of this order"));
-  if (known->closed) return respond_with(unchanged(change, "the order has ended"));
+  const DeskOrder* recorded_order = record_.find(std::string(change.order.text()));
+  if (!recorded_order) return respond_with(unchanged(change, "the broker process has no record of this order"));
+  if (recorded_order->closed) return respond_with(unchanged(change, "the order has ended"));
   if (!live_) return respond_with(unchanged(change, dry_run_refusal));
   if (const std::string why = disconnected_reason(); !why.empty()) return {false, why, 0, {}};
   const Offset offset = record({change}, producer);
@@ -362,8 +367,8 @@ Outcome BrokerNode::handle(PlacementDecided decided, const std::string& producer
     return {true, {}, 0, {}};
   }
   std::unique_lock lock(mutex_);
-  const DeskOrder* known = record_.find(std::string(decided.order.text()));
-  if (!known || decided.number != known->placements.size() + 1) return {true, {}, 0, {}};
+  const DeskOrder* recorded_order = record_.find(std::string(decided.order.text()));
+  if (!recorded_order || decided.number != recorded_order->placements.size() + 1) return {true, {}, 0, {}};
   if (!live_ || decided.placement.sender != options_.sender) decided.placement.deadline = {};
   const Offset offset = record({decided}, producer);
   lock.unlock();
@@ -379,9 +384,9 @@ Outcome BrokerNode::handle(const JournalExtracted& page, const std::string& prod
   const JournalExtracted extract = std::exchange(extract_, {});
   account_reconnected_ = true;
   std::unique_lock lock(mutex_);
-  if (JournalExtracted news = record_.news_in(extract); !news.orders.empty() || news.positions) {
-    if (!news.orders.empty()) spdlog::info("restored {} orders from the account's journal", news.orders.size());
-    record({std::move(news)}, producer);
+  if (JournalExtracted missing = record_.news_in(extract); !missing.orders.empty() || missing.positions) {
+    if (!missing.orders.empty()) spdlog::info("restored {} orders from the account's journal", missing.orders.size());
+    record({std::move(missing)}, producer);
   }
   const Offset offset = record(record_.missed_by(extract), broker_ + "/again", Filter::none);
   lock.unlock();
@@ -417,26 +422,27 @@ std::vector<OrderCommanded> BrokerNode::working_orders(AccountId account) {
 
 bool BrokerNode::is_report(const Event& event) const { return from_venue(event.body); }
 
+// Returns the current status.
 BrokerStatus BrokerNode::standing_now() const {
   std::lock_guard lock(mutex_);
-  BrokerStatus standing;
-  standing.venue = options_.venue.text();
-  standing.account = options_.account;
-  standing.running = true;
-  standing.live = live_;
-  standing.connected = connected_;
-  standing.since = since_;
-  standing.why = disconnect_cause_;
-  standing.last_report = record_.last_report();
-  standing.orders = standing_orders(record_.open_orders());
-  standing.positions = record_.positions();
-  standing.notes.assign(record_.notes().begin(), record_.notes().end());
-  standing.catch_up = catch_up_.step.empty() && adapter_.is_delayed() ? CatchUpStep{"reconciliation"} : catch_up_;
-  standing.stuck = record_.stuck_products();
-  standing.low_margin = low_margin_;
-  standing.key_expires = key_expires_;
-  standing.failing_ms = adapter_.failing_ms();
-  return standing;
+  BrokerStatus status;
+  status.venue = options_.venue.text();
+  status.account = options_.account;
+  status.running = true;
+  status.live = live_;
+  status.connected = connected_;
+  status.since = since_;
+  status.why = disconnect_cause_;
+  status.last_report = record_.last_report();
+  status.orders = standing_orders(record_.open_orders());
+  status.positions = record_.positions();
+  status.notes.assign(record_.notes().begin(), record_.notes().end());
+  status.catch_up = catch_up_.step.empty() && adapter_.is_delayed() ? CatchUpStep{"reconciliation"} : catch_up_;
+  status.stuck = record_.stuck_products();
+  status.low_margin = low_margin_;
+  status.key_expires = key_expires_;
+  status.failing_ms = adapter_.failing_ms();
+  return status;
 }
 
 std::optional<BrokerTermsReported> BrokerNode::terms() const {
@@ -448,6 +454,7 @@ std::optional<BrokerTermsReported> BrokerNode::terms() const {
 std::string BrokerNode::standing() const { return boost::json::serialize(json_codec::write(standing_now())); }
 
 // ---- calls from the adapter ----
+// Records the adapter's reports, and returns when they are durable.
 void BrokerNode::say(std::vector<Message> reports) {
   const auto invalid_count = std::erase_if(reports, [](const Message& message) { return !from_venue(message); });
   Offset offset = 0;
@@ -474,6 +481,7 @@ std::vector<DeskOrder> BrokerNode::open_orders() const {
   return record_.open_orders();
 }
 
+// Records another client id of the order.
 void BrokerNode::name(const ClientOrderId& order, const std::string& name) {
   Offset offset = 0;
   {
@@ -493,16 +501,16 @@ std::vector<ExecutionReported> BrokerNode::executions(Time from) const {
   return record_.executions(from);
 }
 
-void BrokerNode::connected(bool yes, const std::string& why) {
+void BrokerNode::connected(bool is_connected, const std::string& why) {
   {
     std::lock_guard lock(mutex_);
-    disconnect_cause_ = yes ? "" : why;
-    if (std::exchange(connected_, yes) == yes) return;
+    disconnect_cause_ = is_connected ? "" : why;
+    if (std::exchange(connected_, is_connected) == is_connected) return;
     since_ = now();
-    record_note(yes ? desk_note::connected : desk_note::lost, yes ? Severity::info : Severity::warning,
+    record_note(is_connected ? desk_note::connected : desk_note::lost, is_connected ? Severity::info : Severity::warning,
                 std::string(options_.venue.text()), why);
   }
-  if (yes) request_reconciliation();
+  if (is_connected) request_reconciliation();
 }
 
 void BrokerNode::request_reconciliation() {

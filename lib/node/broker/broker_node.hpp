@@ -36,7 +36,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::vector<ProductDefined> products;
     std::vector<OrderCommanded> arrived;  // the last orders that the server received, which the record may lack
     std::function<bool()> has_room;       // whether the disk has room for entry orders; null: always
-    std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // receives each order of a dry run
+    std::function<void(const OrderCommanded&, const std::string& request_text)> would_send;  // receives each order of a dry run
     VenueTraits traits{};
     std::string sender{};                                                         // this process's name in the account's journal
     std::function<void(std::span<const BarObserved>)> bars_shown{};               // receives the bars that arrive from a feed
@@ -53,15 +53,15 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   // Ends the dry run, and records the operator and the reason. Both may be empty if the record has an earlier authorization.
   // Throws Denied if they are empty and it has none.
   void go_live(const std::string& by, const std::string& reason);
-  BrokerStatus standing_now() const;
+  BrokerStatus standing_now() const;  // the current status
 
   // ---- called by the VenueServer ----
   std::string refusal(AccountId account) const override;
   std::string log_in(AccountId account, Time created) override;
-  void take(Message message, const std::string& producer, Done done) override;
-  void show(std::span<const BarObserved> bars, const std::string& source, Done done) override;
+  void take(Message message, const std::string& producer, Done done) override;                  // queues a request
+  void show(std::span<const BarObserved> bars, const std::string& source, Done done) override;  // records bars
   std::vector<BarObserved> newest_bars() const override;
-  std::vector<Message> standing_reports() const override;
+  std::vector<Message> standing_reports() const override;  // the current instrument definitions
   std::vector<OrderCommanded> working_orders(AccountId account) override;
   bool is_report(const Event& event) const override;
   Offset end() const override { return journal_->committed(shard_); }
@@ -71,22 +71,22 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   bool simulated() const override { return options_.traits.simulated; }
   VenueTraits traits() const override { return options_.traits; }
   std::optional<BrokerTermsReported> terms() const override;
-  std::string standing() const override;
-  void settle() override;
-  void ring(VenueListener listener) override;
+  std::string standing() const override;       // the status as JSON
+  void settle() override;                      // waits until all requests are handled and durable
+  void ring(VenueListener listener) override;  // registers the listener
   HistoryReply history(const BarQuery& query) override;
   QuoteReply quote(ProductId product) override { return adapter_.quote(product); }
   HoursReply hours() override { return adapter_.hours(); }
   BarProgress bar_progress() const override;
 
   // ---- called by the adapter ----
-  void say(std::vector<Message> reports) override;
+  void say(std::vector<Message> reports) override;  // records the broker's reports
   std::optional<DeskOrder> find(const std::string& name) const override;
   std::vector<DeskOrder> open_orders() const override;
   void name(const ClientOrderId& order, const std::string& name) override;
   std::vector<VenuePosition> positions() const override;
   std::vector<ExecutionReported> executions(Time from) const override;
-  void connected(bool yes, const std::string& why) override;
+  void connected(bool is_connected, const std::string& why) override;
   void note(std::string_view rule, Severity severity, std::string subject, std::string text) override;
   void show(std::vector<BarObserved> bars) override;
   void report_bars(const BarProgress& progress) override;
@@ -105,7 +105,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::string producer;
     Done done;
   };
-  enum class Filter : std::uint8_t { news, none };
+  enum class Filter : std::uint8_t { news, none };  // `news` drops duplicate reports
 
   void recover();
   Offset record(std::vector<Message> messages, const std::string& producer, Filter filter = Filter::news);

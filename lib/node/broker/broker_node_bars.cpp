@@ -1,4 +1,5 @@
-// The part of BrokerNode that records and serves bars.
+// The part of BrokerNode that records and serves bars. The two show() overloads validate and record bars from a feed and from the
+// adapter.
 #include <spdlog/spdlog.h>
 
 #include "actors/host/shard/inlet.hpp"

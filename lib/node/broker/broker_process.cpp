@@ -1,3 +1,4 @@
+// Assembles a broker process from its adapter, its journal (the record) and its server, and queries its status ("standing").
 #include "node/broker/broker_process.hpp"
 
 #include <unistd.h>
@@ -53,15 +54,15 @@ std::shared_ptr<RocksDbJournal> open_record_when_free(const DataDirectory& data)
 // Builds the status of a stopped process from its journal.
 BrokerStatus status_of_stopped_broker(const Journal& journal, Symbol shard) {
   const BrokerRecord record = read_broker_record(journal, shard, "");
-  BrokerStatus standing;
-  standing.venue = shard.text().substr(venue_prefix.size());
-  standing.account = record.account();
-  standing.why = "the broker process is not running";
-  standing.last_report = record.last_report();
-  standing.orders = standing_orders(record.open_orders());
-  standing.positions = record.positions();
-  standing.notes.assign(record.notes().begin(), record.notes().end());
-  return standing;
+  BrokerStatus status;
+  status.venue = shard.text().substr(venue_prefix.size());
+  status.account = record.account();
+  status.why = "the broker process is not running";
+  status.last_report = record.last_report();
+  status.orders = standing_orders(record.open_orders());
+  status.positions = record.positions();
+  status.notes.assign(record.notes().begin(), record.notes().end());
+  return status;
 }
 
 }  // namespace
@@ -91,9 +92,9 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
     if (!answer || answer->json == "{}")
       throw NotFound("the process running in " + data.path.string() +
                      " is not a broker. Specify the broker's directory with --data");
-    BrokerStatus standing;
-    json_codec::read(boost::json::parse(answer->json), JsonPath(), standing);
-    return standing;
+    BrokerStatus status;
+    json_codec::read(boost::json::parse(answer->json), JsonPath(), status);
+    return status;
   } catch (const SocketError& error) {
     throw Unreachable(error.what());
   } catch (const protocol::BadLine& error) {
@@ -168,6 +169,7 @@ BrokerProcess::~BrokerProcess() = default;
 std::string BrokerProcess::address() const { return parts_->server->address(); }
 BrokerStatus BrokerProcess::standing() const { return parts_->node.standing_now(); }
 
+// Calls `act` with the record opened offline, without a server or a broker connection.
 void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapter& adapter,
              const std::function<void(BrokerDesk&)>& act) {
   make_directory(data);
@@ -181,7 +183,7 @@ void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapte
 }
 
 BrokerStatus standing_of(const DataDirectory& data) {
-  if (auto standing = standing_of_running(data)) return *std::move(standing);
+  if (auto status = standing_of_running(data)) return *std::move(status);
   if (!data.has_journal())
     throw NotFound("no broker journal found in " + data.path.string() + ". Specify the broker's directory with --data");
   const auto journal = open_own_journal(data, 0);

@@ -21,9 +21,9 @@ class BrokerProcess {
     bool live = false;   // false: a dry run, which sends no orders
     std::string by;      // the authorizing operator, needed once for each directory
     std::string reason;
-    std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // receives each order of a dry run
-    std::function<void(std::span<const BarObserved>)> bars_shown{};                   // receives the bars that arrive from a feed
-    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};      // fallback source of historical bars
+    std::function<void(const OrderCommanded&, const std::string& request_text)> would_send;  // receives each order of a dry run
+    std::function<void(std::span<const BarObserved>)> bars_shown{};               // receives the bars that arrive from a feed
+    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};  // fallback source of historical bars
   };
 
   // Reads the record, listens, and starts the adapter. Throws Failure if the directory or the address is in use, if the

@@ -1,3 +1,6 @@
+// The orders, fills and positions of a broker process, rebuilt from its journal. Each take() overload applies one message.
+// `Known` is an order with its reports. A fact is a corporate action or a payment that is not a trade. `kept` is a fee paid in
+// the traded asset, and `whole` is the full report of a fill with a fee in kind or in a third asset.
 #include "node/broker/broker_record.hpp"
 
 #include <algorithm>
@@ -67,21 +70,22 @@ std::vector<ExecutionReported> BrokerRecord::executions(Time from) const {
   return found;
 }
 
+// Returns the reports of an order's acceptance, fills and end.
 std::vector<Message> BrokerRecord::story_of(const ClientOrderId& order) const {
-  std::vector<Message> story;
+  std::vector<Message> order_reports;
   const auto it = orders_.find(order);
-  if (it == orders_.end()) return story;
-  if (it->second.acceptance) story.emplace_back(*it->second.acceptance);
+  if (it == orders_.end()) return order_reports;
+  if (it->second.acceptance) order_reports.emplace_back(*it->second.acceptance);
   for (const TradeKey& key : it->second.trades) {
     const auto trade = trades_.find(key);
     if (trade == trades_.end() || trade->second.restored) continue;  // pruned, or already booked by the account
     if (trade->second.whole)
-      story.emplace_back(*trade->second.whole);
+      order_reports.emplace_back(*trade->second.whole);
     else
-      story.emplace_back(trade->second.report);
+      order_reports.emplace_back(trade->second.report);
   }
-  if (it->second.end) story.emplace_back(*it->second.end);
-  return story;
+  if (it->second.end) order_reports.emplace_back(*it->second.end);
+  return order_reports;
 }
 
 std::optional<OrderChangeReported> BrokerRecord::answer_to(const OrderChangeCommanded& change) const {
@@ -90,6 +94,7 @@ std::optional<OrderChangeReported> BrokerRecord::answer_to(const OrderChangeComm
   return it->second.changed;
 }
 
+// Returns the recent reports that a list of executions cannot express, such as revisions and facts. `beside_` holds them.
 std::vector<Message> BrokerRecord::told_beside_executions(Time recorded_from, Time now) const {
   std::vector<Message> reports;
   for (const auto& [at, message] : beside_)
@@ -104,24 +109,25 @@ Quantity BrokerRecord::expected_position(ProductId product) const {
 
 OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
   const ProductId product = order.batch.product;
-  Quantity left = order.side == Side::sell ? expected_position(product) : -expected_position(product);
+  Quantity closable = order.side == Side::sell ? expected_position(product) : -expected_position(product);
   Quantity unfilled = order.quantity;
   if (const auto own = orders_.find(order.order); own != orders_.end()) unfilled -= own->second.order.filled;
   for (const ClientOrderId& id : open_) {
     const DeskOrder& other = orders_.at(id).order;
-    if (id != order.order && other.command.batch.product == product && other.command.side == order.side) left -= other.leaves();
+    if (id != order.order && other.command.batch.product == product && other.command.side == order.side)
+      closable -= other.leaves();
   }
   // Exchanges cut a balance to eight decimals, so after fees in the coin they show a little less than can be sold.
-  if (left > Quantity{} && unfilled - left < Quantity::from_units(10)) left = unfilled;
-  const Quantity closing = std::max(std::min(left, unfilled), Quantity{});
-  return {closing >= unfilled, order.side == Side::sell && closing < unfilled, closing};
+  if (closable > Quantity{} && unfilled - closable < Quantity::from_units(10)) closable = unfilled;
+  const Quantity exit_quantity = std::max(std::min(closable, unfilled), Quantity{});
+  return {exit_quantity >= unfilled, order.side == Side::sell && exit_quantity < unfilled, exit_quantity};
 }
 
 std::vector<StuckProduct> BrokerRecord::stuck_products() const {
   std::vector<StuckProduct> stuck;
   for (const ClientOrderId& id : open_)
-    if (const Known& known = orders_.at(id); !known.alert.empty())
-      stuck.push_back({known.order.command.batch.product, "order " + std::string(id.text()) + ": " + known.alert});
+    if (const Known& tracked = orders_.at(id); !tracked.alert.empty())
+      stuck.push_back({tracked.order.command.batch.product, "order " + std::string(id.text()) + ": " + tracked.alert});
   return stuck;
 }
 
@@ -172,12 +178,13 @@ void BrokerRecord::complete(Message& report, Time now) const {
   if (auto* change = std::get_if<OrderChangeReported>(&report)) name_order(change->order);
 }
 
+// Returns false for a duplicate. A fill that is repeated with other values counts as new once, and sets `told_otherwise`.
 bool BrokerRecord::is_news(const Message& report) const {
   const auto is_new_trade = [&](const ExecutionReported& trade) {
     if (trade.type != ExecutionType::trade) return true;
-    const auto known = trades_.find({trade.order, known_by(trade)});
-    if (known != trades_.end() && known->second.restored && open_.contains(trade.order)) return true;
-    if (known != trades_.end()) return !known->second.told_otherwise && !same_trade(known->second.report, trade);
+    const auto tracked = trades_.find({trade.order, known_by(trade)});
+    if (tracked != trades_.end() && tracked->second.restored && open_.contains(trade.order)) return true;
+    if (tracked != trades_.end()) return !tracked->second.told_otherwise && !same_trade(tracked->second.report, trade);
     return orders_.contains(trade.order) || trade.at >= newest_ + -kept_ns;
   };
   if (const auto* execution = std::get_if<ExecutionReported>(&report)) return is_new_trade(*execution);
@@ -267,26 +274,26 @@ void BrokerRecord::take(const OrderChangeCommanded& change) {
 void BrokerRecord::take(const OrderChangeReported& report) {
   const auto match = orders_.find(report.order);
   if (match == orders_.end()) return;
-  Known& known = match->second;
-  if (const auto requested = known.changes.find(report.number); requested != known.changes.end() && report.changed) {
-    known.order.command.type = requested->second.type;
-    known.order.command.limit = requested->second.limit;
+  Known& tracked = match->second;
+  if (const auto requested = tracked.changes.find(report.number); requested != tracked.changes.end() && report.changed) {
+    tracked.order.command.type = requested->second.type;
+    tracked.order.command.limit = requested->second.limit;
   }
-  known.changes.erase(known.changes.begin(), known.changes.upper_bound(report.number));
-  if (!known.changed || known.changed->number <= report.number) known.changed = report;
+  tracked.changes.erase(tracked.changes.begin(), tracked.changes.upper_bound(report.number));
+  if (!tracked.changed || tracked.changed->number <= report.number) tracked.changed = report;
 }
 
 void BrokerRecord::take(const ExecutionReported& report, Time at) {
   if (report.type == ExecutionType::trade) return take_trade({report, {}, {}}, at);
   const auto match = orders_.find(report.order);
   if (match == orders_.end()) return;
-  Known& known = match->second;
-  note_venue_order(known, report.venue_order);
-  if (report.type != ExecutionType::cancel_rejected) known.alert.clear();
-  if (report.type == ExecutionType::accepted && !known.acceptance) known.acceptance = report;
+  Known& tracked = match->second;
+  note_venue_order(tracked, report.venue_order);
+  if (report.type != ExecutionType::cancel_rejected) tracked.alert.clear();
+  if (report.type == ExecutionType::accepted && !tracked.acceptance) tracked.acceptance = report;
   if (!ends(report.type)) return;
-  if (!known.end) known.end = report;
-  close(known, at);
+  if (!tracked.end) tracked.end = report;
+  close(tracked, at);
 }
 
 void BrokerRecord::take_trade(const Trade& trade, Time at) {
@@ -305,12 +312,12 @@ void BrokerRecord::take_trade(const Trade& trade, Time at) {
   add(report, place->second.kept, 1);
   const auto match = orders_.find(report.order);
   if (match == orders_.end()) return;
-  Known& known = match->second;
-  note_venue_order(known, report.venue_order);
-  known.trades.push_back(key);
-  known.alert.clear();
-  known.order.filled += report.last_quantity;
-  if (known.order.leaves() <= Quantity{}) close(known, at);
+  Known& tracked = match->second;
+  note_venue_order(tracked, report.venue_order);
+  tracked.trades.push_back(key);
+  tracked.alert.clear();
+  tracked.order.filled += report.last_quantity;
+  if (tracked.order.leaves() <= Quantity{}) close(tracked, at);
 }
 
 void BrokerRecord::add(const ExecutionReported& trade, Quantity kept, int sign) {
@@ -380,10 +387,10 @@ void BrokerRecord::take(const VenueStateReported& state, Time at) {
   std::set<ClientOrderId> open_at_broker;
   for (const ExecutionReported& open : state.open_orders) open_at_broker.insert(id_of(std::string(open.order.text())));
   for (const DeskOrder& open : open_orders()) {
-    Known& known = orders_.at(open.command.order);
-    const bool covered = state.since <= open.command.commanded_at && (!open.restored || known.restored_after < state.request);
+    Known& tracked = orders_.at(open.command.order);
+    const bool covered = state.since <= open.command.commanded_at && (!open.restored || tracked.restored_after < state.request);
     const bool in_flight = state.at <= std::max(open.command.commanded_at + order_in_flight_ns, open.deadline());
-    if (covered && !in_flight && !open_at_broker.contains(open.command.order)) close(known, at);
+    if (covered && !in_flight && !open_at_broker.contains(open.command.order)) close(tracked, at);
   }
 }
 
@@ -403,21 +410,21 @@ void BrokerRecord::take(const AlertTriggered& note) {
   if (note.rule == desk_note::order_named) add_name(match->second, note.text);
 }
 
-void BrokerRecord::add_name(Known& known, const std::string& name) {
-  if (names_.emplace(name, known.order.command.order).second) known.order.names.push_back(name);
+void BrokerRecord::add_name(Known& tracked, const std::string& name) {
+  if (names_.emplace(name, tracked.order.command.order).second) tracked.order.names.push_back(name);
 }
 
-void BrokerRecord::note_venue_order(Known& known, const VenueOrderId& venue_order) {
+void BrokerRecord::note_venue_order(Known& tracked, const VenueOrderId& venue_order) {
   if (venue_order.empty()) return;
-  known.order.venue_order = venue_order;
-  const OrderCommanded& command = known.order.command;
+  tracked.order.venue_order = venue_order;
+  const OrderCommanded& command = tracked.order.command;
   if (venue_orders_.try_emplace({command.batch.product, venue_order}, command.order).second)
-    known.venue_orders.push_back(venue_order);
+    tracked.venue_orders.push_back(venue_order);
 }
 
-void BrokerRecord::close(Known& known, Time at) {
-  open_.erase(known.order.command.order);
-  if (!std::exchange(known.order.closed, true)) closed_.emplace_back(at, known.order.command.order);
+void BrokerRecord::close(Known& tracked, Time at) {
+  open_.erase(tracked.order.command.order);
+  if (!std::exchange(tracked.order.closed, true)) closed_.emplace_back(at, tracked.order.command.order);
 }
 
 void BrokerRecord::forget(Time now) {

@@ -1,5 +1,5 @@
 // The state of a broker process's journal: the account's orders, their client ids, fills and positions. It uses no clock, thread
-// or file.
+// or file. A fact is a corporate action or a payment that is not a trade. A placement is one attempt to send an order.
 //
 // Invariants
 //  - Duplicates change nothing. Orders, revisions and facts are identified by their ids, and a fill by its order and execution
@@ -48,6 +48,7 @@ class BrokerRecord {
   BrokerRecord() = default;
   explicit BrokerRecord(std::string sender) : sender_(std::move(sender)) {}  // as in BrokerTermsReported
 
+  // Both apply recorded messages to the state.
   void take(const Entry& entry);
   void take(const Message& message, Time recorded_at);
 
@@ -102,6 +103,7 @@ class BrokerRecord {
     bool restored = false;        // from an extract, which lacks the fill's time and broker order id
     BOOST_DESCRIBE_CLASS(Trade, (), (report, whole, kept, busted, told_otherwise, restored), (), ())
   };
+  // An order with the reports received for it.
   struct Known {
     DeskOrder order;
     std::optional<ExecutionReported> acceptance;
@@ -132,11 +134,11 @@ class BrokerRecord {
   void take(const JournalExtracted& extract, Time at);
   void restore(const ExtractedOrder& order, Time at);
   static void convert_stop(DeskOrder& order, const AccountFact& split);
-  void add_placement(Known& known, const Placement& placement);
-  void add_name(Known& known, const std::string& name);
+  void add_placement(Known& tracked, const Placement& placement);
+  void add_name(Known& tracked, const std::string& name);
   std::vector<const Trade*> unbooked_trades(const ExtractedOrder& order) const;
-  void note_venue_order(Known& known, const VenueOrderId& venue_order);
-  void close(Known& known, Time at);
+  void note_venue_order(Known& tracked, const VenueOrderId& venue_order);
+  void close(Known& tracked, Time at);
   void forget(Time now);
   void fill_in(ExecutionReported& report) const;
   void add(const ExecutionReported& trade, Quantity kept, int sign);

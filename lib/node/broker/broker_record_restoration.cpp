@@ -16,33 +16,35 @@ std::vector<const BrokerRecord::Trade*> BrokerRecord::unbooked_trades(const Extr
   return unbooked;
 }
 
+// Returns the part of the extract that this record lacks.
 JournalExtracted BrokerRecord::news_in(const JournalExtracted& extract) const {
-  JournalExtracted news = extract;
-  std::erase_if(news.orders, [&](const ExtractedOrder& order) {
-    const DeskOrder* known = find(std::string(order.order.text()));
-    if (!known) return was_refused(order.order);
+  JournalExtracted missing = extract;
+  std::erase_if(missing.orders, [&](const ExtractedOrder& order) {
+    const DeskOrder* tracked = find(std::string(order.order.text()));
+    if (!tracked) return was_refused(order.order);
     const auto is_recorded = [&](const ExtractedFill& fill) { return trades_.contains({order.order, fill.execution}); };
-    return order.placements.size() <= known->placements.size() && order.changes <= known->changes &&
-           (order.venue_order.empty() || !known->venue_order.empty()) && std::ranges::all_of(order.fills, is_recorded);
+    return order.placements.size() <= tracked->placements.size() && order.changes <= tracked->changes &&
+           (order.venue_order.empty() || !tracked->venue_order.empty()) && std::ranges::all_of(order.fills, is_recorded);
   });
-  if (news.orders.empty() && coverage_.reconciled >= extract.reconciled_at) news.positions.reset();
-  if (!news.positions) return news;
+  if (missing.orders.empty() && coverage_.reconciled >= extract.reconciled_at) missing.positions.reset();
+  if (!missing.positions) return missing;
   for (const ExtractedOrder& order : extract.orders)
     for (const Trade* trade : unbooked_trades(order)) {
       const Quantity traded = order.side == Side::buy ? trade->report.last_quantity : -trade->report.last_quantity;
-      news.positions->push_back({order.batch.product, traded - trade->kept});
+      missing.positions->push_back({order.batch.product, traded - trade->kept});
     }
-  return news;
+  return missing;
 }
 
+// Returns the reports that the account lacks, according to its extract.
 std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract) const {
   std::vector<Message> missed;
   for (const ExtractedOrder& order : extract.orders) {
     if (order.closed) continue;
-    const DeskOrder* known = find(std::string(order.order.text()));
-    if (known && (known->closed || !unbooked_trades(order).empty()))
+    const DeskOrder* tracked = find(std::string(order.order.text()));
+    if (tracked && (tracked->closed || !unbooked_trades(order).empty()))
       std::ranges::move(story_of(order.order), std::back_inserter(missed));
-    if (known || !was_refused(order.order)) continue;
+    if (tracked || !was_refused(order.order)) continue;
     ExecutionReported refusal;
     refusal.order = order.order;
     refusal.type = ExecutionType::rejected;
@@ -57,20 +59,20 @@ std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract) co
   return missed;
 }
 
-void BrokerRecord::add_placement(Known& known, const Placement& placement) {
-  DeskOrder& order = known.order;
+void BrokerRecord::add_placement(Known& tracked, const Placement& placement) {
+  DeskOrder& order = tracked.order;
   order.placements.push_back(placement);
   if (placement.deadline == Time{}) return;
-  if (placement.client_id != order.command.order.text()) add_name(known, placement.client_id);
+  if (placement.client_id != order.command.order.text()) add_name(tracked, placement.client_id);
   order.sent_elsewhere = std::ranges::any_of(order.placements, [&](const Placement& other) {
     return other.client_id == placement.client_id && other.deadline != Time{} && other.sender != sender_;
   });
 }
 
 void BrokerRecord::take(const PlacementDecided& decided) {
-  const auto known = orders_.find(decided.order);
-  if (known != orders_.end() && decided.number == known->second.order.placements.size() + 1)
-    add_placement(known->second, decided.placement);
+  const auto tracked = orders_.find(decided.order);
+  if (tracked != orders_.end() && decided.number == tracked->second.order.placements.size() + 1)
+    add_placement(tracked->second, decided.placement);
 }
 
 void BrokerRecord::take(const JournalExtracted& extract, Time at) {
@@ -83,8 +85,8 @@ void BrokerRecord::take(const JournalExtracted& extract, Time at) {
 void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
   const ClientOrderId& id = extracted.order;
   const auto [place, added] = orders_.try_emplace(id);
-  Known& known = place->second;
-  DeskOrder& order = known.order;
+  Known& tracked = place->second;
+  DeskOrder& order = tracked.order;
   // If another process has continued the order, the end that this record saw was only the end of one placement.
   const bool continued = !extracted.closed && extracted.placements.size() > std::max<std::size_t>(order.placements.size(), 1);
   const bool lacks_terms = order.command.batch.number == 0;  // see arrived_orders()
@@ -104,17 +106,17 @@ void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
     order.sent_elsewhere =
         order.sent_elsewhere || (added && extracted.commanded_at < coverage_.began);  // add_placement() may override this
     order.closed = false;
-    known.end.reset();
-    known.restored_after = last_request_;
+    tracked.end.reset();
+    tracked.restored_after = last_request_;
     open_.insert(id);
   }
   order.changes = std::max(order.changes, extracted.changes);
-  if (order.venue_order.empty()) note_venue_order(known, extracted.venue_order);
+  if (order.venue_order.empty()) note_venue_order(tracked, extracted.venue_order);
   while (order.placements.size() < extracted.placements.size())
-    add_placement(known, extracted.placements[order.placements.size()]);
+    add_placement(tracked, extracted.placements[order.placements.size()]);
 
   const auto count = [&](const TradeKey& key, const Trade& trade) {
-    known.trades.push_back(key);
+    tracked.trades.push_back(key);
     order.filled += trade.report.last_quantity;
   };
   for (auto trade = trades_.lower_bound({id, {}}); added && trade != trades_.end() && trade->first.first == id; ++trade)
@@ -140,7 +142,7 @@ void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
   }
   if (added && !extracted.closed)  // the account may lack these splits
     for (const auto& [recorded_at, reported] : booked_facts_) convert_stop(order, *reported.fact);
-  if ((added && extracted.closed) || order.leaves() <= Quantity{}) close(known, at);
+  if ((added && extracted.closed) || order.leaves() <= Quantity{}) close(tracked, at);
 }
 
 }  // namespace tally

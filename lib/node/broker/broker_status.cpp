@@ -1,3 +1,4 @@
+// Converts a broker process's open orders to the rows that `tally broker status` shows.
 #include "node/broker/broker_status.hpp"
 
 namespace tally {

@@ -1,3 +1,4 @@
+// Derives the profile of a live account from the text of a paper account's profile.
 #include "node/broker/live_profile.hpp"
 
 #include "node/config/profile.hpp"

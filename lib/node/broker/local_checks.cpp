@@ -1,3 +1,4 @@
+// The checks of `tally broker check` that need no connection to the broker. The verdict `missing` means that a check failed.
 #include "node/broker/local_checks.hpp"
 
 #include <sys/timex.h>
@@ -29,29 +30,29 @@ BrokerCheck check_clock() {
 }
 
 BrokerCheck check_profile_venue(const BrokerConfig& config, const Profile& profile) {
-  const std::string what = "profile venue";
+  const std::string check_name = "profile venue";
   if (profile.account.account != config.account)
-    return {what, Verdict::missing,
+    return {check_name, Verdict::missing,
             "the profile is for account '" + std::string(profile.account.account.text()) + "', but this configuration is for '" +
                 std::string(config.account.text()) + "'"};
   if (profile.venue.venue != config.venue)
-    return {what, Verdict::missing, "set venue.venue: " + std::string(config.venue.text())};
-  if (!profile.service.broker_file.empty()) return {what, Verdict::good, "tallyd runs the broker process"};
-  if (profile.venue_reach.address != config.listen) return {what, Verdict::missing, "set venue.address: " + config.listen};
-  if (profile.clock != ClockChoice::live) return {what, Verdict::missing, "set clock: live"};
-  return {what, Verdict::good, "points to " + config.listen};
+    return {check_name, Verdict::missing, "set venue.venue: " + std::string(config.venue.text())};
+  if (!profile.service.broker_file.empty()) return {check_name, Verdict::good, "tallyd runs the broker process"};
+  if (profile.venue_reach.address != config.listen) return {check_name, Verdict::missing, "set venue.address: " + config.listen};
+  if (profile.clock != ClockChoice::live) return {check_name, Verdict::missing, "set clock: live"};
+  return {check_name, Verdict::good, "points to " + config.listen};
 }
 
 BrokerCheck check_product(const BrokerProduct& product, const Profile& profile) {
-  const std::string what(product.defined.product.text());
-  const auto known = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);
-  if (known == profile.products.end()) return {what, Verdict::warning, "not defined in the account's profile"};
-  if (known->lot != product.defined.lot || known->tick != product.defined.tick ||
-      multiplier_of(*known) != multiplier_of(product.defined))
-    return {what, Verdict::missing,
-            "lot, tick and multiplier must match the profile: " + known->lot.text() + ", " + known->tick.text() + ", " +
-                multiplier_of(*known).text()};
-  return {what, Verdict::good, "matches the profile"};
+  const std::string check_name(product.defined.product.text());
+  const auto in_profile = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);
+  if (in_profile == profile.products.end()) return {check_name, Verdict::warning, "not defined in the account's profile"};
+  if (in_profile->lot != product.defined.lot || in_profile->tick != product.defined.tick ||
+      multiplier_of(*in_profile) != multiplier_of(product.defined))
+    return {check_name, Verdict::missing,
+            "lot, tick and multiplier must match the profile: " + in_profile->lot.text() + ", " + in_profile->tick.text() + ", " +
+                multiplier_of(*in_profile).text()};
+  return {check_name, Verdict::good, "matches the profile"};
 }
 
 bool broker_lists(const BrokerConfig& config, ProductId product) {
@@ -121,20 +122,20 @@ BrokerCheck check_limits(const Profile& profile) {
 }  // namespace
 
 BrokerCheck check_strategy_inputs(const BrokerConfig& config, const Profile& profile, const StrategySetting& strategy) {
-  const std::string what = "strategy " + std::filesystem::path(strategy.file).filename().string();
+  const std::string check_name = "strategy " + std::filesystem::path(strategy.file).filename().string();
   const auto is_listed = [&](const StrategyBinding& binding) { return broker_lists(config, binding.product); };
   if (strategy.contracts.empty() && std::ranges::none_of(strategy.bind, is_listed))
-    return {what, Verdict::missing, "it could not trade, because this configuration lists none of its products. Add them"};
+    return {check_name, Verdict::missing, "it could not trade, because this configuration lists none of its products. Add them"};
   try {
     const std::string anchor = read_strategy(read_file(strategy.file), strategy.file).anchor;
     for (const StrategyBinding& binding : strategy.bind) {
       if (!strategy.contracts.empty() && !is_listed(binding)) continue;  // an underlying may have only its contracts' bars
       if (std::string why = missing_bars(config, profile, binding.product, anchor); !why.empty())
-        return {what, Verdict::missing, std::move(why)};
+        return {check_name, Verdict::missing, std::move(why)};
     }
-    return {what, Verdict::good, "its products are listed"};
+    return {check_name, Verdict::good, "its products are listed"};
   } catch (const std::exception& error) {
-    return {what, Verdict::warning, std::string("its bars were not checked: ") + error.what()};
+    return {check_name, Verdict::warning, std::string("its bars were not checked: ") + error.what()};
   }
 }
 
@@ -182,19 +183,19 @@ BrokerCheck check_trade_history(const BrokerConfig& config, const VenueTraits& t
 
 BrokerCheck check_trade_history(const BrokerConfig& config, const VenueTraits& traits, const DataDirectory& account,
                                 const std::optional<std::filesystem::path>& file) {
-  const std::string what = "trade history";
-  if (!account.has_journal()) return {what, Verdict::good, "the account is new"};
+  const std::string check_name = "trade history";
+  if (!account.has_journal()) return {check_name, Verdict::good, "the account is new"};
   Profile profile = read_profile(profile_file(file, account.path, std::string(config.account.text())));
   profile.venue.venue = config.venue;
   profile.venue_reach.address = config.listen;
   const OpenedJournal opened = open_journal({account.path, {}, std::string(profile.account.account.text())});
   const auto origins =
-      folded<TradeOrigins>(*opened.journal, opened.account, "trade_origins/1", [](TradeOrigins& known, const Entry& entry) {
-        for (const Event& event : entry.events) known.fold(event.body);
+      folded<TradeOrigins>(*opened.journal, opened.account, "trade_origins/1", [](TradeOrigins& state, const Entry& entry) {
+        for (const Event& event : entry.events) state.fold(event.body);
       });
   const std::string objection = VenueGuard(origins, *opened.journal, profile).objection(traits);
-  if (!objection.empty()) return {what, Verdict::missing, objection};
-  return {what, Verdict::good, traits.simulated ? "fits a paper account or test network" : "fits a real broker"};
+  if (!objection.empty()) return {check_name, Verdict::missing, objection};
+  return {check_name, Verdict::good, traits.simulated ? "fits a paper account or test network" : "fits a real broker"};
 }
 
 }  // namespace tally

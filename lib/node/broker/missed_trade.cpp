@@ -1,3 +1,5 @@
+// Records a fill that an operator enters from the broker's statement, or returns why it is refused. `desk` is the core of the
+// broker process, and its say() records a report for the account.
 #include "node/broker/missed_trade.hpp"
 
 #include <algorithm>

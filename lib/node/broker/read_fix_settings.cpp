@@ -1,3 +1,4 @@
+// Parses and validates the `fix` section of a broker's configuration. A "line" is one FIX session.
 #include "node/broker/read_fix_settings.hpp"
 
 #include <algorithm>

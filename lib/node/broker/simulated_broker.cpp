@@ -1,3 +1,5 @@
+// The simulated exchange as a broker adapter, for paper trading. The desk is the core of the broker process. Its say() records
+// reports for the account, and its show() records bars.
 #include "node/broker/simulated_broker.hpp"
 
 #include "actors/simulated_exchange/simulated_exchange.hpp"
@@ -26,7 +28,7 @@ void SimulatedBroker::start(BrokerDesk& desk) {
   match(desk.newest_bars());
   desk.connected(true, "simulated exchange");
   if (interval_.empty()) return;
-  for (const BarObserved& bar : desk.newest_bars()) shown_ = std::max(shown_, bar.closed_at);
+  for (const BarObserved& bar : desk.newest_bars()) last_published_ = std::max(last_published_, bar.closed_at);
   ticker_.start({.name = "synthetic-bars", .step = [this] { generate(); }, .consequence = "no prices arrive", .critical = true});
 }
 
@@ -72,6 +74,7 @@ void SimulatedBroker::change(const OrderChangeCommanded& change, const DeskOrder
   desk_->say(execute(change));
 }
 
+// Responds to a reconciliation request with a snapshot of the state.
 void SimulatedBroker::ask(const VenueStateRequested& request) {
   const std::lock_guard lock(mutex_);
   if (phase_ == Phase::restored) {  // the restored positions already include the splits and settlements so far
@@ -127,24 +130,25 @@ void SimulatedBroker::generate() {
   const Time second = start_of_period(desk_->now(), ns_per_s);
   if (const Time previous = std::exchange(matched_, second); previous != second) {
     match(synthetic_step(second + -ns_per_s, ns_per_s));
-    if (previous == Time{} || second - shown_ >= bars::bar_length_of(interval_)) shown_ = show_bars_after(shown_);
+    if (previous == Time{} || second - last_published_ >= bars::bar_length_of(interval_))
+      last_published_ = publish_bars_after(last_published_);
   }
   ticker_.wake_after(std::chrono::nanoseconds(std::clamp(second + ns_per_s - desk_->now(), ns_per_ms, ns_per_s)));
 }
 
 // Returns the close of the newest bar.
-Time SimulatedBroker::show_bars_after(Time shown) {
+Time SimulatedBroker::publish_bars_after(Time last_close) {
   const std::int64_t length = bars::bar_length_of(interval_);
   const Time end = start_of_period(desk_->now(), length);
-  const std::int64_t steps = shown == Time{} ? 1 : std::min((end - shown) / length, missed_steps_max);
+  const std::int64_t steps = last_close == Time{} ? 1 : std::min((end - last_close) / length, missed_steps_max);
   const auto count = static_cast<std::uint32_t>(products_.size());
-  if (steps > 1) desk_->report_bars({BarPhase::fetching, interval_, count, 0, shown});
-  for (std::int64_t left = steps; left > 0; --left) {
-    desk_->show(synthetic_step(end + -left * length, length));
+  if (steps > 1) desk_->report_bars({BarPhase::fetching, interval_, count, 0, last_close});
+  for (std::int64_t remaining = steps; remaining > 0; --remaining) {
+    desk_->show(synthetic_step(end + -remaining * length, length));
     ticker_.beat();
   }
-  desk_->report_bars({BarPhase::live, interval_, count, count, std::max(shown, end)});
-  return std::max(shown, end);
+  desk_->report_bars({BarPhase::live, interval_, count, count, std::max(last_close, end)});
+  return std::max(last_close, end);
 }
 
 HistoryReply SimulatedBroker::history(const BarQuery& query) {

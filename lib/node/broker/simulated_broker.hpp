@@ -44,7 +44,7 @@ class SimulatedBroker final : public BrokerAdapter {
   std::vector<Message> execute(const Input& input);
   void reopen(const DeskOrder& order);
   void generate();
-  Time show_bars_after(Time shown);
+  Time publish_bars_after(Time last_close);
   std::vector<BarObserved> synthetic_step(Time opened_at, std::int64_t length_ns) const;
 
   const std::vector<ProductDefined> products_;
@@ -53,7 +53,7 @@ class SimulatedBroker final : public BrokerAdapter {
   std::mutex mutex_;  // guards the next two; held while reports are passed to the desk, to keep their order
   SimulatedExchangeState state_;
   Phase phase_ = Phase::empty;
-  Time shown_{}, matched_{};  // the last close that ticker_ published, and the last second that it matched
+  Time last_published_{}, matched_{};  // the last close that ticker_ published, and the last second that it matched
   Worker ticker_;
 };
 
