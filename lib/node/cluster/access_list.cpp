@@ -1,3 +1,5 @@
+// This node's copy of the cluster's member list, which decides which peers may connect. In the address book (`settings.book`), a
+// member is `gone` once it has been removed.
 #include "node/cluster/access_list.hpp"
 
 #include <boost/json.hpp>

@@ -1,3 +1,4 @@
+// Creates ("founds") accounts on this node from the account directory, the replicated log that lists the cluster's accounts.
 #include "node/cluster/account_founding.hpp"
 
 #include <spdlog/spdlog.h>
@@ -24,12 +25,12 @@ constexpr auto directory_row_timeout = 5s;
 }  // namespace
 
 void AccountFounding::follow() {
-  directory_.follow([this](const DirectoryRow& row) { take(row); });
+  directory_.follow([this](const DirectoryRow& row) { register_account(row); });
 }
 
 // Creates the account's profile, log and host object, in that order. Each step is idempotent, so the next start completes an
 // interrupted attempt.
-void AccountFounding::take(const DirectoryRow& row) {
+void AccountFounding::register_account(const DirectoryRow& row) {
   const auto file = data_.account_profile(row.account);
   if (!std::filesystem::exists(file)) {  // keep an existing file, because the operator may have edited it
     make_private_directory(data_.accounts());
@@ -42,6 +43,8 @@ void AccountFounding::take(const DirectoryRow& row) {
   spdlog::info("{}: account registered on this node", row.account.text());
 }
 
+// Adds the accounts given to `tally cluster init`, once this node leads the directory. `format_unsaid` is the journal format of
+// a directory that specifies none.
 void AccountFounding::found_given(std::uint16_t format, const std::optional<std::vector<std::string>>& given) {
   if ((initial_accounts_listed_ && pending_accounts_.empty()) || leaderships_.term(AccountDirectory::shard()) == 0) return;
   if (journal_.end(AccountDirectory::shard()) == 0 && format != AccountDirectory::format_unsaid)

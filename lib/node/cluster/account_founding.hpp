@@ -48,7 +48,7 @@ class AccountFounding {
   bool add_here(const std::string& profile) const;  // only on the directory's leader
 
  private:
-  void take(const DirectoryRow& row);
+  void register_account(const DirectoryRow& row);
 
   const DataDirectory data_;
   RocksDbJournal& journal_;

@@ -1,3 +1,5 @@
+// The cluster's nodes and their addresses, gossiped between peers. Each node has one row, and its newest version wins. `gone`
+// marks a removed node, `duty` is its Raft role, and `spreads` means that it takes part in leadership rebalancing.
 #include "node/cluster/address_book.hpp"
 
 #include <spdlog/spdlog.h>
@@ -34,11 +36,12 @@ AddressBook::AddressBook(ClusterSettings settings, DataDirectory data, consensus
       follows_machine_(settings_.announce.empty() && listens_on_every_interface(settings_)),
       announced_(announced_address(settings_)) {}
 
+// Publishes this node's row.
 void AddressBook::enter() {
   std::lock_guard lock(mutex_);
   ClusterMember me{self_, settings_.name, settings_.listen, consensus::Duty::voter};
-  if (const ClusterMember* known = settings_.find(self_))
-    me.duty = known->duty, me.version = known->version, me.spreads = known->spreads;
+  if (const ClusterMember* stored = settings_.find(self_))
+    me.duty = stored->duty, me.version = stored->version, me.spreads = stored->spreads;
   publish_own(me);
   write_cluster_settings(data_, settings_);
 }
@@ -141,6 +144,7 @@ bool AddressBook::correct_own_address(const std::vector<ClusterMember>& rows) {
   return true;
 }
 
+// Merges a peer's address book.
 void AddressBook::take(const std::string& text) {
   const std::vector<ClusterMember> rows = book_of(text);
   std::lock_guard lock(mutex_);
@@ -153,6 +157,7 @@ void AddressBook::take(const std::string& text) {
   changed_ = true;
 }
 
+// Sends the book to all reachable peers, if it has changed or a peer has connected.
 void AddressBook::pass_on(NodeCalls& calls) {
   std::string text;
   {
@@ -170,6 +175,7 @@ void AddressBook::pass_on(NodeCalls& calls) {
   }
 }
 
+// Called when a peer has connected. Schedules a send of the book.
 void AddressBook::somebody_came() {
   std::lock_guard lock(mutex_);
   changed_ = true;

@@ -22,8 +22,8 @@ class AddressBook {
   AddressBook(ClusterSettings settings, DataDirectory data, consensus::NodeId self, cluster::CafTransport& transport);
 
   const std::string& cluster() const { return settings_.cluster; }
-  const std::string& name() const { return settings_.name; }  // this node's name
-  const std::vector<std::string>& via() const { return settings_.via; }
+  const std::string& name() const { return settings_.name; }             // this node's name
+  const std::vector<std::string>& via() const { return settings_.via; }  // the seed addresses through which it joins
   consensus::NodeId self() const { return self_; }
   bool certified() const { return !settings_.certificates.empty(); }  // if false, the node is limited to loopback
   // Whether this node creates the missing logs, and for which accounts. Without a list, it uses all local profiles.

@@ -1,3 +1,5 @@
+// A worker that keeps a node connected while IP addresses change. It listens once its address exists, announces the current
+// address in the address book, and looks up unreachable members by host name.
 #include "node/cluster/address_watch.hpp"
 
 #include <netdb.h>

@@ -1,3 +1,4 @@
+// Collects the accounts' broker and notifier configuration files, for a node that is joining the cluster.
 #include "node/cluster/broker_files.hpp"
 
 #include <boost/json.hpp>

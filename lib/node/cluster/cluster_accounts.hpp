@@ -1,5 +1,4 @@
-// The accounts on this node, up to the last entry of the account directory that it has applied. An account runs here while
-// this node is its leader.
+// The cluster's accounts that this node knows of. An account is "hosted" (runs here) while this node is its leader.
 //
 // Thread-safe. The mutex guards only the map.
 #pragma once
@@ -23,7 +22,7 @@ class ClusterAccounts {
   std::vector<Symbol> names() const;
   std::vector<Symbol> hosted() const;
   Account find(Symbol account) const;                       // null if there is no such account
-  Symbol chosen(const boost::json::object& request) const;  // throws Failure as chosen_account does
+  Symbol chosen(const boost::json::object& request) const;  // the account that a request addresses; throws Failure
   void add(Symbol name, Account account);
 
   void step_aside();  // transfers all leaderships in parallel, with a timeout

@@ -1,3 +1,4 @@
+// The cluster's health as this node sees it: its own replicas, merged with the reports of the peers in its address book.
 #include "node/cluster/cluster_health.hpp"
 
 #include <spdlog/spdlog.h>
@@ -103,13 +104,13 @@ NodeHealth ClusterHealth::report() {
   for (const ClusterMember& member : members) {
     if (member.id == book_.self()) continue;
     const auto peer = peers.find(member.name);
-    const bool known = peer != peers.end(), reachable = !member.gone && calls_.reaches(member.id);
+    const bool has_report = peer != peers.end(), reachable = !member.gone && calls_.reaches(member.id);
     if (!member.gone)
-      health.nodes.push_back({member.name, false, reachable, known ? peer->second.health.nodes.at(0).console : ""});
+      health.nodes.push_back({member.name, false, reachable, has_report ? peer->second.health.nodes.at(0).console : ""});
     if (member.gone &&
         std::ranges::any_of(members, [&](const ClusterMember& other) { return !other.gone && other.name == member.name; }))
       continue;  // the report belongs to a new node with the same name
-    if (known && (!reachable || Clock::now() - peer->second.received > peer_report_lifetime)) peers.erase(peer);
+    if (has_report && (!reachable || Clock::now() - peer->second.received > peer_report_lifetime)) peers.erase(peer);
   }
   std::ranges::sort(health.nodes, {}, &ClusterNodeRow::name);
   const auto append = [](auto& rows, const auto& more) { rows.insert(rows.end(), more.begin(), more.end()); };

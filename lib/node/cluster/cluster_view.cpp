@@ -1,3 +1,5 @@
+// The cluster's status and metrics, as this node sees them. In the JSON, `gone` marks a removed node, `duty` is its Raft role,
+// `spreads` means that it takes part in leadership rebalancing, and `knows` is the newest format that it supports.
 #include "node/cluster/cluster_view.hpp"
 
 #include <algorithm>

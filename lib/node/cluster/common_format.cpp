@@ -1,3 +1,4 @@
+// Negotiates the newest journal format that every node supports, for rolling upgrades. The account directory records the result.
 #include "node/cluster/common_format.hpp"
 
 #include <spdlog/spdlog.h>
@@ -29,7 +30,7 @@ std::uint16_t format_for_start(const Journal& journal, Symbol account, std::uint
   return common;
 }
 
-std::uint16_t CommonFormat::known_by(consensus::NodeId node) {
+std::uint16_t CommonFormat::newest_supported_by(consensus::NodeId node) {
   try {
     return static_cast<std::uint16_t>(number_at(calls_.ask(node, {{"op", "format"}}), "knows"));
   } catch (const BadRequest&) {
@@ -41,20 +42,21 @@ std::uint16_t CommonFormat::known_by(consensus::NodeId node) {
 void CommonFormat::raise() {
   const auto now = std::chrono::steady_clock::now();
   const std::uint16_t written = directory_.format();
-  if (written == 0 || written >= knows_ || leaderships_.term(AccountDirectory::shard()) == 0 || now < not_before_) return;
+  if (written == 0 || written >= newest_supported_ || leaderships_.term(AccountDirectory::shard()) == 0 || now < not_before_)
+    return;
   not_before_ = now + format_query_interval;
-  std::uint16_t common = knows_;
+  std::uint16_t common = newest_supported_;
   for (const ClusterMember& member : book_.members())
-    if (!member.gone && member.id != book_.self()) common = std::min(common, known_by(member.id));
+    if (!member.gone && member.id != book_.self()) common = std::min(common, newest_supported_by(member.id));
   if (common <= written) return;
   directory_.raise(common);
   spdlog::info("all nodes support format {}, which is now enabled", common);
 }
 
 void CommonFormat::refuse_newer() const {
-  if (directory_.format() > knows_)
+  if (directory_.format() > newest_supported_)
     throw Refused("this cluster writes format " + std::to_string(directory_.format()) +
-                  ", but this program supports only formats up to " + std::to_string(knows_) +
+                  ", but this program supports only formats up to " + std::to_string(newest_supported_) +
                   ". Install the version that the other nodes run");
 }
 

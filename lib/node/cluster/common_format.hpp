@@ -24,19 +24,20 @@ class CommonFormat {
   // `knows` is the newest format that this program supports. The references must outlive this object.
   CommonFormat(std::uint16_t knows, AccountDirectory& directory, const Leaderships& leaderships, const AddressBook& book,
                NodeCalls& calls)
-      : knows_(knows), directory_(directory), leaderships_(leaderships), book_(book), calls_(calls) {}
+      : newest_supported_(knows), directory_(directory), leaderships_(leaderships), book_(book), calls_(calls) {}
 
-  std::uint16_t knows() const { return knows_; }
-  std::uint16_t written() const { return directory_.format() == 0 ? knows_ : directory_.format(); }
+  std::uint16_t knows() const { return newest_supported_; }
+  // The format that the cluster currently writes.
+  std::uint16_t written() const { return directory_.format() == 0 ? newest_supported_ : directory_.format(); }
 
   // Queries the peers if this node leads the directory. Call it from one thread. Throws Failure if a peer does not respond.
   void raise();
   void refuse_newer() const;  // throws Failure if this program is too old for the cluster
 
  private:
-  std::uint16_t known_by(consensus::NodeId node);
+  std::uint16_t newest_supported_by(consensus::NodeId node);
 
-  const std::uint16_t knows_;
+  const std::uint16_t newest_supported_;
   AccountDirectory& directory_;
   const Leaderships& leaderships_;
   const AddressBook& book_;

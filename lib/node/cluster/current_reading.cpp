@@ -1,3 +1,5 @@
+// Linearizable reads (Raft's read index). committed_anywhere() runs on the leader and returns its confirmed commit offset. The
+// reading node then waits in await_committed_here() until it has reached that offset.
 #include "node/cluster/current_reading.hpp"
 
 #include <atomic>

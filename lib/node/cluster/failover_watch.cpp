@@ -1,3 +1,6 @@
+// Detects problems that would keep a running cluster from trading or failing over. look() is called once a second, and reports a
+// problem only after several consecutive calls have seen it. Slower links are tolerated if all nodes support vote holds (see
+// consensus::Links).
 #include "node/cluster/failover_watch.hpp"
 
 #include <spdlog/fmt/fmt.h>
@@ -34,22 +37,22 @@ void add_link_problems(const NodeAlerts::View& view, const FailoverWatch::Links&
 
 std::optional<HealthProblem> failover_problem(const NodeAlerts::View& view, const replication::ReplicaStatus& replica,
                                               Offset expected) {
-  std::size_t voters = 0, able = 0;
+  std::size_t voters = 0, caught_up_voters = 0;
   bool has_successor = false;
   std::string behind;
   for (const replication::MemberStatus& member : replica.members) {
-    const bool learns = member.duty == consensus::Duty::learner;
-    if (!learns) ++voters;
+    const bool is_learner = member.duty == consensus::Duty::learner;
+    if (!is_learner) ++voters;
     if (member.id == view.self) continue;
-    if (learns || (view.reachable.contains(member.id) && (member.suspect || member.match < expected))) {
-      const auto known = std::ranges::find(view.members, member.id, &ClusterMember::id);
-      behind.append(behind.empty() ? "" : ", ").append(known == view.members.end() ? id_text(member.id) : known->name);
+    if (is_learner || (view.reachable.contains(member.id) && (member.suspect || member.match < expected))) {
+      const auto listed = std::ranges::find(view.members, member.id, &ClusterMember::id);
+      behind.append(behind.empty() ? "" : ", ").append(listed == view.members.end() ? id_text(member.id) : listed->name);
       continue;
     }
-    ++able;
+    ++caught_up_voters;
     has_successor = has_successor || member.duty == consensus::Duty::voter;
   }
-  if (replica.members.size() == 1 || (has_successor && able > voters / 2)) return std::nullopt;
+  if (replica.members.size() == 1 || (has_successor && caught_up_voters > voters / 2)) return std::nullopt;
   // Info only: two nodes are the operator's choice, and a permanent warning would hide real problems.
   if (replica.members.size() == 2)
     return problem_of(Code::NO_FAILOVER, Severity::info, "The cluster has two nodes, so trading stops if either one is down.",

@@ -1,3 +1,5 @@
+// A node's eligibility for leadership. unfit() returns why this node should not lead, and declines() why a node refuses a
+// transfer. Both are empty if there is no reason. A yield is a leadership transfer caused by a fault.
 #include "node/cluster/fitness.hpp"
 
 #include <algorithm>

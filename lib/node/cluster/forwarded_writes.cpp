@@ -1,3 +1,5 @@
+// Read-your-writes on a follower. It notes the offset of each write forwarded to the leader, and makes reads wait for that
+// offset.
 #include "node/cluster/forwarded_writes.hpp"
 
 #include <boost/json.hpp>
@@ -11,7 +13,8 @@ namespace {
 Offset acknowledged_offset(const boost::json::object& response) {
   for (const char* key : {ForwardedWrites::offset_key, "through"})
     if (response.contains(key)) return number_at(response, key);
-  const boost::json::value* cascade = response.if_contains("cascade");  // from a leader of an earlier release
+  // An older leader sends only the resulting journal entries.
+  const boost::json::value* cascade = response.if_contains("cascade");
   return cascade && !cascade->as_array().empty() ? number_at(cascade->as_array().back().as_object(), "offset") : 0;
 }
 

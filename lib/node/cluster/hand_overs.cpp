@@ -1,3 +1,4 @@
+// Leadership transfers in a healthy cluster. spread() rebalances the accounts among the nodes that opt in (`spreads`).
 #include "node/cluster/hand_overs.hpp"
 
 #include <spdlog/spdlog.h>
@@ -60,6 +61,7 @@ void HandOvers::spread() {
   accounts_.find(wanted->account)->transfer(wanted->to);
 }
 
+// Transfers the account at an operator's request. The target is notified first, so that rebalancing does not undo it.
 void HandOvers::put(Symbol account, NodeId target) {
   if (target == book_.self()) return was_put_here(account);
   if (calls_.reaches(target)) {
@@ -72,6 +74,7 @@ void HandOvers::put(Symbol account, NodeId target) {
   accounts_.find(account)->transfer(target);
 }
 
+// Notes that an operator assigned the account to this node.
 void HandOvers::was_put_here(Symbol account) {
   std::lock_guard lock(mutex_);
   spread_.placed(account, elapsed());

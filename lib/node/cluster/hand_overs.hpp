@@ -27,7 +27,7 @@ class HandOvers {
   // An operator's transfer, called on the leader. The target is notified first, so that rebalancing does not undo it.
   // Throws as HostedAccount::transfer does.
   void put(Symbol account, consensus::NodeId target);
-  void was_put_here(Symbol account);
+  void was_put_here(Symbol account);  // notes that an operator assigned the account to this node
 
  private:
   const RocksDbJournal& journal_;

@@ -77,12 +77,13 @@ JoinedCluster joined_cluster(const ClusterSettings& settings, const json::object
 
 // The secret is not sent, so the directory of another cluster's node cannot use up the invitation.
 JoinedCluster repeat_join(const DataDirectory& data, const ClusterSettings& settings, InvitationToken token) {
-  const std::string taken = data.path.string() + " is already part of a cluster. Join with an empty data directory";
-  if (settings.certificates.empty()) throw Refused(taken);
+  const std::string already_member_error =
+      data.path.string() + " is already part of a cluster. Join with an empty data directory";
+  if (settings.certificates.empty()) throw Refused(already_member_error);
   const MemberList list = AccessList(data, settings).list();
   std::erase_if(token.contacts,
                 [&](const auto& contact) { return std::ranges::count(list.members, contact.key, &ListedMember::key) == 0; });
-  if (token.contacts.empty()) throw Refused(taken);
+  if (token.contacts.empty()) throw Refused(already_member_error);
   token.secret.clear();
   const fs::path identity = node_certificates(data, settings) / cluster::node_file;
   return joined_cluster(settings, redeem_invitation(token, identity, {settings.name, announced_address(settings)}));

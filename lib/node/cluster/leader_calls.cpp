@@ -1,3 +1,4 @@
+// Runs an operation on the leader of a log (shard): locally if this node leads it, and otherwise by forwarding the request.
 #include "node/cluster/leader_calls.hpp"
 
 #include <algorithm>
@@ -43,12 +44,12 @@ json::object LeaderCalls::run(Symbol shard, const std::string& name, const json:
   for (auto pause = 2ms;; pause = std::min(2 * pause, 50ms)) {  // a transfer takes tens of ms, an election hundreds
     try {
       NodeId leader = leader_of(shard);
-      if (leader == consensus::nobody) leader = leader_by_others(shard);
+      if (leader == consensus::nobody) leader = leader_reported_by_peers(shard);
       return run_at(leader, shard, name, request, leader_call_timeout, true);
     } catch (const Refused& refused) {
-      const bool again = dynamic_cast<const TryAgain*>(&refused) && std::chrono::steady_clock::now() <= until;
-      if (!again && unknown) throw *unknown;
-      if (!again) throw;
+      const bool retry = dynamic_cast<const TryAgain*>(&refused) && std::chrono::steady_clock::now() <= until;
+      if (!retry && unknown) throw *unknown;
+      if (!retry) throw;
     } catch (const OutcomeUnknown& failure) {
       if (!repeatable(name, request) || std::chrono::steady_clock::now() > until) throw;
       unknown = failure;
@@ -68,14 +69,14 @@ bool waits_for_leader(const json::object& request) {
 
 json::object LeaderCalls::read(Symbol shard, const std::string& name, const json::object& request) const {
   if (waits_for_leader(request)) return run(shard, name, request);
-  const NodeId leader = journal_.replica(shard) ? leader_of(shard) : leader_by_others(shard);
+  const NodeId leader = journal_.replica(shard) ? leader_of(shard) : leader_reported_by_peers(shard);
   return run_at(leader, shard, name, request, read_timeout);
 }
 
 json::object LeaderCalls::run_at(NodeId leader, Symbol shard, const std::string& name, const json::object& request,
                                  std::chrono::milliseconds timeout, bool report_writes) const {
   require_member_();
-  if (leader == self()) return here_(shard, name, request);
+  if (leader == self()) return run_locally_(shard, name, request);
   if (!calls_.reaches(leader)) throw no_leader(shard);
   json::object response = calls_.ask(
       leader, {{"op", "control"}, {"shard", shard.text()}, {"request", request}, {"report_writes", report_writes}}, timeout);
@@ -93,7 +94,7 @@ NodeId LeaderCalls::leader_of(Symbol shard) const {
   return replica ? replica->leader : consensus::nobody;
 }
 
-NodeId LeaderCalls::leader_by_others(Symbol shard) const {
+NodeId LeaderCalls::leader_reported_by_peers(Symbol shard) const {
   for (const NodeId other : calls_.reachable()) {
     try {
       const auto leader = id_of(text_at(calls_.ask(other, {{"op", "leader"}, {"shard", shard.text()}}), "leader"));

@@ -27,7 +27,7 @@ class LeaderCalls {
   // `journal` and `calls` must outlive this object. `require_member` throws if this node was removed.
   LeaderCalls(
       const RocksDbJournal& journal, NodeCalls& calls, Here here, std::function<void()> require_member = [] {})
-      : journal_(journal), calls_(calls), here_(std::move(here)), require_member_(std::move(require_member)) {}
+      : journal_(journal), calls_(calls), run_locally_(std::move(here)), require_member_(std::move(require_member)) {}
 
   // Throws Failure: the leader's error, NO_LEADER if no leader was elected in time, or UNKNOWN.
   boost::json::object run(Symbol shard, const std::string& name, const boost::json::object& request) const;
@@ -47,11 +47,11 @@ class LeaderCalls {
  private:
   boost::json::object run_at(consensus::NodeId leader, Symbol shard, const std::string& name, const boost::json::object& request,
                              std::chrono::milliseconds timeout, bool report_writes = false) const;
-  consensus::NodeId leader_by_others(Symbol shard) const;
+  consensus::NodeId leader_reported_by_peers(Symbol shard) const;
 
   const RocksDbJournal& journal_;
   NodeCalls& calls_;
-  const Here here_;
+  const Here run_locally_;
   const std::function<void()> require_member_;
   mutable ForwardedWrites writes_;
 };

@@ -1,3 +1,5 @@
+// The rules for changing the cluster's member list, which is also its access list. To bind a member is to record its key.
+// `authority_joins` means that the certificate authority's signature alone admits a new node.
 #include "node/cluster/member_list.hpp"
 
 #include <algorithm>
@@ -55,13 +57,13 @@ void MemberList::invite(Invitation invitation, Time now) {
 }
 
 void MemberList::redeem(const std::string& secret_hash, ListedMember joiner, Time now) {
-  const ListedMember* known = find(joiner.id);
-  refuse_removed_id(known);
-  if (known && known->key == joiner.key) return;
+  const ListedMember* existing = find(joiner.id);
+  refuse_removed_id(existing);
+  if (existing && existing->key == joiner.key) return;
   const auto invitation = std::ranges::find(invitations, secret_hash, &Invitation::secret_hash);
   if (secret_hash.empty() || invitation == invitations.end() || invitation->expires_at <= now)
     throw Refused("the invitation was already used, has expired or was cancelled. Create a new one with `tally cluster invite`");
-  if (known) throw Refused("this node's id belongs to member '" + known->name + "'. Join with an empty data directory");
+  if (existing) throw Refused("this node's id belongs to member '" + existing->name + "'. Join with an empty data directory");
   validate_node(joiner.name, joiner.address);
   for (const ListedMember& member : members)
     if (!member.removed && member.name == joiner.name)
@@ -82,8 +84,8 @@ void MemberList::bind(const ListedMember& report) {
 
 void MemberList::remove(const ListedMember& member) {
   ListedMember removed = member;
-  if (const ListedMember* known = find(member.id))
-    removed = *known;
+  if (const ListedMember* existing = find(member.id))
+    removed = *existing;
   else
     removed.holds_authority = std::ranges::none_of(members, &ListedMember::founder);  // it may have been the founder
   if (std::exchange(removed.removed, true)) return;

@@ -1,3 +1,5 @@
+// Invites, admits and removes cluster nodes. The leader of the account directory (a replicated log) commits each change of the
+// member list. To bind a member is to record its key.
 #include "node/cluster/member_registry.hpp"
 
 #include <spdlog/spdlog.h>
@@ -65,7 +67,7 @@ bool comes_true_within(std::chrono::seconds timeout, const std::function<bool()>
 json::object MemberRegistry::invite(std::uint64_t seconds) {
   if (seconds == 0 || seconds > static_cast<std::uint64_t>(invitation_lifetime_max.count()))
     throw BadRequest("an invitation must expire after 1 second to 24 hours. Pass another --expires");
-  require_in_force();
+  require_member_list();
   InvitationToken token{book_.cluster(), new_invitation_secret(), {{book_.own().address, own_report().key}}};
   Invitation invitation{Time{wall_clock().ns + static_cast<std::int64_t>(seconds) * ns_per_s},
                         {book_.self()},
@@ -85,7 +87,7 @@ json::object MemberRegistry::invite(std::uint64_t seconds) {
 }
 
 json::object MemberRegistry::join(const cluster::PeerIdentity& peer, const json::object& request) {
-  require_in_force();
+  require_member_list();
   const ListedMember joiner{peer.id, text_at(request, "name"), text_at(request, "address"), request.at("witness").as_bool(),
                             peer.key};
   propose({{"change", "redeem"},
@@ -99,7 +101,7 @@ json::object MemberRegistry::join(const cluster::PeerIdentity& peer, const json:
 }
 
 json::object MemberRegistry::admit(const std::string& certificate) {
-  require_in_force();
+  require_member_list();
   cluster::PeerIdentity peer;
   try {
     peer = cluster::identify(certificate, access_.certificates());
@@ -112,7 +114,7 @@ json::object MemberRegistry::admit(const std::string& certificate) {
 }
 
 void MemberRegistry::require_invitations() {
-  require_in_force();
+  require_member_list();
   propose({{"change", "require_invitations"}});
 }
 
@@ -121,7 +123,7 @@ void MemberRegistry::remove(const std::string& node) {
   const ClusterMember member = book_.named(node);
   require_majority_without(node, book_, journal_, calls_);
   require_voters_without(member, journal_);
-  if (in_force())
+  if (uses_member_list())
     propose({{"change", "remove"}, {"member", state_json(listed_from(member))}});
   else
     let_leave(node, book_, journal_);
@@ -129,14 +131,14 @@ void MemberRegistry::remove(const std::string& node) {
     throw OutcomeUnknown("'" + member.name + "' was removed, but may still be connected. Check with `tally cluster status`");
 }
 
-bool MemberRegistry::in_force() const { return book_.certified() && directory_.format() >= MemberList::since_format; }
+bool MemberRegistry::uses_member_list() const { return book_.certified() && directory_.format() >= MemberList::since_format; }
 
-void MemberRegistry::require_in_force() const {
+void MemberRegistry::require_member_list() const {
   refuse_if_removed(book_.self());
   if (!book_.certified()) throw Refused("this cluster has no certificates. Add them first with `tally cluster certify`");
   if (!comes_true_within(directory_start_timeout, [this] { return directory_.format() != 0; }))
     throw TryAgain("NO_LEADER: this node has not reached the cluster yet. Check `tally cluster status`, and try again");
-  if (!in_force()) throw Refused("NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first");
+  if (!uses_member_list()) throw Refused("NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first");
 }
 
 void MemberRegistry::propose(json::object change) {
@@ -149,7 +151,7 @@ void MemberRegistry::propose(json::object change) {
 // ---- on the directory's leader ----
 
 json::object MemberRegistry::commit(NodeId from, const json::object& request) {
-  if (!in_force()) throw TryAgain("NO_LEADER: the leader has not read the account directory yet. Try again");
+  if (!uses_member_list()) throw TryAgain("NO_LEADER: the leader has not read the account directory yet. Try again");
   adopt_from_log(directory_.change_member_list([&](const std::string& newest) -> std::optional<std::string> {
     adopt_from_log(newest);
     const MemberList before = access_.list();
@@ -223,10 +225,10 @@ void MemberRegistry::update_address_book() {
   const std::vector<ClusterMember> book = book_.members();
   std::vector<ClusterMember> rows;
   for (const ListedMember& member : list.members) {
-    const auto known = std::ranges::find(book, member.id, &ClusterMember::id);
-    if (known != book.end() && (known->gone || !member.removed)) continue;
+    const auto existing = std::ranges::find(book, member.id, &ClusterMember::id);
+    if (existing != book.end() && (existing->gone || !member.removed)) continue;
     const consensus::Duty duty = member.witness ? consensus::Duty::witness : consensus::Duty::voter;
-    rows.push_back(known != book.end() ? *known : ClusterMember{member.id, member.name, member.address, duty});
+    rows.push_back(existing != book.end() ? *existing : ClusterMember{member.id, member.name, member.address, duty});
     rows.back().gone = member.removed;
   }
   if (!rows.empty()) book_.take(book_text(rows));
@@ -258,7 +260,7 @@ void MemberRegistry::maintain() {
     }
   }
 
-  if (!in_force() || Clock::now() < report_due_) return;
+  if (!uses_member_list() || Clock::now() < report_due_) return;
   const auto submit = [this](const char* change, const ListedMember& member) {
     const json::object request{{"op", member_change_op}, {"change", change}, {"member", state_json(member)}};
     receive(text_at(leaders_.run_once(AccountDirectory::shard(), member_change_op, request), "list"));

@@ -58,8 +58,8 @@ class MemberRegistry {
  private:
   using Clock = std::chrono::steady_clock;
 
-  bool in_force() const;
-  void require_in_force() const;
+  bool uses_member_list() const;
+  void require_member_list() const;
   void require_all_bound(const MemberList& list) const;
   void propose(boost::json::object change);
   void apply(MemberList& list, replication::NodeId from, const boost::json::object& change) const;

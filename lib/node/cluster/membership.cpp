@@ -1,3 +1,4 @@
+// Raft membership changes. A member's duty is its role (voter, learner or witness), and `gone` marks it as removed.
 #include "node/cluster/membership.hpp"
 
 #include <spdlog/spdlog.h>
@@ -41,6 +42,7 @@ RemainingVoters voters_without(const std::set<consensus::NodeId>& leaving, const
 
 }  // namespace
 
+// Makes at most one change in each log that this node leads, so that its members converge on the address book.
 void keep_members(RocksDbJournal& journal, const AddressBook& book, const NodeCalls& calls) {
   const std::vector<ClusterMember> members = book.members();
   for (const replication::ReplicaStatus& replica : journal.replicas()) {
@@ -99,6 +101,7 @@ void require_voters_without(const ClusterMember& member, const RocksDbJournal& j
   }
 }
 
+// Marks the node as removed in the address book.
 void let_leave(const std::string& node, AddressBook& book, const RocksDbJournal& journal) {
   book.change(node, [&](ClusterMember& member) {
     require_voters_without(member, journal);

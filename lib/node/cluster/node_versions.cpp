@@ -1,3 +1,5 @@
+// Collects each node's release for `tally cluster status`. `knows` is the newest journal format that a node supports, and
+// `format_unsaid` is the format assumed for a node that reports none.
 #include "node/cluster/node_versions.hpp"
 
 #include <boost/json.hpp>

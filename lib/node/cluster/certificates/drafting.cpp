@@ -1,3 +1,5 @@
+// OpenSSL helpers for creating certificates. need() throws OpenSSL's error if a step failed, and drafted() returns a certificate
+// that is not signed yet.
 #include "node/cluster/certificates/drafting.hpp"
 
 #include <openssl/ec.h>

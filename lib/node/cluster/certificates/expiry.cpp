@@ -13,9 +13,10 @@ namespace tally {
 std::string CertificateExpiry::warning(const std::string& node) const {
   if (days_left >= warning_days) return "";
   const std::string subject = authority ? "the cluster's certificate authority" : "the certificate of node " + node;
-  const std::string left = days_left == 0 ? "less than a day" : std::to_string(days_left) + (days_left == 1 ? " day" : " days");
+  const std::string remaining =
+      days_left == 0 ? "less than a day" : std::to_string(days_left) + (days_left == 1 ? " day" : " days");
   const std::string when =
-      days_left < 0 ? " expired on " + iso_date(not_after) : " expires on " + iso_date(not_after) + ", in " + left;
+      days_left < 0 ? " expired on " + iso_date(not_after) : " expires on " + iso_date(not_after) + ", in " + remaining;
   return subject + when + ". An expired certificate keeps a node from starting or connecting. " +
          (authority ? "Create a new authority with `tally certs init` and issue new certificates to all nodes"
                     : "Renew it with `tally certs rotate`");
