@@ -1,3 +1,4 @@
+// Allocation of the account's dividends, taxes, interest and fees among investors. Such a payment is called a "fact".
 #include "actors/accounting/cash_allocation.hpp"
 
 #include <algorithm>
@@ -101,12 +102,12 @@ CashAllocation allocate_cash(const AccountFact& fact, std::span<const FactHolder
                              const AllocationTerms& terms) {
   const Entitlements entitled = entitlements_of(fact, holders, accrued, terms.multiplier);
   const Money gross = explained_amount(fact, entitled, terms.unit);
-  const std::vector<Money> rest = shares_of(gross - total_of(entitled.own), entitled.bearers);
+  const std::vector<Money> difference_shares = shares_of(gross - total_of(entitled.own), entitled.bearers);
   CashAllocation result;
   if (!paid) {
-    const bool shares_rest = !entitled.only_rounding;  // the broker's rounding is shared on the pay date
+    const bool shares_difference = !entitled.only_rounding;  // the broker's rounding is shared on the pay date
     for (std::size_t i = 0; i < holders.size(); ++i)
-      result.rows.push_back(unpaid_row(holders[i], entitled.own[i] + (shares_rest ? rest[i] : Money{})));
+      result.rows.push_back(unpaid_row(holders[i], entitled.own[i] + (shares_difference ? difference_shares[i] : Money{})));
     return result;
   }
 
@@ -116,9 +117,9 @@ CashAllocation allocate_cash(const AccountFact& fact, std::span<const FactHolder
   const std::vector<Money> taxes = shares_of(-tax, longs), issuer_parts = shares_of(from_issuer, longs);
   for (std::size_t i = 0; i < holders.size(); ++i) {
     CashRow row{holders[i].investor, holders[i].subscription, holders[i].position};
-    set_cash(row, entitled.own[i] + rest[i] + taxes[i], terms.unit);
+    set_cash(row, entitled.own[i] + difference_shares[i] + taxes[i], terms.unit);
     row.tax = taxes[i];
-    row.rounding = entitled.only_rounding ? rest[i] : Money{};
+    row.rounding = entitled.only_rounding ? difference_shares[i] : Money{};
     row.from_issuer = issuer_parts[i];
     result.broker_cash += row.amount();
     result.rows.push_back(row);

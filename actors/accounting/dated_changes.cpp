@@ -1,3 +1,5 @@
+// Dates each ledger change of an event by its effective time instead of its booking time. A "drift" is a reconciliation break,
+// and a "fact" is a corporate action or a payment that is not a trade.
 #include "actors/accounting/dated_changes.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Tracks when each part of a drift (reconciliation break) arose. A "step" is the change that one broker report made to the drift.
 #include "actors/accounting/drift_dates.hpp"
 
 #include <algorithm>
@@ -24,9 +25,9 @@ void record_drift(DriftDates& dates, const DriftDetected& found) {
   if (found.kind == DriftKind::target_residual) return;
   const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
   std::vector<DriftStep>& steps = dates.open[found.drift];
-  const bool is_share = origin.replaces == 0 && origin.first_at != origin.last_at && !dates.superseded.empty();
-  if (is_share || origin.replaces != 0) steps = dates.superseded;
-  if (is_share) return;
+  const bool is_part_of_superseded = origin.replaces == 0 && origin.first_at != origin.last_at && !dates.superseded.empty();
+  if (is_part_of_superseded || origin.replaces != 0) steps = dates.superseded;
+  if (is_part_of_superseded) return;
   const bool is_cash = found.kind == DriftKind::cash;
   DriftStep added{origin.last_at, is_cash ? Quantity{} : found.difference, is_cash ? found.amount : Money{}};
   if (steps.size() == drift_steps_max) steps.pop_back();
@@ -53,19 +54,20 @@ std::vector<DriftStep> steps_of(const DriftDates& dates, const DriftResolved& re
                         is_cash ? resolved.amount : -notional(resolved.price, resolved.quantity, multiplier_of(resolved))};
   // One journal entry may assign more parts of a drift than `assigned` can hold. The parts have consecutive numbers and the same
   // steps, so the next retained part can replace an evicted one.
-  const auto known = resolved.reverses != 0 ? dates.assigned.find(resolved.reverses) : dates.assigned.lower_bound(resolved.drift);
-  if (known == dates.assigned.end()) return {whole};
-  Int128 total = 0, seen = 0;
-  for (const DriftStep& step : known->second) total += size_of_step(step);
+  const auto assignment =
+      resolved.reverses != 0 ? dates.assigned.find(resolved.reverses) : dates.assigned.lower_bound(resolved.drift);
+  if (assignment == dates.assigned.end()) return {whole};
+  Int128 total = 0, cumulative_size = 0;
+  for (const DriftStep& step : assignment->second) total += size_of_step(step);
   if (total == 0) return {whole};
   std::vector<DriftStep> steps;
-  DriftStep given;
-  for (const DriftStep& step : known->second) {
-    seen += size_of_step(step);
-    const DriftStep sum{step.at, Quantity::from_units(prorated_units(whole.quantity.units(), seen, total)),
-                        Money::from_units(prorated_units(whole.amount.units(), seen, total))};
-    steps.push_back({step.at, sum.quantity - given.quantity, sum.amount - given.amount});
-    given = sum;
+  DriftStep allocated;
+  for (const DriftStep& step : assignment->second) {
+    cumulative_size += size_of_step(step);
+    const DriftStep sum{step.at, Quantity::from_units(prorated_units(whole.quantity.units(), cumulative_size, total)),
+                        Money::from_units(prorated_units(whole.amount.units(), cumulative_size, total))};
+    steps.push_back({step.at, sum.quantity - allocated.quantity, sum.amount - allocated.amount});
+    allocated = sum;
   }
   return steps;
 }

@@ -1,3 +1,4 @@
+// Allocation of stock splits, deliveries and settlements among the holders of a position. Such an event is called a "fact".
 #include "actors/accounting/position_allocation.hpp"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ Int128 checked_product(Int128 value, Int128 factor) { return prorated_units(valu
 
 Int128 floor_quotient(Int128 value, Int128 divisor) { return value / divisor - (value % divisor < 0 ? 1 : 0); }
 
-std::uint64_t tie_in(ProductId product, Time at, const FactHolder& holder) {
+std::uint64_t holder_tie_breaker(ProductId product, Time at, const FactHolder& holder) {
   return tie_of(std::string(product.text()) + '@' + std::to_string(at.ns), holder.subscription.text());
 }
 
@@ -34,7 +35,7 @@ std::vector<Int128> round_to_steps(const AccountFact& fact, std::span<const Fact
     steps.push_back(floor_quotient(exact[i], step));
     total -= steps[i];
     if (const Int128 remainder = exact[i] - steps[i] * step; remainder > 0)
-      order.emplace_back(-remainder, tie_in(fact.product, tie_time, holders[i]), i);
+      order.emplace_back(-remainder, holder_tie_breaker(fact.product, tie_time, holders[i]), i);
   }
   std::ranges::sort(order);
   for (std::size_t i = 0; i < order.size() && static_cast<Int128>(i) < total; ++i) ++steps[std::get<2>(order[i])];
@@ -102,11 +103,11 @@ std::vector<Int128> affected_positions(const AccountFact& fact, std::span<const 
   for (std::size_t i = 0; i < holders.size(); ++i) {
     const Int128 lots = weights[i] / lot.units();
     if (__builtin_add_overflow(total, lots, &total)) decimal_text::overflow("a number of contracts");
-    shares.push_back({static_cast<std::int64_t>(lots), 0, tie_in(fact.product, fact.effective_at, holders[i])});
+    shares.push_back({static_cast<std::int64_t>(lots), 0, holder_tie_breaker(fact.product, fact.effective_at, holders[i])});
   }
   std::vector<std::int64_t> allotted(holders.size());
-  const Int128 given = std::min<Int128>(fact.quantity->units() / lot.units(), total);
-  if (given > 0) allot(shares, total, static_cast<std::int64_t>(given), allotted);
+  const Int128 affected_lots = std::min<Int128>(fact.quantity->units() / lot.units(), total);
+  if (affected_lots > 0) allot(shares, total, static_cast<std::int64_t>(affected_lots), allotted);
   for (std::size_t i = 0; i < holders.size(); ++i) contracts[i] = lot.units() * allotted[i] * side;
   return contracts;
 }

@@ -1,3 +1,4 @@
+// Exact pro rata division of an amount by weights.
 #include "actors/accounting/shares.hpp"
 
 #include <algorithm>
@@ -25,12 +26,12 @@ std::vector<Int128> shares_of(Int128 amount, const Weights& weights) {
   std::vector<Int128> shares(weights.size());
   const Int128 total = checked_sum(weights);
   if (amount == 0 || total == 0) return shares;
-  Int128 seen = 0, given = 0;
+  Int128 cumulative_weight = 0, allocated = 0;
   for (std::size_t i = 0; i < weights.size(); ++i) {
     if (weights[i] == 0) continue;
-    seen += weights[i];
-    shares[i] = prorated_units(amount, seen, total) - given;
-    given += shares[i];
+    cumulative_weight += weights[i];
+    shares[i] = prorated_units(amount, cumulative_weight, total) - allocated;
+    allocated += shares[i];
   }
   return shares;
 }
