@@ -1,3 +1,4 @@
+// Tracks which products' prices can affect the account in a backtest, so that the prices of the others need not be recorded.
 #include "actors/host/backtest/active_products.hpp"
 
 #include <algorithm>
@@ -8,8 +9,8 @@ namespace tally::backtest {
 
 void ActiveProducts::take(const Event& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event.body)) {
-    std::vector<SubscriptionId>& known = subscriptions_[updated->product];
-    if (std::ranges::find(known, updated->subscription) == known.end()) known.push_back(updated->subscription);
+    std::vector<SubscriptionId>& subscribed = subscriptions_[updated->product];
+    if (std::ranges::find(subscribed, updated->subscription) == subscribed.end()) subscribed.push_back(updated->subscription);
   }
   const auto* defined = std::get_if<ProductDefined>(&event.body);
   if (!defined || (defined->currency.empty() && defined->base_currency.empty() && !defined->contract)) return;
@@ -40,15 +41,15 @@ bool ActiveProducts::prepare(const Message& input, DeterministicHost& account) {
 
 void ActiveProducts::raise(ProductId product, Activity activity) {
   if (product.empty()) return;
-  Activity& known = activity_[product.symbol()];
-  if (known == Activity::idle) active_.insert(std::ranges::lower_bound(active_, product), product);
-  known = std::max(known, activity);
+  Activity& current = activity_[product.symbol()];
+  if (current == Activity::idle) active_.insert(std::ranges::lower_bound(active_, product), product);
+  current = std::max(current, activity);
 }
 
 void ActiveProducts::drop_idle(DeterministicHost& account) {
   for (const ProductId product : active_)
-    if (Activity& known = activity_[product.symbol()]; known == Activity::active && !is_in_use(product, account))
-      known = Activity::idle;
+    if (Activity& current = activity_[product.symbol()]; current == Activity::active && !is_in_use(product, account))
+      current = Activity::idle;
   std::erase_if(active_, [this](ProductId product) { return !contains(product); });
 }
 

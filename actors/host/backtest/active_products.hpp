@@ -1,8 +1,9 @@
 // The products whose prices can affect an account in a backtest. All others are idle.
 //
-// A product is active from its signal or fact until it has no position, order, slot request or pending entry. A backtest has no
-// other way into a position, and both inputs carry the product's newest price. No decision therefore reads an idle product's
-// price, and deadlines and facts need not record it. A live account has other ways, such as a late fill or a drift.
+// A product becomes active with a signal or a fact (a corporate action or payment). It stays active until it has no position,
+// order, pending entry or request for a rotation slot. A backtest has no other way into a position, and both inputs carry the
+// product's newest price. No decision therefore reads an idle product's price, and deadlines and facts need not record it. A live
+// account has other ways, such as a late fill or a reconciliation break.
 //
 // Products that are needed for valuation or delivery are always active: products in foreign currencies with their exchange rates
 // and currency pairs, contracts with their underlyings, and products that a corporate action delivers.

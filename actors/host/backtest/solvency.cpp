@@ -1,3 +1,5 @@
+// The margin check for an account at a simulated venue. The account is insolvent ("lost") once its equity is below the
+// maintenance margin, which is the fraction `share_` of its gross exposure.
 #include "actors/host/backtest/solvency.hpp"
 
 #include <algorithm>
@@ -9,6 +11,7 @@
 
 namespace tally::backtest {
 
+// Updates the cash and the positions from an event of the account.
 void Solvency::hear(const Event& event) {
   if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
     Held& held = held_[fill->batch.product];
@@ -55,8 +58,8 @@ void Solvency::take(const CashAttributed& fact) {
   if (amount == Money{}) return;
   changed_ = true;
   if (fact.currency.empty()) return void(cash_ += amount);
-  const auto same = std::ranges::find_if(held_, [&](const auto& held) { return held.second.currency == fact.currency; });
-  if (same != held_.end()) pay(same->second, amount);
+  const auto same_currency = std::ranges::find_if(held_, [&](const auto& held) { return held.second.currency == fact.currency; });
+  if (same_currency != held_.end()) pay(same_currency->second, amount);
 }
 
 void Solvency::take(const PositionsConverted& fact) {

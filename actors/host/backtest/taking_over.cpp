@@ -1,4 +1,5 @@
-// The part of AccountPair that switches between the full engine (the entities) and the backtest fast path (`way_`).
+// The part of AccountPair (a backtest's account and its simulated venue) that switches between the full engine (the "entities")
+// and the fast path. `way_` is the running fast path, or null.
 #include <stdexcept>
 
 #include "actors/host/backtest/account_pair.hpp"
@@ -14,6 +15,7 @@ constexpr std::uint32_t fast_path_backoff_max = 1 << 12;  // in signals
 
 }  // namespace
 
+// Handles a strategy's intent, on the fast path if possible.
 void AccountPair::hear(const StrategyIntent& intent, std::size_t series) {
   const Time now = intent.anchor_closed_at;
   if (!way_ && hooks_.fill && !active_ && now > Time{}) try_straight();  // the fast path needs times after 1970
@@ -38,6 +40,7 @@ void AccountPair::try_straight() {
   }
 }
 
+// Returns and resets the counts of the events that the fast path did not emit.
 fast_path::SkippedCounts AccountPair::untold() {
   if (way_) untold_ += std::exchange(way_->untold(), {});
   return std::exchange(untold_, {});
@@ -58,8 +61,8 @@ void AccountPair::by_entities() {
     for (; taken.days > 0; --taken.days, taken.now = taken.now + ns_per_day) redo(path, taken, found, quoted);
   recalls_ = false;
   if (!path.account().waits_for_bars()) {
-    const auto now = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
-    if (!now || !now->same_as(path.account()))
+    const auto replayed = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
+    if (!replayed || !replayed->same_as(path.account()))
       throw std::logic_error(
           "the backtest's fast path and the full engine gave different results. This is a bug in Tallystick. Please report it, "
           "and use --no-fast-path meanwhile");
@@ -76,10 +79,11 @@ void AccountPair::by_entities(Time now) {
   deliver(now);
 }
 
+// Replays one buffered input. `found` and `quoted` are the read positions in the buffers of deadline prices and of quotes.
 void AccountPair::redo(const fast_path::FastPath& path, const fast_path::BufferedInput& taken, std::size_t& found,
                        std::size_t& quoted) {
   using What = fast_path::BufferedInput::What;
-  const auto take = [&](std::span<const BarObserved> bars, Message input, const char* producer) {
+  const auto submit_with_prices = [&](std::span<const BarObserved> bars, Message input, const char* producer) {
     input_.clear();
     hooks_.recall(bars, input, input_);
     input_.push_back(std::move(input));
@@ -90,7 +94,7 @@ void AccountPair::redo(const fast_path::FastPath& path, const fast_path::Buffere
   };
   switch (taken.what) {
     case What::signal:
-      take({&taken.bar, 1}, strategy::signal_of(path.word_of(taken)), "strategy");
+      submit_with_prices({&taken.bar, 1}, strategy::signal_of(path.word_of(taken)), "strategy");
       break;
     case What::bar:
       bar_to_venue(taken.bar, taken.quoted ? &path.quotes()[quoted++] : nullptr);
@@ -102,7 +106,7 @@ void AccountPair::redo(const fast_path::FastPath& path, const fast_path::Buffere
         bars.push_back({product, price, price, price, price, {}, at, at});
       }
       const Deadline deadline = path.deadline_of(taken.is_day, taken.now);
-      take(bars, DeadlineReached{deadline.target, deadline.name, deadline.at}, "timer");
+      submit_with_prices(bars, DeadlineReached{deadline.target, deadline.name, deadline.at}, "timer");
       break;
     }
     case What::prices:

@@ -1,3 +1,5 @@
+// A bounded set of cluster connections that have not authenticated yet. If it is full, the address with the most connections
+// loses its oldest one.
 #include "actors/host/cluster/pending_handshakes.hpp"
 
 #include <algorithm>
@@ -18,10 +20,10 @@ void PendingHandshakes::evict_one() {
   std::map<std::string, std::size_t> counts;
   for (const Slot& slot : slots_)
     if (!slot.evicted) ++counts[slot.address];
-  const auto most =
+  const auto busiest =
       std::max_element(counts.begin(), counts.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
-  const auto oldest =
-      std::find_if(slots_.begin(), slots_.end(), [&](const Slot& slot) { return !slot.evicted && slot.address == most->first; });
+  const auto oldest = std::find_if(slots_.begin(), slots_.end(),
+                                   [&](const Slot& slot) { return !slot.evicted && slot.address == busiest->first; });
   oldest->evicted = true;
   oldest->connection.shut_down();
 }

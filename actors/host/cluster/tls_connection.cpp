@@ -157,10 +157,10 @@ std::size_t TlsConnection::buffered() const { return static_cast<std::size_t>(SS
 
 bool TlsConnection::wait(Deadline deadline) const {
   for (;;) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now()).count();
-    if (left <= 0) return false;
+    const auto remaining_ms = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now()).count();
+    if (remaining_ms <= 0) return false;
     pollfd wanted{fd_, static_cast<short>(SSL_want_write(ssl_.get()) ? POLLOUT : POLLIN), 0};
-    const int ready = ::poll(&wanted, 1, static_cast<int>(left));
+    const int ready = ::poll(&wanted, 1, static_cast<int>(remaining_ms));
     if (ready >= 0 || errno != EINTR) return ready > 0;
   }
 }

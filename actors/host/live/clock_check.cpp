@@ -1,3 +1,5 @@
+// Verifies the system clock against time references (a broker or other cluster nodes), and corrects it. Times are kept as offsets
+// from the boot clock, which cannot be set.
 #include "actors/host/live/clock_check.hpp"
 
 #include <algorithm>
@@ -9,17 +11,17 @@ namespace tally {
 ClockCheck::ClockCheck(const ClockReadings& first)
     : boot_ns_(first.boottime_ns),
       asleep_ns_(first.boottime_ns - first.monotonic_ns),
-      system_(first.realtime_ns - first.boottime_ns),
-      used_(system_) {}
+      system_offset_ns_(first.realtime_ns - first.boottime_ns),
+      applied_offset_ns_(system_offset_ns_) {}
 
 Time ClockCheck::advance(const ClockReadings& read) {
   boot_ns_ = read.boottime_ns;
   const std::int64_t system = read.realtime_ns - boot_ns_, asleep = boot_ns_ - read.monotonic_ns;
-  const bool jumps = std::abs(system - system_) >= tolerance_ns;
+  const bool jumps = std::abs(system - system_offset_ns_) >= tolerance_ns;
   // A suspend is timed by the hardware clock, so it needs a check too.
   const bool slept = asleep - std::exchange(asleep_ns_, asleep) >= tolerance_ns;
-  if (!jumps && used_ == system_) used_ = system;
-  system_ = system;
+  if (!jumps && applied_offset_ns_ == system_offset_ns_) applied_offset_ns_ = system;
+  system_offset_ns_ = system;
   jumped_ = jumped_ || jumps;
   if (jumps || slept) begin_check();
   if (verdict_ != ClockVerdict::checking) return now();
@@ -41,8 +43,8 @@ void ClockCheck::begin_check() {
 void ClockCheck::accept(ClockVerdict verdict) {
   verdict_ = verdict;
   if (!std::exchange(jumped_, false)) return;
-  if (verdict == ClockVerdict::unanswered) accepted_jump_ns_ += system_ - used_;
-  used_ = system_;
+  if (verdict == ClockVerdict::unanswered) accepted_jump_ns_ += system_offset_ns_ - applied_offset_ns_;
+  applied_offset_ns_ = system_offset_ns_;
 }
 
 int ClockCheck::add_reference(ClockSource source) {
@@ -68,6 +70,7 @@ bool ClockCheck::is_overruled(int reference, ClockSource source) const {
   return reference == decided_by_ ? source < source_ : source <= source_;
 }
 
+// Evaluates a time sample from a reference. A correction needs two samples that agree.
 void ClockCheck::take(int reference, const ClockSample& sample) {
   const std::int64_t round_trip = boot_ns_ - sample.requested_ns;
   if (sample.requested_ns < began_ns_ || round_trip > round_trip_ns_max || is_overruled(reference, sample.source)) return;
@@ -78,13 +81,14 @@ void ClockCheck::take(int reference, const ClockSample& sample) {
   const std::optional<std::int64_t> proposed = std::exchange(references_.at(reference).proposed, std::nullopt);
   references_.at(reference).sampled_ns = boot_ns_;
   // A slow response may fit both the system time and the corrected time. It must not undo the correction.
-  if (fits(system_) && (jumped_ || !fits(used_) || std::abs(system_ - used_) < tolerance_ns)) {
-    used_ = system_;
-  } else if (!fits(used_)) {
+  if (fits(system_offset_ns_) &&
+      (jumped_ || !fits(applied_offset_ns_) || std::abs(system_offset_ns_ - applied_offset_ns_) < tolerance_ns)) {
+    applied_offset_ns_ = system_offset_ns_;
+  } else if (!fits(applied_offset_ns_)) {
     if (!proposed || !fits(*proposed)) return void(references_.at(reference).proposed = earliest);
-    used_ = std::clamp(*proposed, earliest, latest);
+    applied_offset_ns_ = std::clamp(*proposed, earliest, latest);
   }
-  verdict_ = used_ == system_ ? ClockVerdict::confirmed : ClockVerdict::corrected;
+  verdict_ = applied_offset_ns_ == system_offset_ns_ ? ClockVerdict::confirmed : ClockVerdict::corrected;
   source_ = sample.source;
   decided_by_ = reference;
   decided_ns_ = boot_ns_;

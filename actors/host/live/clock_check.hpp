@@ -50,8 +50,10 @@ class ClockCheck {
   // The delay between the last request to this reference and the next.
   std::int64_t sample_interval_ns(int reference) const;
 
-  ClockStatus status() const { return {verdict_, source_, (system_ - used_) / ns_per_ms, accepted_jump_ns_ / ns_per_ms}; }
-  Time now() const { return {boot_ns_ + used_}; }
+  ClockStatus status() const {
+    return {verdict_, source_, (system_offset_ns_ - applied_offset_ns_) / ns_per_ms, accepted_jump_ns_ / ns_per_ms};
+  }
+  Time now() const { return {boot_ns_ + applied_offset_ns_}; }
 
  private:
   struct Reference {
@@ -66,8 +68,9 @@ class ClockCheck {
 
   std::int64_t boot_ns_;
   std::int64_t asleep_ns_;
-  std::int64_t system_;  // system_, used_ and Reference::proposed are offsets from the boot clock
-  std::int64_t used_;
+  // These two and Reference::proposed are offsets from the boot clock: of the system clock, and of the time in use.
+  std::int64_t system_offset_ns_;
+  std::int64_t applied_offset_ns_;
   bool jumped_ = false;  // the system clock has jumped since the last verdict
   std::int64_t accepted_jump_ns_ = 0;
   std::int64_t began_ns_ = 0;

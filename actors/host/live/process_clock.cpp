@@ -1,3 +1,5 @@
+// The process-wide wall clock: the system clock as verified and corrected by ClockCheck. Child processes read their parent's time
+// from shared memory.
 #include "actors/host/live/process_clock.hpp"
 
 #include <fcntl.h>

@@ -27,6 +27,7 @@ bool ShardActor::must_turn_back() const {
   return start_.live_clock || boundary::is_future(core_.state().now, wall_clock());
 }
 
+// Records a clock correction or a changed result of the clock check as an input. Returns whether it recorded one.
 bool ShardActor::take_clock_change() {
   if (!recorded_clock_ || services_.time->mode() != TimeAuthority::Mode::live) return false;
   if (must_turn_back()) {
@@ -40,6 +41,7 @@ bool ShardActor::take_clock_change() {
   return true;
 }
 
+// Sets the timestamp of a ShardStarted input. If the journal ends in the future, the shard's time is set back.
 void ShardActor::date_start(ShardStarted& started) {
   recorded_clock_.emplace();
   const Time last = core_.state().now;

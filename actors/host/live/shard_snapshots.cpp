@@ -1,4 +1,5 @@
-// The snapshot rounds of a live shard: when one is due, and how its rows are collected and stored.
+// The snapshots of a live shard. A "round" collects the states of its entities (actors) as rows, and stores them in the
+// background.
 #include <algorithm>
 
 #include "actors/host/live/shard_actor.hpp"

@@ -1,3 +1,4 @@
+// The simulated clock of a rehearsal (a trial run). Its offset and slowdown are read from a memory-mapped file.
 #include "actors/host/live/shifted_clock.hpp"
 
 #include <fcntl.h>

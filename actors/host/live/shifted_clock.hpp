@@ -27,9 +27,9 @@ template <class ConditionVariable, class Lock, class Predicate>
 bool wait_on_clock(ConditionVariable& wake, Lock& lock, std::chrono::nanoseconds duration, Predicate done) {
   const auto steady_end = std::chrono::steady_clock::now() + duration;
   for (const Time end = wall_clock() + duration.count(); wall_clock() < end;) {
-    const std::chrono::nanoseconds left = steady_end - std::chrono::steady_clock::now();
-    if (left.count() <= 0) break;
-    if (wake.wait_for(lock, std::min(left, clock_check_interval()), done)) return true;
+    const std::chrono::nanoseconds remaining = steady_end - std::chrono::steady_clock::now();
+    if (remaining.count() <= 0) break;
+    if (wake.wait_for(lock, std::min(remaining, clock_check_interval()), done)) return true;
   }
   return done();
 }

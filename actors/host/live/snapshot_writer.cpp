@@ -8,10 +8,10 @@ namespace {
 constexpr std::size_t rows_per_write = 1'024;  // bounds memory use, because a write copies its rows twice
 
 void store_rows(SnapshotToStore snapshot) {
-  for (std::span<const Journal::SnapshotRow> left = snapshot.rows; !left.empty();) {
-    const auto batch = left.first(std::min(left.size(), rows_per_write));
+  for (std::span<const Journal::SnapshotRow> remaining = snapshot.rows; !remaining.empty();) {
+    const auto batch = remaining.first(std::min(remaining.size(), rows_per_write));
     snapshot.journal->put_snapshots(snapshot.shard, batch);
-    left = left.subspan(batch.size());
+    remaining = remaining.subspan(batch.size());
   }
   if (const auto requester = caf::actor_cast<caf::actor>(snapshot.requester))
     caf::anon_send(requester, SnapshotStored{std::move(snapshot.ticket)});

@@ -1,3 +1,5 @@
+// Finds the entities (actors) that must be notified of a new price. Each entity's "watch" bounds the market value of its
+// holdings. The headroom to these bounds gives each product a "quiet" price range, in which nothing has to be computed.
 #include "actors/host/shard/price_watches.hpp"
 
 #include <algorithm>
@@ -42,7 +44,7 @@ constexpr PriceWatches::Quiet never_quiet{Price::from_units(INT64_MAX), Price::f
 
 // Returns amount x leverage, rounded towards zero. Saturates on overflow.
 Int128 times_leverage(Int128 amount, Ratio leverage) {
-  constexpr Int128 furthest = static_cast<Int128>(~static_cast<unsigned __int128>(0) >> 1);
+  constexpr Int128 int128_max = static_cast<Int128>(~static_cast<unsigned __int128>(0) >> 1);
   constexpr Int128 one = Ratio::whole(1).units();
   Int128 wholes{}, sum{};
   if (leverage.units() % Ratio::whole(1).units() == 0 &&
@@ -50,7 +52,7 @@ Int128 times_leverage(Int128 amount, Ratio leverage) {
     return sum;  // a whole-number leverage needs no 128-bit division
   if (__builtin_mul_overflow(amount / one, Int128{leverage.units()}, &wholes) ||
       __builtin_add_overflow(wholes, amount % one * leverage.units() / one, &sum))
-    return amount < 0 ? -furthest : furthest;
+    return amount < 0 ? -int128_max : int128_max;
   return sum;
 }
 
@@ -105,12 +107,12 @@ Headroom headroom_of(const PriceWatch& watch, const HoldingsValue& valuation) {
 
 PriceWatches::Quiet quiet_around(Price price, Quantity quantity, const Headroom& room) {
   const Int128 size = abs(Int128{price.units()});
-  const bool bought = quantity > Quantity{};
-  const Int128 down = bought ? room.falls : room.rises;
-  const Int128 up = bought ? room.rises : room.falls;
-  const auto moved = [&](Int128 by, int way) {
-    if (by == unbounded_fraction) return way < 0 ? INT64_MIN : INT64_MAX;
-    const Int128 to = price.units() + way * (size * by >> fraction_bits);
+  const bool is_long = quantity > Quantity{};
+  const Int128 down = is_long ? room.falls : room.rises;
+  const Int128 up = is_long ? room.rises : room.falls;
+  const auto moved = [&](Int128 by, int direction) {
+    if (by == unbounded_fraction) return direction < 0 ? INT64_MIN : INT64_MAX;
+    const Int128 to = price.units() + direction * (size * by >> fraction_bits);
     return static_cast<std::int64_t>(std::clamp<Int128>(to, INT64_MIN, INT64_MAX));
   };
   return {Price::from_units(moved(down, -1)), Price::from_units(moved(up, 1))};
@@ -165,12 +167,12 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_eva
   if (std::exchange(watcher.beyond, false)) std::erase(beyond_, index);
   watcher.notified.reset();
   const bool same_products = std::ranges::equal(watcher.watch.held, watch.held, {}, &Watched::product, &Watched::product);
-  if (!same_products) leave(watcher);
+  if (!same_products) unindex_holdings(watcher);
   if (watcher.watch.stale_most) std::erase(mark_recipients_, index);
   watcher.watch = std::move(watch);
   if (watcher.watch.stale_most) mark_recipients_.push_back(index);
   if (watcher.watch.held.empty()) return;
-  if (!same_products) enter(index);
+  if (!same_products) index_holdings(index);
   for (const Place& held : watcher.places) {
     products_[held.product].holdings[held.index].quiet = {};
     products_[held.product].dirty = true;
@@ -187,7 +189,7 @@ bool PriceWatches::take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch
   if (watcher.beyond || watcher.notified) return false;
   for (const Place& place : watcher.places) {
     Product& product = products_[place.product];
-    renew(product);
+    refresh_mark(product);
     const Holding& holding = product.holdings[place.index];
     if (!product.mark || !holding.quiet.holds(product.mark->price)) return false;
   }
@@ -204,11 +206,11 @@ void PriceWatches::forget_after(Time now) {
 void PriceWatches::see(std::span<const MarkCaptured> marks) {
   ++round_;
   for (const MarkCaptured& mark : marks) {
-    std::optional<MarkCaptured>& known = products_[index_of(mark.product)].mark;
-    if (known && mark.at < known->at) continue;
-    known = mark;
-    known->asked_by.reset();
-    convert(*known);
+    std::optional<MarkCaptured>& stored = products_[index_of(mark.product)].mark;
+    if (stored && mark.at < stored->at) continue;
+    stored = mark;
+    stored->asked_by.reset();
+    convert(*stored);
   }
   for (const MarkCaptured& mark : marks) {
     Product& product = products_[index_of(mark.product)];
@@ -232,14 +234,14 @@ PriceWatches::Quiet PriceWatches::quiet(ProductId id) {
   return product.quiet;
 }
 
-void PriceWatches::leave(Watcher& watcher) {
+void PriceWatches::unindex_holdings(Watcher& watcher) {
   if (watcher.watch.held.empty()) return;
   --holding_;
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
     Product& product = products_[watcher.places[i].product];
-    Holding& gone = product.holdings[watcher.places[i].index];
-    gone = product.holdings.back();
-    watchers_[gone.watcher].places[gone.which].index = watcher.places[i].index;
+    Holding& removed = product.holdings[watcher.places[i].index];
+    removed = product.holdings.back();
+    watchers_[removed.watcher].places[removed.which].index = watcher.places[i].index;
     product.holdings.pop_back();
     product.dirty = true;
   }
@@ -247,7 +249,7 @@ void PriceWatches::leave(Watcher& watcher) {
   ++changes_;
 }
 
-void PriceWatches::enter(std::uint32_t index) {
+void PriceWatches::index_holdings(std::uint32_t index) {
   Watcher& watcher = watchers_[index];
   ++holding_;
   for (std::uint32_t which = 0; which < watcher.watch.held.size(); ++which) {
@@ -267,7 +269,7 @@ std::uint32_t PriceWatches::index_of(ProductId product) {
   return number - 1;
 }
 
-inline void PriceWatches::renew(Product& product) {
+inline void PriceWatches::refresh_mark(Product& product) {
   if (newest_ && std::exchange(product.renewed_in, round_) != round_) fetch_newest(product);
 }
 
@@ -317,7 +319,7 @@ void PriceWatches::evaluate(std::uint32_t index, ProductId by) {
   if (watcher.beyond) return;
   if (watcher.watch.newest_at) {
     Product& product = products_[watcher.places.front().product];
-    renew(product);
+    refresh_mark(product);
     if (!product.mark || product.mark->at <= *watcher.watch.newest_at) return evaluate_at_next_price(watcher);
     watcher.beyond = true;
     return beyond_.push_back(index);
@@ -329,10 +331,10 @@ void PriceWatches::evaluate(std::uint32_t index, ProductId by) {
     HoldingsValue valuation;
     for (std::size_t i = 0; i < watcher.places.size(); ++i) {
       Product& product = products_[watcher.places[i].product];
-      renew(product);
-      const HoldingsValue one = value_with(watcher.watch.held[i], pointer_to(product.mark));
-      valuation.net += one.net;
-      valuation.gross += one.gross;
+      refresh_mark(product);
+      const HoldingsValue holding_value = value_with(watcher.watch.held[i], pointer_to(product.mark));
+      valuation.net += holding_value.net;
+      valuation.gross += holding_value.gross;
       if (const auto& most = watcher.watch.move_most)
         moved = moved || moved_beyond(watcher.watch.held[i], pointer_to(product.mark), *most);
     }
@@ -378,6 +380,7 @@ PriceReached PriceWatches::reached_by(const Watcher& watcher, const Watched& hel
   return {watcher.entity, held.product, mark->price, mark->source, mark->at, mark->rate};
 }
 
+// Returns the input that notifies the entities whose bounds are breached: the marks, then one PriceReached per entity.
 std::vector<Message> PriceWatches::reached(const std::function<bool(const EntityRef&)>& stopped) {
   std::vector<Message> input;
   // A stopped entity stays on the list, because it may resume with the same bounds at the same price.
@@ -394,14 +397,14 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
     watcher.beyond = false;
     evaluate_at_next_price(watcher);  // its bounds may stay the same if another entity handles the price
     // The notification names the first holding whose price moved, so that it does not depend on the order of evaluation.
-    const Watched* by = nullptr;
+    const Watched* trigger = nullptr;
     for (const Watched& held : watcher.watch.held) {
       const MarkCaptured* mark = mark_of(held);
       if (!moved_between(held, nullptr, mark)) continue;
       marks[held.product] = mark;
-      if (!by) by = &held;
+      if (!trigger) trigger = &held;
     }
-    notified.emplace_back(reached_by(watcher, by ? *by : watcher.watch.held.front()));
+    notified.emplace_back(reached_by(watcher, trigger ? *trigger : watcher.watch.held.front()));
   }
   beyond_.erase(beyond_.begin(), beyond_.begin() + static_cast<std::ptrdiff_t>(count));
   for (const auto& [product, mark] : marks) input.emplace_back(*mark);
@@ -418,6 +421,7 @@ void PriceWatches::add_current_prices(const EntityRef& entity, std::vector<Messa
     if (PriceReached present = reached_by(watcher, held); present.at != Time{}) out.emplace_back(std::move(present));
 }
 
+// Adds the prices that `input` needs to `beside`, the market data that is recorded with it.
 void PriceWatches::complete(const Message& input, std::vector<Message>& beside) {
   if (!splits_.empty())
     for (Message& fact : beside) {
@@ -439,22 +443,22 @@ void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& bes
   boost::container::small_flat_map<ProductId, const MarkCaptured*, 4> input_marks;
   for (const Message& message : beside)
     if (const auto* mark = std::get_if<MarkCaptured>(&message)) input_marks[mark->product] = mark;
-  const auto known = [&](const Watched& held) -> const MarkCaptured* {
+  const auto input_mark = [&](const Watched& held) -> const MarkCaptured* {
     const auto mark = input_marks.find(held.product);
     return mark == input_marks.end() ? nullptr : mark->second;
   };
   // Returns the holding's newest mark if the input lacks it. A mark captured with the input may be newer than any seen here.
   const auto undelivered = [&](const Watched& held) -> const MarkCaptured* {
-    const MarkCaptured *newest = mark_of(held), *captured = known(held);
+    const MarkCaptured *newest = mark_of(held), *captured = input_mark(held);
     return newest && (!captured || captured->at < newest->at) ? newest : nullptr;
   };
-  for (const Place& place : recipient.places) renew(products_[place.product]);
+  for (const Place& place : recipient.places) refresh_mark(products_[place.product]);
   if (std::ranges::none_of(recipient.watch.held, undelivered)) return;
   bool within_tolerance = false;
   try {
     Money marked_value, mark_error;
     for (const Watched& held : recipient.watch.held) {
-      const Money valuation = value_with(held, known(held)).net;
+      const Money valuation = value_with(held, input_mark(held)).net;
       marked_value += valuation;
       if (const MarkCaptured* mark = undelivered(held)) mark_error += value_with(held, mark).net - valuation;
     }
@@ -463,10 +467,11 @@ void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& bes
   } catch (const DecimalError&) {  // on overflow, deliver every mark that moved
   }
   if (within_tolerance) return;
-  std::vector<MarkCaptured> more;
+  std::vector<MarkCaptured> missing_marks;
   for (const Watched& held : recipient.watch.held)
-    if (const MarkCaptured* mark = undelivered(held); mark && moved_between(held, known(held), mark)) more.push_back(*mark);
-  for (MarkCaptured& mark : more) beside.emplace_back(std::move(mark));
+    if (const MarkCaptured* mark = undelivered(held); mark && moved_between(held, input_mark(held), mark))
+      missing_marks.push_back(*mark);
+  for (MarkCaptured& mark : missing_marks) beside.emplace_back(std::move(mark));
 }
 
 }  // namespace tally

@@ -97,14 +97,14 @@ class PriceWatches {
   };
 
   bool take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch);
-  void leave(Watcher& watcher);
-  void enter(std::uint32_t index);
+  void unindex_holdings(Watcher& watcher);
+  void index_holdings(std::uint32_t index);
   void evaluate_at_next_price(const Watcher& watcher);
   void evaluate(std::uint32_t index, ProductId by);
   void add_current_prices(const EntityRef& entity, std::vector<Message>& out) const;
   void add_marks(std::vector<Message>& beside);
   void add_marks(const Watcher& recipient, std::vector<Message>& beside);
-  void renew(Product& product);
+  void refresh_mark(Product& product);
   void fetch_newest(Product& product);
   std::uint32_t index_of(ProductId product);  // adds a new product, which invalidates references into products_
   void note_splits(const std::vector<RecentSplit>& splits);

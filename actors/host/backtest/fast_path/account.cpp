@@ -1,3 +1,8 @@
+// The backtest fast path's model of an account: sizing, risk checks and fills in plain arithmetic. If an input is not a common
+// case, the function returns nullopt or false, and the full engine (the "entities") takes over.
+//
+// `places_` holds the state of each traded product. A product's "quiet" bounds are the price range in which no risk check is
+// needed. mutated() injects defects for the mutation test, and is false in the product.
 #include "actors/host/backtest/fast_path/account.hpp"
 
 #include <algorithm>
@@ -49,9 +54,9 @@ bool is_pending(const TradedProduct& place) { return !place.holds() && place.ord
 // Converts a bound in price units to a Price, moved inwards by more than the floating-point error. A bound that is too tight is
 // safe, because it only triggers the exact check early.
 Price rounded_inwards(double bound, int inwards) {
-  constexpr double margin = 1e-12, most = 9.2e18;
+  constexpr double margin = 1e-12, units_max = 9.2e18;
   const double moved = bound + inwards * (std::abs(bound) * margin + 1);
-  return Price::from_units(static_cast<std::int64_t>(std::clamp(moved, -most, most)));
+  return Price::from_units(static_cast<std::int64_t>(std::clamp(moved, -units_max, units_max)));
 }
 
 }  // namespace
@@ -98,9 +103,9 @@ void Account::renew_equity_floor() {
 }
 
 void Account::raise_peak() {
-  const Money now = equity();
-  if (now <= risk_.peak || mutated(Mutation::forgets_the_peak)) return;
-  risk_.peak = now;
+  const Money current_equity = equity();
+  if (current_equity <= risk_.peak || mutated(Mutation::forgets_the_peak)) return;
+  risk_.peak = current_equity;
   renew_bounds();
 }
 
@@ -122,10 +127,10 @@ void Account::mark(TradedProduct& place) {
 bool Account::within_leverage(Money gross, Money equity) const {
   const Money allotted_equity = equity - risk_.idle;
   if (allotted_equity <= Money{}) return false;
-  const Ratio most = *rules_.limits.leverage_max;
-  const bool is_clearly_within =
-      most >= one + one ? gross - allotted_equity <= allotted_equity : most >= one && gross <= allotted_equity;
-  return is_clearly_within || gross <= share_of(allotted_equity, most);
+  const Ratio leverage_limit = *rules_.limits.leverage_max;
+  const bool is_clearly_within = leverage_limit >= one + one ? gross - allotted_equity <= allotted_equity
+                                                             : leverage_limit >= one && gross <= allotted_equity;
+  return is_clearly_within || gross <= share_of(allotted_equity, leverage_limit);
 }
 
 // Whether the loss, gross exposure and leverage limits hold at the risk authority's marks.
@@ -138,9 +143,9 @@ bool Account::within_limits() const {
 bool Account::has_pending_entry() const { return std::ranges::any_of(places_, is_pending); }
 
 // Whether the risk authority can check an input for this product without new marks for the others (PriceWatches::complete).
-bool Account::has_fresh_marks(std::size_t which) const {
-  if (risk_.held == 0 || (risk_.held == 1 && places_[which].holds())) return true;
-  const TradedProduct& place = places_[which];
+bool Account::has_fresh_marks(std::size_t product_index) const {
+  if (risk_.held == 0 || (risk_.held == 1 && places_[product_index].holds())) return true;
+  const TradedProduct& place = places_[product_index];
   const Money marked_equity = equity() - place.worth(place.mark) + place.worth(place.price);
   const Money mark_error = risk_.cash + priced().net - marked_equity;
   if (mark_error == Money{}) return true;
@@ -172,22 +177,22 @@ bool Account::may_open(const TradedProduct& place, Quantity net) const {
 // ---- inputs ----
 // Runs `act` as a transaction. The state is rolled back if the fast path cannot handle the result, or if a number overflows.
 template <class Act>
-std::invoke_result_t<Act, TradedProduct&> Account::attempt(std::size_t which, Act act, bool prices_held) {
-  const Standing before = places_[which];
+std::invoke_result_t<Act, TradedProduct&> Account::attempt(std::size_t product_index, Act act, bool prices_held) {
+  const Standing before = places_[product_index];
   const Risk risk = risk_;
   try {
-    if (auto done = act(places_[which]); done && (prices_held || check_prices_after_input(which))) return done;
+    if (auto done = act(places_[product_index]); done && (prices_held || check_prices_after_input(product_index))) return done;
   } catch (const DecimalError&) {
   }
-  static_cast<Standing&>(places_[which]) = before;
+  static_cast<Standing&>(places_[product_index]) = before;
   risk_ = risk;
   priced_.reset();
   return {};
 }
 
 // Checks the price watches after an input, and returns whether the fast path can handle the result.
-bool Account::check_prices_after_input(std::size_t which) {
-  const auto recipients = reached(false, which);
+bool Account::check_prices_after_input(std::size_t product_index) {
+  const auto recipients = reached(false, product_index);
   if (recipients) by_input_ = *recipients;
   return recipients.has_value();
 }
@@ -208,10 +213,11 @@ std::optional<SizedIntent> Account::size_intent(const TradedProduct& place, Dire
   return sized;
 }
 
-std::optional<SizedIntent> Account::signal(std::size_t which, Direction direction, const std::optional<Ratio>& stop, Time now) {
-  return attempt(which, [&](TradedProduct& place) -> std::optional<SizedIntent> {
+std::optional<SizedIntent> Account::signal(std::size_t product_index, Direction direction, const std::optional<Ratio>& stop,
+                                           Time now) {
+  return attempt(product_index, [&](TradedProduct& place) -> std::optional<SizedIntent> {
     if (place.subscription.empty() || place.order || place.price_at != now || place.price <= Price{}) return std::nullopt;
-    if ((place.holds() && direction.value == sign(place.position)) || !has_fresh_marks(which)) return std::nullopt;
+    if ((place.holds() && direction.value == sign(place.position)) || !has_fresh_marks(product_index)) return std::nullopt;
     std::optional<SizedIntent> sized = size_intent(place, direction, stop);
     if (!sized) return std::nullopt;
     mark(place);
@@ -244,50 +250,50 @@ std::optional<SizedIntent> Account::signal(std::size_t which, Direction directio
   });
 }
 
-std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, const BarQuoted* quotes) {
+std::optional<Traded> Account::trade(std::size_t product_index, const BarObserved& bar, const BarQuoted* quotes) {
   const auto fill = [&](TradedProduct& place) -> std::optional<Traded> {
     const Order order = *place.order;
     const VenueConfigured& venue = rules_.venue;
     const Quantity fills = matching::fillable(venue, place.product, order.quantity, bar.volume, Quantity{});
     if (fills != order.quantity && !mutated(Mutation::ignores_the_volume)) return std::nullopt;
     command_.side = order.side;
-    const auto met = matching::side_of_market(order.side, venue, place.product, bar, quotes);
-    const auto quote = matching::quote(met.settings, nullptr, place.product, command_, order.arrives_at, met.bar, order.quantity,
-                                       matching::within_bars(newest_rules));
+    const auto market = matching::side_of_market(order.side, venue, place.product, bar, quotes);
+    const auto quote = matching::quote(market.settings, nullptr, place.product, command_, order.arrives_at, market.bar,
+                                       order.quantity, matching::within_bars(newest_rules));
     if (!quote || quote->maker) return std::nullopt;
 
-    Traded done;
-    done.price = quote->price;
-    done.quantity = signed_by(order.side, order.quantity);
-    done.fee = matching::fee(done.price, order.quantity, place.product.multiplier, venue.taker_fee);
-    done.at = quote->at;
-    const Money change = -notional(done.price, done.quantity, place.product.multiplier) - done.fee;
+    Traded result;
+    result.price = quote->price;
+    result.quantity = signed_by(order.side, order.quantity);
+    result.fee = matching::fee(result.price, order.quantity, place.product.multiplier, venue.taker_fee);
+    result.at = quote->at;
+    const Money change = -notional(result.price, result.quantity, place.product.multiplier) - result.fee;
     const WholeUnits parts = whole_units(change, place.product.minimum_unit);
-    done.cash = parts.whole;
-    done.residual = parts.residual;
+    result.cash = parts.whole;
+    result.residual = parts.residual;
 
     risk_.cash += change;
     place.cash += mutated(Mutation::loses_the_residual) ? parts.whole : change;
     risk_.held -= place.holds();
-    const Money was = place.worth(place.mark);
-    place.position += done.quantity;
-    risk_.marked.replace(was, place.worth(place.mark));
+    const Money previous_value = place.worth(place.mark);
+    place.position += result.quantity;
+    risk_.marked.replace(previous_value, place.worth(place.mark));
     priced_.reset();
     risk_.held += place.holds();
     place.guard.reset();
     if (place.holds()) {
-      const Money cost = place.worth(done.price);
+      const Money cost = place.worth(result.price);
       place.guard = cost - scaled(abs(cost), *order.stop, one, Rounding::up);
     }
     update_price_factors(place);
     place.order.reset();
     --risk_.orders;
-    place.heard = done.price;
+    place.heard = result.price;
     if (!place.holds() && place.cash < Money{}) return std::nullopt;  // its investor may have a shortfall
     if (risk_.held == 0) raise_peak();
-    return done;
+    return result;
   };
-  const std::optional<Traded> traded = attempt(which, fill, true);
+  const std::optional<Traded> traded = attempt(product_index, fill, true);
   if (traded) renew_quiet();
   return traded;
 }
@@ -299,21 +305,21 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, 
   std::ranges::transform(places_, saved_marks_.begin(), &TradedProduct::mark);
   const Risk risk = risk_;
   try {
-    const bool day = next_is_day();
+    const bool starts_day = next_is_day();
     const Time at = next_deadline();
     for (TradedProduct& place : places_)
       if (place.price_at != Time{}) mark(place);
-    (day ? risk_.day_at : risk_.sweep_at) = {};
-    const bool next = day && (risk_.held > 0 || has_pending_entry());
+    (starts_day ? risk_.day_at : risk_.sweep_at) = {};
+    const bool sets_next_day = starts_day && (risk_.held > 0 || has_pending_entry());
     const bool ends_within_limits = within_limits();  // checked first, because a new day resets the daily loss
-    if (day) {
+    if (starts_day) {
       begin_day(at);
       raise_peak();
-      if (next) risk_.day_at = Time{(day_of(at) + 1) * ns_per_day};
+      if (sets_next_day) risk_.day_at = Time{(day_of(at) + 1) * ns_per_day};
     }
     if (ends_within_limits && equity() >= risk_.least && (prices_held || check_prices_after_input(Reached::nobody))) {
-      if (day) renew_quiet();
-      return next;
+      if (starts_day) renew_quiet();
+      return sets_next_day;
     }
   } catch (const DecimalError&) {
   }
@@ -352,11 +358,12 @@ std::size_t Account::pass_quiet_days(std::span<const BarObserved> bars, Time bef
 }
 
 // ---- prices ----
-[[gnu::flatten]] std::optional<Reached> Account::reached(bool all, std::size_t which) const {
+// Checks the newest prices for a crossed stop distance or a new equity peak. Returns nullopt if the entities must take over.
+[[gnu::flatten]] std::optional<Reached> Account::reached(bool all, std::size_t product_index) const {
   Reached reached;
   if (risk_.held == 0) return reached;
   const Money equity = risk_.cash + priced().net, gross = priced().gross;
-  for (std::size_t i = all ? 0 : which; i < places_.size() && (all || i == which); ++i) {
+  for (std::size_t i = all ? 0 : product_index; i < places_.size() && (all || i == product_index); ++i) {
     const TradedProduct& place = places_[i];
     if (!place.holds()) continue;
     const Money value = place.worth(place.price);
@@ -383,6 +390,7 @@ bool Account::knows_price(const Reached& recipients) const {
   return (recipients.crossed == Reached::nobody ? place.mark : place.heard) == place.price;
 }
 
+// Delivers the newest price to the subscription or the risk authority, whichever `recipients` names.
 bool Account::tell(const Reached& recipients) {
   const std::optional<bool> delivered = attempt(place_of(recipients), [&](TradedProduct& place) -> std::optional<bool> {
     mark(place);
@@ -415,32 +423,38 @@ void Account::divide_headroom() const {
     return (share_of(std::max(allotted_equity, Money{}), leverage).units() - gross.units()) /
            (leverage.units() / one.units() + 2);
   };
-  Int128 either = room_below(*rules_.limits.leverage_max, equity - risk_.idle);
-  if (const auto& amount = rules_.limits.gross_notional_max) either = std::min(either, (*amount - gross).units());
+  Int128 headroom_both_ways = room_below(*rules_.limits.leverage_max, equity - risk_.idle);
+  if (const auto& amount = rules_.limits.gross_notional_max)
+    headroom_both_ways = std::min(headroom_both_ways, (*amount - gross).units());
   if (const auto& fraction = rules_.equity_limits.gross_notional_fraction_max)
-    either = std::min(either, room_below(*fraction, equity));
+    headroom_both_ways = std::min(headroom_both_ways, room_below(*fraction, equity));
   const bool has_margin = rules_.liquidation && *rules_.liquidation > Ratio{};
   const Int128 above_margin = (has_margin ? equity - share_of(gross, *rules_.liquidation) : equity).units() / 2 - 1;
-  if (has_margin) either = std::min(either, above_margin);
-  const auto part = [this](Int128 room) { return std::max(as_double(room), 0.0) / static_cast<double>(risk_.held); };
-  const double falls = part(std::min({(equity - risk_.least).units(), equity.units() - 1, either}));
-  const double rises = part(std::min((risk_.most - equity).units(), either));
-  const double swings = part(above_margin);
+  if (has_margin) headroom_both_ways = std::min(headroom_both_ways, above_margin);
+  const auto per_position_share = [this](Int128 room) {
+    return std::max(as_double(room), 0.0) / static_cast<double>(risk_.held);
+  };
+  const double loss_headroom =
+      per_position_share(std::min({(equity - risk_.least).units(), equity.units() - 1, headroom_both_ways}));
+  const double gain_headroom = per_position_share(std::min((risk_.most - equity).units(), headroom_both_ways));
+  const double margin_headroom = per_position_share(above_margin);
   for (const TradedProduct& place : places_) {
     if (!place.holds()) continue;
-    const bool bought = place.position > Quantity{};
+    const bool is_long = place.position > Quantity{};
     const auto price = static_cast<double>(place.price.units());
-    double from = price - (bought ? falls : rises) * place.reach, to = price + (bought ? rises : falls) * place.reach;
-    if (place.guard && bought) from = std::max(from, place.guard_price);
-    if (place.guard && !bought) to = std::min(to, place.guard_price);
-    const double ruin = as_double(place.cash.units()) * (bought ? -place.reach : place.reach);
-    if (bought)
-      from = std::max(from, ruin);
+    double from = price - (is_long ? loss_headroom : gain_headroom) * place.reach,
+           to = price + (is_long ? gain_headroom : loss_headroom) * place.reach;
+    if (place.guard && is_long) from = std::max(from, place.guard_price);
+    if (place.guard && !is_long) to = std::min(to, place.guard_price);
+    const double zero_equity_price = as_double(place.cash.units()) * (is_long ? -place.reach : place.reach);
+    if (is_long)
+      from = std::max(from, zero_equity_price);
     else
-      to = std::min(to, ruin);
+      to = std::min(to, zero_equity_price);
     place.quiet = {rounded_inwards(from, 1), rounded_inwards(to, -1)};
     if (rules_.liquidation)
-      place.solvent = {rounded_inwards(price - swings * place.reach, 1), rounded_inwards(price + swings * place.reach, -1)};
+      place.solvent = {rounded_inwards(price - margin_headroom * place.reach, 1),
+                       rounded_inwards(price + margin_headroom * place.reach, -1)};
   }
 }
 

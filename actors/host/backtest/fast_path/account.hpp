@@ -64,6 +64,7 @@ struct TradedProduct : Standing {
   SignalSourceId source;
   SubscriptionTerms terms;
 
+  // The position's market value at the price `at`.
   Money worth(Price at) const {
     const auto units = static_cast<std::int64_t>(position.units());
     if (units != position.units() || product.multiplier != 1) return notional(at, position, product.multiplier);
@@ -75,9 +76,9 @@ struct TradedProduct : Standing {
 struct Worth {
   Money net, gross;  // net is longs minus shorts, and gross is longs plus shorts
 
-  void replace(Money was, Money is) {
-    net += is - was;
-    gross += abs(is) - abs(was);
+  void replace(Money old_value, Money new_value) {
+    net += new_value - old_value;
+    gross += abs(new_value) - abs(old_value);
   }
 };
 
@@ -92,6 +93,7 @@ struct Risk {
 
   // Equity bounds, derived from the fields above and the limits. Between them, no loss limit is breached and no peak is recorded.
   Money least, most;
+  // The positions' value at the risk authority's mark prices.
   Worth marked;
   std::int64_t held = 0;    // number of products with a position
   std::int64_t orders = 0;  // number of open orders
@@ -118,6 +120,7 @@ struct SizedIntent {
   bool trades() const { return closes + opens != Quantity{}; }
   bool exists() const { return trades() || below_lot; }  // an exit signal without a position creates no intent
 };
+// A fill. `cash` is the change of cash in whole currency steps, and `residual` is the rest.
 struct Traded {
   Price price;
   Quantity quantity;  // signed

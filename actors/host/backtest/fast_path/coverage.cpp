@@ -1,3 +1,5 @@
+// The risk rules that the backtest fast path covers. Any other rule turns it off, and the full engine (the "entities") runs
+// instead.
 #include "actors/host/backtest/fast_path/coverage.hpp"
 
 #include <array>

@@ -1,3 +1,5 @@
+// Builds the journal entries that the full engine would record for an input on the backtest fast path. A "cascade" is one input
+// and all events that it causes. Each `values.of_*` is the last sequence number of that entity's event stream.
 #include "actors/host/backtest/fast_path/entry_builder.hpp"
 
 #include "actors/host/backtest/fast_path/order_names.hpp"
@@ -101,19 +103,19 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& values, const Kind& kind
   const std::optional<Ratio> stop = kind.has_stop ? std::optional(values.stop) : std::nullopt;
   const IdempotencyKey key(key_ + std::to_string(values.now.ns));
 
-  MidPriceCaptured top;
-  top.product = id;
-  top.state = kind.two_sided ? BookState::two_sided : BookState::locked;
-  top.bid = values.bid;
-  top.ask = values.ask;
-  top.mid = values.mark;
-  top.source = price_source_;
-  top.book_hash = values.book_hash;
-  top.at = values.now;
+  MidPriceCaptured top_of_book;
+  top_of_book.product = id;
+  top_of_book.state = kind.two_sided ? BookState::two_sided : BookState::locked;
+  top_of_book.bid = values.bid;
+  top_of_book.ask = values.ask;
+  top_of_book.mid = values.mark;
+  top_of_book.source = price_source_;
+  top_of_book.book_hash = values.book_hash;
+  top_of_book.at = values.now;
   CascadeLog log(values.offset, values.now);
   log.input("strategy")
       .record(MarkCaptured{id, values.mark, price_source_, values.now, {}})
-      .record(std::move(top))
+      .record(std::move(top_of_book))
       .record(SendSignal{key, place_.source, id, direction, stop});
 
   SignalReceived received;
@@ -255,6 +257,7 @@ std::vector<Entry> EntryBuilder::of(const BarValues& values, const Kind& kind) c
   return log.entries();
 }
 
+// Builds the journal entries for a deadline of the risk authority.
 std::vector<Entry> words_of(const DeadlineValues& values, const Kind& kind, AccountId account,
                             std::span<const ProductId> products, const std::string& price_source) {
   const EntityRef risk{EntityKind::risk_authority, account.symbol()};

@@ -1,3 +1,6 @@
+// Writes the backtest fast path's journal entries. A cascade (one input and all events that it causes) is written as a Row of
+// values for a byte template (Form) if possible. Journal offsets and stream sequence numbers (`of_*`) then advance by the number
+// of entries and events that EntryBuilder produces for the cascade.
 #include "actors/host/backtest/fast_path/entry_writer.hpp"
 
 #include <algorithm>
@@ -49,11 +52,11 @@ Values sample_values(Values values, std::uint64_t seed, bool common) {
 
 // Derives a template from marker values and verifies it on two random samples. Returns nullopt if the bytes differ.
 template <class Values, class EntriesOf>
-std::optional<Form> form_of(const Values& like, const EntriesOf& entries_of) {
-  const Values trial = sample_values(like, 1, false);
-  Form form(entries_of(trial), Row(trial));
+std::optional<Form> form_of(const Values& prototype, const EntriesOf& entries_of) {
+  const Values markers = sample_values(prototype, 1, false);
+  Form form(entries_of(markers), Row(markers));
   for (const std::uint64_t seed : {2, 3}) {
-    const Values other = sample_values(like, seed, true);
+    const Values other = sample_values(prototype, seed, true);
     std::vector<std::byte> stored;
     for (const Entry& entry : entries_of(other)) store_entry(entry, stored);
     if (!std::ranges::equal(form.fill(Row(other)), stored)) return std::nullopt;
@@ -88,22 +91,22 @@ EntryWriter::EntryWriter(const Account& account, DeterministicHost& of_account, 
 
 template <class Values, class EntriesOf>
 void EntryWriter::write_entries(Symbol shard, Forms& forms, const Kind& kind, const Values& values, const EntriesOf& entries_of) {
-  auto known = std::ranges::find(forms, kind, [](const auto& form) { return form.first; });
-  if (known == forms.end()) known = forms.insert(forms.end(), {kind, form_of(values, entries_of)});
-  if (const Row row(values); known->second && known->second->fits(row)) return keeper_.row(shard, *known->second, row);
+  auto cached = std::ranges::find(forms, kind, [](const auto& form) { return form.first; });
+  if (cached == forms.end()) cached = forms.insert(forms.end(), {kind, form_of(values, entries_of)});
+  if (const Row row(values); cached->second && cached->second->fits(row)) return keeper_.row(shard, *cached->second, row);
   for (const Entry& entry : entries_of(values)) keeper_.entry(shard, entry);
 }
 
 template <class Values>
 void EntryWriter::write_cascade(Symbol shard, Forms& forms, std::size_t place, const Kind& kind, const Values& values) {
-  write_entries(shard, forms, kind, values, [&](const Values& any) {
-    return EntryBuilder(account_.rules(), account_.places()[place], venue_, price_source_, streams_[place].key).of(any, kind);
+  write_entries(shard, forms, kind, values, [&](const Values& sample) {
+    return EntryBuilder(account_.rules(), account_.places()[place], venue_, price_source_, streams_[place].key).of(sample, kind);
   });
 }
 
-void EntryWriter::signal(std::size_t which, const SizedIntent& sized, const StrategyIntent& intent, Quantity held) {
-  const TradedProduct& place = account_.places()[which];
-  ProductStreams& streams = streams_[which];
+void EntryWriter::signal(std::size_t product_index, const SizedIntent& sized, const StrategyIntent& intent, Quantity held) {
+  const TradedProduct& place = account_.places()[product_index];
+  ProductStreams& streams = streams_[product_index];
   const VenueConfigured& venue = account_.rules().venue;
   if (streams.key.empty()) {
     const IdempotencyKey whole = strategy::signal_key_of(intent);
@@ -111,10 +114,10 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& sized, const Stra
   }
   streams.order = streams.names.of(place.batches);
 
-  const Price half = Price::from_units(place.product.tick.units() * venue.half_spread_ticks);
+  const Price half_spread = Price::from_units(place.product.tick.units() * venue.half_spread_ticks);
   const Order order = place.order.value_or(Order{});
   Kind kind{intent.direction.value, order.side,     intent.stop_loss_ratio.has_value(),
-            sized.sets_sweep,       sized.sets_day, half != Price{}};
+            sized.sets_sweep,       sized.sets_day, half_spread != Price{}};
   kind.below_lot = sized.below_lot;
   kind.trades = sized.trades();
   SignalValues values;
@@ -128,8 +131,8 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& sized, const Stra
   values.batch = kind.trades ? place.batches : place.returns;
   values.now = intent.anchor_closed_at;
   values.mark = place.price;
-  values.bid = place.price - half;
-  values.ask = place.price + half;
+  values.bid = place.price - half_spread;
+  values.ask = place.price + half_spread;
   values.book_hash = book_hash_of(values.bid, values.ask);
   values.stop = intent.stop_loss_ratio.value_or(Ratio{});
   values.position = held;
@@ -141,7 +144,7 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& sized, const Stra
   values.next_day = account_.risk().day_at;
   values.arrives_at = order.arrives_at;
   values.order = streams.order;
-  write_cascade(shard_, streams.signals, which, kind, values);
+  write_cascade(shard_, streams.signals, product_index, kind, values);
   ++streams.of_signal;
   if (!sized.exists()) {
     account_offset_ += 3;
@@ -154,9 +157,9 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& sized, const Stra
     ++streams.of_book;
     return;
   }
-  const Kind of_venue{0, kind.side};
+  const Kind order_kind{0, kind.side};
   write_cascade(
-      venue_, streams.orders, which, of_venue,
+      venue_, streams.orders, product_index, order_kind,
       OrderValues{venue_offset_, exchange_sequence_, place.batches, values.now, values.arrives_at, values.ordered, values.order});
 
   account_offset_ += 10;
@@ -167,22 +170,22 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& sized, const Stra
   ++exchange_sequence_;
 }
 
-void EntryWriter::trade(std::size_t which, const Traded& traded, const BarObserved& bar, const BarQuoted* quotes) {
-  const TradedProduct& place = account_.places()[which];
-  ProductStreams& streams = streams_[which];
+void EntryWriter::trade(std::size_t product_index, const Traded& traded, const BarObserved& bar, const BarQuoted* quotes) {
+  const TradedProduct& place = account_.places()[product_index];
+  ProductStreams& streams = streams_[product_index];
   const Quantity ordered = abs(traded.quantity);
   const Kind kind{0, traded.quantity > Quantity{} ? Side::buy : Side::sell};
   BarValues values{venue_offset_, exchange_sequence_, bar.open,  bar.high,     bar.low, bar.close,  bar.volume,
                    bar.opened_at, bar.closed_at,      traded.at, traded.price, ordered, traded.fee, streams.order};
-  Kind of_bar = kind;
-  of_bar.quoted = quotes != nullptr;
+  Kind bar_kind = kind;
+  bar_kind.quoted = quotes != nullptr;
   if (quotes) {
     const QuoteBar &bid = quotes->bid, &ask = quotes->ask;
     values.quotes = {bid.open, bid.high, bid.low, bid.close, ask.open, ask.high, ask.low, ask.close};
   }
-  write_cascade(venue_, streams.bars, which, of_bar, values);
+  write_cascade(venue_, streams.bars, product_index, bar_kind, values);
   write_cascade(
-      shard_, streams.fills, which, kind,
+      shard_, streams.fills, product_index, kind,
       FillValues{account_offset_, streams.of_book, session_sequence_, place.intents, place.batches, bar.closed_at, traded.at,
                  traded.price, ordered, traded.quantity, traded.fee, traded.cash, traded.residual, streams.order});
   account_offset_ += 3;
@@ -198,8 +201,8 @@ void EntryWriter::deadline(bool of_day, bool next, std::span<const ProductId> pr
   Kind kind{static_cast<int>(products.size())};
   kind.of_day = of_day;
   kind.sets_day = next;
-  const auto entries_of = [&](const DeadlineValues& any) {
-    return words_of(any, kind, account_.rules().account, products, price_source_);
+  const auto entries_of = [&](const DeadlineValues& sample) {
+    return words_of(sample, kind, account_.rules().account, products, price_source_);
   };
   constexpr std::size_t products_max = (Row::values_max - 4) / 2;
   if (products.size() <= products_max)

@@ -1,3 +1,5 @@
+// The backtest fast path. It handles common inputs without the full engine, and buffers them so that the engine can replay them
+// when it takes over. A function returns false if it cannot handle its input. A "place" is a traded product or its index.
 #include "actors/host/backtest/fast_path/fast_path.hpp"
 
 #include <algorithm>
@@ -12,7 +14,7 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-// Event counts of one fast-path cascade, in all shards except the strategies'.
+// The number of events that the full engine would record for each kind of input, without the strategies' own events.
 constexpr std::uint64_t events_of_signal = 15, events_of_forced_flat = 1, events_of_trade = 4;  // plus the emitted fill
 constexpr std::uint64_t events_of_prices = 1, events_of_alert = 1;                              // plus the price, if it is new
 constexpr std::uint64_t events_without_order = 6;                                               // plus the emitted release
@@ -50,13 +52,14 @@ void FastPath::write(DeterministicHost& account, DeterministicHost& venue, const
     if (const BarObserved* bar = newest_.of(i)) account_.see(i, *bar);
 }
 
+// Appends an input to the replay buffer.
 BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time now) {
-  BufferedInput& taken = buffered_.emplace_back();
-  taken.what = what;
-  taken.place = static_cast<std::uint32_t>(place);
-  taken.now = now;
+  BufferedInput& buffered = buffered_.emplace_back();
+  buffered.what = what;
+  buffered.place = static_cast<std::uint32_t>(place);
+  buffered.now = now;
   ++inputs_;
-  return taken;
+  return buffered;
 }
 
 [[gnu::always_inline]] inline void FastPath::note_deadline(bool is_day, Time at) {
@@ -69,26 +72,26 @@ BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time 
   }
 }
 
-bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
-  const TradedProduct& place = account_.places()[which];
-  std::optional<StrategyIntent>& first_intent = first_intents_[which];
+bool FastPath::signal(std::size_t product_index, const StrategyIntent& intent) {
+  const TradedProduct& place = account_.places()[product_index];
+  std::optional<StrategyIntent>& first_intent = first_intents_[product_index];
   if (place.source != intent.strategy) return false;
   const std::size_t kept_bytes =
       inputs_ * sizeof(BufferedInput) + deadline_prices_.size() * sizeof(PriceAtDeadline) + quotes_.size() * sizeof(BarQuoted);
   if (kept_bytes >= kept_bytes_max) return false;
   if (first_intent && (first_intent->version != intent.version || first_intent->params_hash != intent.params_hash)) return false;
   read_newest_bars();
-  const auto sized = account_.signal(which, intent.direction, intent.stop_loss_ratio, intent.anchor_closed_at);
+  const auto sized = account_.signal(product_index, intent.direction, intent.stop_loss_ratio, intent.anchor_closed_at);
   if (!sized) return false;
   if (!first_intent) {
     first_intent = intent;
     first_intent->evidence.clear();
   }
-  BufferedInput& taken = note(BufferedInput::What::signal, which, intent.anchor_closed_at);
-  taken.direction = intent.direction;
-  taken.stop = intent.stop_loss_ratio;
-  taken.bar = *newest_.of(which);
-  if (writer_) writer_->signal(which, *sized, intent, place.position);
+  BufferedInput& buffered = note(BufferedInput::What::signal, product_index, intent.anchor_closed_at);
+  buffered.direction = intent.direction;
+  buffered.stop = intent.stop_loss_ratio;
+  buffered.bar = *newest_.of(product_index);
+  if (writer_) writer_->signal(product_index, *sized, intent, place.position);
   ++skipped_.signals;
   skipped_.orders += sized->trades();
   skipped_.events += (sized->trades()   ? events_of_signal
@@ -104,23 +107,23 @@ bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
   return true;
 }
 
-bool FastPath::trade(std::size_t which, const BarObserved& bar) {
+bool FastPath::trade(std::size_t product_index, const BarObserved& bar) {
   read_newest_bars();
-  const BarQuoted* quotes = newest_.quotes_of(which);
+  const BarQuoted* quotes = newest_.quotes_of(product_index);
   if (quotes && !covers(*quotes)) return false;
-  const auto traded = account_.trade(which, bar, quotes);
+  const auto traded = account_.trade(product_index, bar, quotes);
   if (!traded) return false;
-  BufferedInput& taken = note(BufferedInput::What::bar, which, bar.closed_at);
-  taken.bar = bar;
-  taken.quoted = quotes != nullptr;
+  BufferedInput& buffered = note(BufferedInput::What::bar, product_index, bar.closed_at);
+  buffered.bar = bar;
+  buffered.quoted = quotes != nullptr;
   if (quotes) quotes_.push_back(*quotes);
-  if (writer_) writer_->trade(which, *traded, bar, quotes);
-  skipped_.events += events_of_trade + taken.quoted;
+  if (writer_) writer_->trade(product_index, *traded, bar, quotes);
+  skipped_.events += events_of_trade + buffered.quoted;
 
-  const TradedProduct& place = account_.places()[which];
+  const TradedProduct& place = account_.places()[product_index];
   auto& split = std::get<FillSplit>(fill_.events.front().body);
   split.batch = {place.product.product, BatchKind::shared, place.batches};
-  split.order = writer_ ? writer_->order(which) : names_[which].of(place.batches);
+  split.order = writer_ ? writer_->order(product_index) : names_[product_index].of(place.batches);
   split.execution = execution_of(split.order, '1');
   split.price = traded->price;
   split.quantity = traded->quantity;
@@ -164,19 +167,19 @@ bool FastPath::deadline(bool prices_held) {
   read_newest_bars();
   const Time at = account_.next_deadline();
   const bool is_day = account_.next_is_day();
-  const auto next = account_.deadline(prices_held);
-  if (!next) return false;
+  const auto sets_next_day = account_.deadline(prices_held);
+  if (!sets_next_day) return false;
   note_deadline(is_day, at);
-  if (writer_) write_deadline(is_day, at, *next);
+  if (writer_) write_deadline(is_day, at, *sets_next_day);
   for (std::size_t i = 0; i < names_.size(); ++i) {
     const BarObserved* bar = newest_.of(i);
-    PriceAtDeadline& found = deadline_prices_.emplace_back();
+    PriceAtDeadline& latest = deadline_prices_.emplace_back();
     if (!bar) continue;
-    found.price = bar->close;
-    found.at = bar->closed_at;
+    latest.price = bar->close;
+    latest.at = bar->closed_at;
     ++skipped_.events;
   }
-  skipped_.events += 1 + *next;
+  skipped_.events += 1 + *sets_next_day;
   return true;
 }
 
@@ -194,30 +197,31 @@ bool FastPath::deadline(bool prices_held) {
   const BarObserved *newest = newest_.of(0), *next = bars.data();
   for (Time day = first_day, end = account_.next_deadline(); day < end; day = day + ns_per_day) {
     if (next->closed_at == day) newest = next++;
-    PriceAtDeadline& found = deadline_prices_.emplace_back();
-    found.price = newest->close;
-    found.at = newest->closed_at;
+    PriceAtDeadline& latest = deadline_prices_.emplace_back();
+    latest.price = newest->close;
+    latest.at = newest->closed_at;
   }
   return count;
 }
 
-bool FastPath::tell(Time now, bool all, std::size_t which) try {
+// Delivers the latest prices to the subscriptions whose stop distance is crossed, and to the risk authority at a new equity peak.
+bool FastPath::tell(Time now, bool all, std::size_t product_index) try {
   read_newest_bars();
-  for (int times = 0;; ++times) {
-    const auto whom = all || times > 0 ? account_.reached(all, which) : account_.reached_by_input();
-    if (!whom) return false;
-    if (!whom->any()) return true;
-    const std::size_t place = account_.place_of(*whom);
-    const bool known = account_.knows_price(*whom);
-    if (times == deliveries_max || !account_.tell(*whom)) return false;
-    BufferedInput& taken = note(BufferedInput::What::prices, place, now);
-    taken.whom = *whom;
-    taken.known = known;
-    taken.bar = *newest_.of(place);
-    if (writer_) write_prices(taken);
-    const bool crossed = whom->crossed != Reached::nobody;
+  for (int deliveries = 0;; ++deliveries) {
+    const auto recipients = all || deliveries > 0 ? account_.reached(all, product_index) : account_.reached_by_input();
+    if (!recipients) return false;
+    if (!recipients->any()) return true;
+    const std::size_t place = account_.place_of(*recipients);
+    const bool already_delivered = account_.knows_price(*recipients);
+    if (deliveries == deliveries_max || !account_.tell(*recipients)) return false;
+    BufferedInput& buffered = note(BufferedInput::What::prices, place, now);
+    buffered.whom = *recipients;
+    buffered.known = already_delivered;
+    buffered.bar = *newest_.of(place);
+    if (writer_) write_prices(buffered);
+    const bool crossed = recipients->crossed != Reached::nobody;
     skipped_.alerts += crossed;
-    skipped_.events += events_of_prices + !known + (crossed ? events_of_alert : 0);
+    skipped_.events += events_of_prices + !already_delivered + (crossed ? events_of_alert : 0);
   }
 } catch (const DecimalError&) {  // the market value overflows
   return false;
@@ -262,6 +266,7 @@ void FastPath::write_prices(const BufferedInput& taken) {
                                  rules::stop_loss_crossed_text(newest_rules, mark.price), taken.now});
 }
 
+// Rebuilds the strategy intent of a buffered signal, without its evidence.
 StrategyIntent FastPath::word_of(const BufferedInput& signal) const {
   StrategyIntent intent = *first_intents_[signal.place];
   intent.anchor_closed_at = signal.now;

@@ -90,6 +90,7 @@ class FastPath {
   // The strategy intent of a buffered signal, without its evidence.
   StrategyIntent word_of(const BufferedInput& signal) const;
 
+  // Counts of the events that the full engine would have emitted.
   SkippedCounts& untold() { return skipped_; }
   const SkippedCounts& untold() const { return skipped_; }
 

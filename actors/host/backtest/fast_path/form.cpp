@@ -1,3 +1,6 @@
+// A Form is a byte template for journal entries that differ only in some values. It is derived from sample entries that contain
+// unique marker values. Each marker becomes a "gap", which fill() replaces with a value from a Row. A "slot" holds one encoded
+// value.
 #include "actors/host/backtest/fast_path/form.hpp"
 
 #include <algorithm>
@@ -14,26 +17,26 @@ constexpr std::size_t marker_bytes_min = 8;  // a shorter marker might not be un
 constexpr std::size_t digits_max = 20;
 
 // A cursor over an entry's stored bytes (docs/internals/formats/stored-bytes.md).
-struct Walk {
-  std::span<const std::uint8_t> left;
+struct StoredEntryCursor {
+  std::span<const std::uint8_t> remaining;
 
   std::uint64_t number() {
     std::uint64_t value = 0;
     for (int shift = 0;; shift += 7) {
-      const std::uint8_t byte = left.front();
-      left = left.subspan(1);
+      const std::uint8_t byte = remaining.front();
+      remaining = remaining.subspan(1);
       value |= static_cast<std::uint64_t>(byte & 0x7F) << shift;
       if (byte < 0x80) return value;
     }
   }
-  void skip(std::size_t bytes) { left = left.subspan(bytes); }
+  void skip(std::size_t bytes) { remaining = remaining.subspan(bytes); }
   void name() {
-    const std::uint8_t code = left.front();
-    if (code == 0xFF) return skip(3 + left[2]);
+    const std::uint8_t code = remaining.front();
+    if (code == 0xFF) return skip(3 + remaining[2]);
     skip(1 + (code & 15));
   }
   void envelope() {
-    const std::uint8_t shape = left.front();
+    const std::uint8_t shape = remaining.front();
     skip(1);
     const int numbers = 4 + !(shape & 1) + !(shape & 2);
     for (int i = 0; i < numbers; ++i) number();
@@ -45,7 +48,7 @@ struct Walk {
     number();  // the kind
     name();
     for (int i = 0; i < 3; ++i) number();
-    return Walk{left}.number();
+    return StoredEntryCursor{remaining}.number();
   }
 };
 
@@ -71,18 +74,18 @@ Form::Form(std::span<const Entry> entries, const Row& values) {
     stored.clear();
     store_entry(entry, stored);
     events_ += static_cast<std::uint32_t>(entry.events.size());
-    Walk walk{{reinterpret_cast<const std::uint8_t*>(stored.data()), stored.size()}};
-    auto from = walk.left;
-    walk.envelope();
+    StoredEntryCursor cursor{{reinterpret_cast<const std::uint8_t*>(stored.data()), stored.size()}};
+    auto from = cursor.remaining;
+    cursor.envelope();
     for (std::size_t i = 0; i < entry.events.size(); ++i) {
-      const std::uint64_t size = walk.event();
-      cut(from.first(from.size() - walk.left.size()), values);
-      walk.number();
+      const std::uint64_t size = cursor.event();
+      cut(from.first(from.size() - cursor.remaining.size()), values);
+      cursor.number();
       add({}, Gap::open, size >= 0x80 ? 2 : 1);
-      cut(walk.left.first(size), values);
+      cut(cursor.remaining.first(size), values);
       add({}, Gap::close);
-      walk.skip(size);
-      from = walk.left;
+      cursor.skip(size);
+      from = cursor.remaining;
     }
     add({}, Gap::end);
   }
@@ -99,9 +102,9 @@ void Form::make_room() {
     piece.slot = piece.value;
     if (piece.gap != Gap::counted && piece.gap != Gap::digits) continue;
     const Derived wanted{piece.value, piece.plus, piece.gap == Gap::digits};
-    const auto known = std::ranges::find(derived_, wanted);
-    piece.slot = static_cast<std::uint16_t>(kinds_.size() + static_cast<std::size_t>(known - derived_.begin()));
-    if (known == derived_.end()) derived_.push_back(wanted);
+    const auto existing = std::ranges::find(derived_, wanted);
+    piece.slot = static_cast<std::uint16_t>(kinds_.size() + static_cast<std::size_t>(existing - derived_.begin()));
+    if (existing == derived_.end()) derived_.push_back(wanted);
   }
   slots_.resize(kinds_.size() + derived_.size());
   sizes_.assign((slots_.size() + 7) / 8 * 8, 0);
@@ -119,7 +122,7 @@ void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
   std::array<bool, 256> third_bytes{};  // prefilter on a marker's third byte, because adding a constant may change the first two
   for (std::size_t digit = '0'; digit <= '9'; ++digit) third_bytes[digit] = true;
   for (std::size_t i = 0; i < values.size(); ++i) third_bytes[slots_[i][2]] = third_bytes[slots_[i][3]] = true;
-  const auto found = [&] {
+  const auto match_marker = [&] {
     if (bytes.size() < marker_bytes_min || !third_bytes[bytes[2]]) return false;
     for (std::size_t i = 0; i < values.size(); ++i) {
       const std::span value(slots_[i].data(), sizes_[i]);
@@ -139,7 +142,7 @@ void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
     return false;
   };
   while (!bytes.empty())
-    if (!found()) bytes = bytes.subspan(1);
+    if (!match_marker()) bytes = bytes.subspan(1);
   if (!text.empty()) add(text, Gap::none);
 }
 
@@ -258,9 +261,9 @@ std::span<const std::byte> Form::fill(const Row& row) {
   std::uint8_t* const entries = layout.filled.data();
   const std::uint8_t* const values = slots_.front().data();
   const auto copy = [&](auto width) {
-    for (const Copy one : layout.copies[std::bit_width(width()) - 1]) {
-      std::memcpy(entries + one.to, values + one.from, width());
-      if (width() > 1) std::memcpy(entries + one.to + one.rest, values + one.from + one.rest, width());
+    for (const Copy block : layout.copies[std::bit_width(width()) - 1]) {
+      std::memcpy(entries + block.to, values + block.from, width());
+      if (width() > 1) std::memcpy(entries + block.to + block.rest, values + block.from + block.rest, width());
     }
   };
   copy(std::integral_constant<std::size_t, 1>());
@@ -295,30 +298,31 @@ void Form::store(std::vector<std::byte>& out) const {
 
 Form Form::read(std::span<const std::byte> stored) {
   StoreReader in(stored);
-  const auto take = [&](std::uint64_t most) {
+  const auto read_at_most = [&](std::uint64_t maximum) {
     const std::uint64_t number = in.take_varint();
-    if (number > most) in.refuse("invalid entry template: number out of range");
+    if (number > maximum) in.refuse("invalid entry template: number out of range");
     return number;
   };
   Form form;
-  form.events_ = static_cast<std::uint32_t>(take(1 << 16));
-  for (std::uint64_t left = take(Row::values_max); left > 0; --left) form.kinds_.push_back(static_cast<As>(take(3)));
-  form.pieces_.resize(take(1 << 16));
+  form.events_ = static_cast<std::uint32_t>(read_at_most(1 << 16));
+  for (std::uint64_t remaining = read_at_most(Row::values_max); remaining > 0; --remaining)
+    form.kinds_.push_back(static_cast<As>(read_at_most(3)));
+  form.pieces_.resize(read_at_most(1 << 16));
   std::size_t size = 0;
   bool open = false;
   for (Piece& piece : form.pieces_) {
     piece.at = static_cast<std::uint32_t>(size);
-    piece.size = static_cast<std::uint16_t>(take(UINT16_MAX));
-    piece.gap = static_cast<Gap>(take(static_cast<std::uint64_t>(Gap::end)));
-    const bool of_row = piece.gap >= Gap::value && piece.gap <= Gap::digits;
-    piece.value = static_cast<std::uint8_t>(take(of_row ? form.kinds_.size() - 1 : 2));
-    piece.plus = static_cast<std::uint8_t>(take(UINT8_MAX));
+    piece.size = static_cast<std::uint16_t>(read_at_most(UINT16_MAX));
+    piece.gap = static_cast<Gap>(read_at_most(static_cast<std::uint64_t>(Gap::end)));
+    const bool holds_row_value = piece.gap >= Gap::value && piece.gap <= Gap::digits;
+    piece.value = static_cast<std::uint8_t>(read_at_most(holds_row_value ? form.kinds_.size() - 1 : 2));
+    piece.plus = static_cast<std::uint8_t>(read_at_most(UINT8_MAX));
     size += piece.size;
     const bool fits = piece.gap == Gap::open    ? !open && piece.value > 0
                       : piece.gap == Gap::close ? open
                       : piece.gap == Gap::inner ? !form.kinds_.empty() && form.kinds_[piece.value] == As::text
                                                 : true;
-    if (!fits || (of_row && form.kinds_.empty())) in.refuse("inconsistent entry template");
+    if (!fits || (holds_row_value && form.kinds_.empty())) in.refuse("inconsistent entry template");
     open = piece.gap == Gap::open || (open && piece.gap != Gap::close);
   }
   if (open) in.refuse("inconsistent entry template");

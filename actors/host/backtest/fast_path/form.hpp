@@ -36,7 +36,10 @@ class Form {
   std::uint64_t fingerprint() const { return fingerprint_; }  // differs between forms
 
  private:
-  // The gap after a literal piece: a value, part of a value, or a length prefix.
+  // The gap after a literal piece:
+  // - `value` is an encoded value, and `inner` is a text without its length prefix.
+  // - `counted` is a value plus a constant, and `digits` is a value as decimal text.
+  // - `open` is a payload's length prefix, `close` is the end of that payload, and `end` is the end of a journal entry.
   enum class Gap : std::uint8_t { none, value, inner, counted, digits, open, close, end };
   struct Piece {
     std::uint32_t at = 0;  // offset of the literal bytes in text_

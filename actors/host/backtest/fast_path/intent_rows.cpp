@@ -1,3 +1,5 @@
+// Compact storage of strategy intents. Intents from one rule share a journal entry template (Form), so only a Row of the
+// differing values is stored for each.
 #include "actors/host/backtest/fast_path/intent_rows.hpp"
 
 #include <algorithm>
@@ -9,13 +11,13 @@ namespace {
 
 constexpr std::size_t numbers_max = 6;
 
-bool is_like(const StrategyIntent& one, const StrategyIntent& other) {
-  const auto reads_the_same = [](const StrategyReading& a, const StrategyReading& b) { return a.name == b.name; };
+bool shares_intent_template(const StrategyIntent& one, const StrategyIntent& other) {
+  const auto has_same_name = [](const StrategyReading& a, const StrategyReading& b) { return a.name == b.name; };
   return one.product == other.product && one.direction.value == other.direction.value && one.strategy == other.strategy &&
          one.version == other.version && one.params_hash == other.params_hash && one.rule == other.rule &&
          one.role == other.role && one.stop_loss_ratio.has_value() == other.stop_loss_ratio.has_value() &&
          one.size_hint.has_value() == other.size_hint.has_value() && one.confidence.has_value() == other.confidence.has_value() &&
-         one.run_id == other.run_id && std::ranges::equal(one.evidence, other.evidence, reads_the_same);
+         one.run_id == other.run_id && std::ranges::equal(one.evidence, other.evidence, has_same_name);
 }
 
 bool fits(const Entry& entry, const StrategyIntent& intent) {
@@ -41,30 +43,32 @@ void write(const Event& event, Offset offset, const StrategyIntent& intent, Row&
 std::optional<IntentRows::Said> IntentRows::row_of(const Entry& entry) {
   const auto* intent = entry.events.size() == 1 ? std::get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
   if (!intent || !fits(entry, *intent)) return std::nullopt;
-  std::vector<Known>& candidates = known_[std::uint64_t{intent->product.symbol().index()} << 2 | (intent->direction.value & 3)];
-  auto known = std::ranges::find_if(candidates, [&](const Known& one) { return is_like(one.like, *intent); });
-  if (known == candidates.end()) known = candidates.insert(candidates.end(), learn(entry, *intent));
-  if (!known->form) return std::nullopt;
+  std::vector<CachedTemplate>& candidates =
+      templates_[std::uint64_t{intent->product.symbol().index()} << 2 | (intent->direction.value & 3)];
+  auto cached =
+      std::ranges::find_if(candidates, [&](const CachedTemplate& one) { return shares_intent_template(one.prototype, *intent); });
+  if (cached == candidates.end()) cached = candidates.insert(candidates.end(), derive_template(entry, *intent));
+  if (!cached->form) return std::nullopt;
   write(entry.events.front(), entry.offset, *intent, row_);
-  return Said{*known->form, row_};
+  return Said{*cached->form, row_};
 }
 
 // Derives a template for intents like this one, by rebuilding the entry from unique marker values.
-IntentRows::Known IntentRows::learn(const Entry& entry, const StrategyIntent& intent) {
+IntentRows::CachedTemplate IntentRows::derive_template(const Entry& entry, const StrategyIntent& intent) {
   constexpr std::int64_t marker_base = 0x3A5B'7C9D'1E2F'4638;
-  Entry trial = entry;
-  Event& event = trial.events.front();
-  auto& like = std::get<StrategyIntent>(event.body);
-  trial.offset = trial.correlation = std::uint64_t{marker_base} + 0x0101'0000'0000;
+  Entry sample = entry;
+  Event& event = sample.events.front();
+  auto& marked = std::get<StrategyIntent>(event.body);
+  sample.offset = sample.correlation = std::uint64_t{marker_base} + 0x0101'0000'0000;
   event.stream_sequence = std::uint64_t{marker_base} + 0x0202'0000'0000;
-  trial.at = trial.recorded_at = like.anchor_closed_at = Time{marker_base + 0x0303'0303'0303};
-  if (like.stop_loss_ratio) like.stop_loss_ratio = Ratio::from_units(marker_base + 0x0404'0404'0404);
-  if (like.size_hint) like.size_hint = Quantity::from_units(marker_base + 0x0505'0505'0505);
-  if (like.confidence) like.confidence = Ratio::from_units(marker_base + 0x0606'0606'0606);
-  for (std::size_t i = 0; i < like.evidence.size(); ++i)
-    like.evidence[i].value = "~reading~" + std::to_string(1'000'000 + i) + '~';
-  write(event, trial.offset, like, row_);
-  Form form({&trial, 1}, row_);
+  sample.at = sample.recorded_at = marked.anchor_closed_at = Time{marker_base + 0x0303'0303'0303};
+  if (marked.stop_loss_ratio) marked.stop_loss_ratio = Ratio::from_units(marker_base + 0x0404'0404'0404);
+  if (marked.size_hint) marked.size_hint = Quantity::from_units(marker_base + 0x0505'0505'0505);
+  if (marked.confidence) marked.confidence = Ratio::from_units(marker_base + 0x0606'0606'0606);
+  for (std::size_t i = 0; i < marked.evidence.size(); ++i)
+    marked.evidence[i].value = "~reading~" + std::to_string(1'000'000 + i) + '~';
+  write(event, sample.offset, marked, row_);
+  Form form({&sample, 1}, row_);
 
   write(entry.events.front(), entry.offset, intent, row_);
   std::vector<std::byte> stored;

@@ -18,13 +18,13 @@ class IntentRows {
   std::optional<Said> row_of(const Entry& entry);
 
  private:
-  struct Known {
-    StrategyIntent like;
+  struct CachedTemplate {
+    StrategyIntent prototype;
     std::optional<Form> form;  // unset if the entries of such intents do not fit a template
   };
-  Known learn(const Entry& entry, const StrategyIntent& intent);
+  CachedTemplate derive_template(const Entry& entry, const StrategyIntent& intent);
 
-  boost::unordered_flat_map<std::uint64_t, std::vector<Known>> known_;  // by product and direction
+  boost::unordered_flat_map<std::uint64_t, std::vector<CachedTemplate>> templates_;  // by product and direction
   Row row_;
 };
 

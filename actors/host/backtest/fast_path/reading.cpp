@@ -1,3 +1,5 @@
+// Builds the backtest fast path's Account from the state of the full engine's entities (actors), if the fast path supports that
+// state. sets_only<"a b">(x) is true if every field of x other than a and b has its default value.
 #include "actors/host/backtest/fast_path/reading.hpp"
 
 #include <algorithm>
@@ -36,43 +38,43 @@ bool covers_limits(const RiskLimits& limits) {
          limits.reservation_ttl_ms <= lifetime_max_ms;
 }
 
-// One overload of take() per entity. Each copies the state that the fast path needs, and returns whether it covers that state.
+// One overload of load() per entity. Each copies the state that the fast path needs, and returns whether it covers that state.
 // List a new field only after the fast path handles it, or if it cannot affect a signal, a fill, a deadline or a price.
 class StateReader {
  public:
   StateReader(std::span<const ProductId> products, std::optional<Ratio> liquidation) {
     for (const ProductId product : products) {
-      places_.emplace_back();
-      places_.back().product.product = product;
+      products_.emplace_back();
+      products_.back().product.product = product;
     }
     rules_.liquidation = liquidation;
   }
 
-  bool take(const ShardState& core, Symbol account) {
+  bool load(const ShardState& core, Symbol account) {
     rules_.account = AccountId(account);
     return sets_only<"end cursor correlation now deadlines folds_aside_from resumed_at rules">(core) && core.end == core.cursor;
   }
 
-  bool take(AnyCell& cell) {
+  bool load(AnyCell& cell) {
     switch (cell.ref().kind) {
       case EntityKind::signal:
-        return take(ProductId(cell.ref().key), cell.state_of<Signal>());
+        return load(ProductId(cell.ref().key), cell.state_of<Signal>());
       case EntityKind::investor:
-        return take(cell.state_of<Investor>());
+        return load(cell.state_of<Investor>());
       case EntityKind::subscription:
-        return take(SubscriptionId(cell.ref().key), cell.state_of<Subscription>());
+        return load(SubscriptionId(cell.ref().key), cell.state_of<Subscription>());
       case EntityKind::netting_book:
-        return take(ProductId(cell.ref().key), cell.state_of<NettingBook>());
+        return load(ProductId(cell.ref().key), cell.state_of<NettingBook>());
       case EntityKind::risk_authority:
-        return take(cell.state_of<RiskAuthority>());
+        return load(cell.state_of<RiskAuthority>());
       case EntityKind::broker_session:
-        return take(cell.state_of<BrokerSession>());
+        return load(cell.state_of<BrokerSession>());
       case EntityKind::reconciliation:
-        return take(cell.state_of<Reconciliation>());
+        return load(cell.state_of<Reconciliation>());
       case EntityKind::simulated_exchange:
-        return take(cell.state_of<SimulatedExchange>());
+        return load(cell.state_of<SimulatedExchange>());
       case EntityKind::treasury:
-        return take(cell.state_of<Treasury>());
+        return load(cell.state_of<Treasury>());
       case EntityKind::transfers:
         return !cell.state_of<Transfers>().policy.enabled;
       default:
@@ -81,72 +83,74 @@ class StateReader {
   }
 
   // Whether the only pending deadlines are the risk authority's sweep and day start.
-  bool has_no_other(const std::set<Deadline>& deadlines) const {
-    std::size_t known = 0;
+  bool has_only_risk_deadlines(const std::set<Deadline>& deadlines) const {
+    std::size_t expected = 0;
     for (const Deadline& deadline : deadlines) {
       if (deadline.target.kind != EntityKind::risk_authority) return false;
-      known += (deadline.name == deadlines::sweep && deadline.at == risk_.sweep_at) ||
-               (deadline.name == deadlines::day_begin && deadline.at == risk_.day_at);
+      expected += (deadline.name == deadlines::sweep && deadline.at == risk_.sweep_at) ||
+                  (deadline.name == deadlines::day_begin && deadline.at == risk_.day_at);
     }
-    return known == deadlines.size() && known == std::size_t(risk_.sweep_at != Time{}) + std::size_t(risk_.day_at != Time{});
+    return expected == deadlines.size() &&
+           expected == std::size_t(risk_.sweep_at != Time{}) + std::size_t(risk_.day_at != Time{});
   }
 
   std::optional<Account> account() const {
-    const bool known = std::ranges::all_of(places_, [](const TradedProduct& place) { return place.product.lot > Quantity{}; });
-    if (!known || rules_.limits_version == 0) return std::nullopt;
-    return Account(rules_, risk_, places_);
+    const bool all_defined =
+        std::ranges::all_of(products_, [](const TradedProduct& traded) { return traded.product.lot > Quantity{}; });
+    if (!all_defined || rules_.limits_version == 0) return std::nullopt;
+    return Account(rules_, risk_, products_);
   }
 
  private:
-  TradedProduct* place_of(ProductId product) {
-    const auto place = std::ranges::find(places_, product, [](const TradedProduct& p) { return p.product.product; });
-    return place == places_.end() ? nullptr : &*place;
+  TradedProduct* find_product(ProductId product) {
+    const auto traded = std::ranges::find(products_, product, [](const TradedProduct& p) { return p.product.product; });
+    return traded == products_.end() ? nullptr : &*traded;
   }
 
   // The product must never have had more than one subscription.
-  bool take(ProductId, const Signal::State& state) {
+  bool load(ProductId, const Signal::State& state) {
     return sets_only<
                "lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick openings "
                "conversions">(state) &&
            state.owners.size() <= 1;
   }
 
-  bool take(const Investor::State& state) {
+  bool load(const Investor::State& state) {
     return sets_only<"unallotted buffer holdings marks answered released">(state) && state.unallotted >= Money{} &&
            std::ranges::all_of(state.holdings, [](const auto& holding) {
              return sets_only<"source product terms version allotted buffer stake ceiling">(holding.second);
            });
   }
 
-  bool take(SubscriptionId name, const Subscription::State& state) {
-    TradedProduct* place = place_of(state.product);
+  bool load(SubscriptionId name, const Subscription::State& state) {
+    TradedProduct* traded = find_product(state.product);
     const bool covered =
         sets_only<
             "investor source product terms version cash buffer position lots realized fees stop_loss_ratio stop_alerted price "
             "price_source price_at lot multiplier heard intent intents flat_retries answered taken missed entry_size">(state) &&
-        covers_terms(state.terms) && !state.investor.empty() && place && place->subscription.empty() &&
+        covers_terms(state.terms) && !state.investor.empty() && traded && traded->subscription.empty() &&
         outstanding(state) == Quantity{} && state.lots.size() == (state.position == Quantity{} ? 0 : 1) &&
         (state.position != Quantity{} || state.cash + state.buffer >= Money{});
     if (!covered) return false;
-    place->subscription = name;
-    place->investor = state.investor;
-    place->source = state.source;
-    place->terms = state.terms;
-    place->cash = state.cash + state.buffer;
-    place->position = state.position;
-    place->intents = state.intents;
-    place->heard = state.price;
+    traded->subscription = name;
+    traded->investor = state.investor;
+    traded->source = state.source;
+    traded->terms = state.terms;
+    traded->cash = state.cash + state.buffer;
+    traded->position = state.position;
+    traded->intents = state.intents;
+    traded->heard = state.price;
     if (state.position == Quantity{} || state.stop_alerted || !state.stop_loss_ratio) return true;
     const Money cost = notional(state.lots.front().price, state.position, state.multiplier);
-    place->guard = cost - scaled(abs(cost), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
+    traded->guard = cost - scaled(abs(cost), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
     return true;
   }
 
   // The ages of exits matter only with a drift or a stalled order.
-  bool take(ProductId product, const NettingBook::State& state) {
-    if (TradedProduct* place = place_of(product)) {
-      place->batches = state.shared.formed;
-      place->returns = state.shared.returns;
+  bool load(ProductId product, const NettingBook::State& state) {
+    if (TradedProduct* traded = find_product(product)) {
+      traded->batches = state.shared.formed;
+      traded->returns = state.shared.returns;
     }
     return sets_only<
                "lot multiplier minimum_unit mid_wait_ms mid_age_ms_max mark mark_at mid shared withdrawals ended position tick "
@@ -154,7 +158,7 @@ class StateReader {
            sets_only<"formed returns">(state.shared) && sets_only<"formed returns">(state.withdrawals);
   }
 
-  bool take(const RiskState& state) {
+  bool load(const RiskState& state) {
     rules_.limits = state.limits;
     rules_.equity_limits = state.equity_limits;
     rules_.limits_version = state.limits_version;
@@ -174,21 +178,21 @@ class StateReader {
                state.equity_limits) &&
            covers_limits(limits_at_equity(state.limits, state.equity_limits)) && state.armed &&
            state.rules == covered_rules_version && state.peak > Money{} &&
-           std::ranges::all_of(state.products, [this](const auto& known) { return take(known.first, known.second); });
+           std::ranges::all_of(state.products, [this](const auto& item) { return load(item.first, item.second); });
   }
 
-  bool take(ProductId id, const ProductRisk& product) {
-    TradedProduct* place = place_of(id);
-    if (place) place->mark = product.mark;
+  bool load(ProductId id, const ProductRisk& product) {
+    TradedProduct* traded = find_product(id);
+    if (traded) traded->mark = product.mark;
     return sets_only<"position mark mark_at multiplier sources judged_shared judged_withdrawal">(product) &&
-           (place || product.position == Quantity{});
+           (traded || product.position == Quantity{});
   }
 
-  bool take(const BrokerSessionState& state) {
+  bool load(const BrokerSessionState& state) {
     return sets_only<"venue closed closed_in_order forgotten_to last_question rules lots closed_kept_ns">(state);
   }
 
-  bool take(const ReconciliationState& state) {
+  bool load(const ReconciliationState& state) {
     return sets_only<
         "overlap_ms request_count clean asked_at folded_to drift_count positions subscriptions investors currency minimum_unit "
         "facts "
@@ -197,14 +201,14 @@ class StateReader {
 
   // A price jump or unverified books only delay payouts, which the fast path never handles. `bookings` is used only for
   // reversals.
-  bool take(const TreasuryState& state) {
+  bool load(const TreasuryState& state) {
     return sets_only<
         "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "
         "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified balance_reported "
         "confirmed rules proof bookings">(state);
   }
 
-  bool take(const SimulatedExchangeState& state) {
+  bool load(const SimulatedExchangeState& state) {
     if (!sets_only<"settings markets orders closed positions trades since rules">(state)) return false;
     if (!state.settings || state.rules != covered_rules_version) return false;
     rules_.venue = *state.settings;
@@ -212,7 +216,7 @@ class StateReader {
       if (!sets_only<"product bar bar_is_new taken quotes">(market)) return false;
       if (!sets_only<"product lot tick multiplier minimum_unit mid_wait_ms mid_age_ms_max dedupe_ttl_days">(market.product))
         return false;
-      if (TradedProduct* place = place_of(id)) place->product = market.product;
+      if (TradedProduct* traded = find_product(id)) traded->product = market.product;
     }
     return sets_only<"venue seed fills latency_ms half_spread_ticks slippage_ticks slippage participation taker_fee maker_fee">(
                rules_.venue) &&
@@ -221,7 +225,7 @@ class StateReader {
 
   Rules rules_;
   Risk risk_;
-  std::vector<TradedProduct> places_;
+  std::vector<TradedProduct> products_;
 };
 
 }  // namespace
@@ -230,13 +234,13 @@ std::optional<Account> read(DeterministicHost& account, DeterministicHost& venue
                             std::optional<Ratio> liquidation) {
   static const bool covers_all_rules = first_uncovered(opening_rules(), alert_rules()).empty();
   if (!covers_all_rules) return std::nullopt;
-  StateReader reading(products, liquidation);
-  bool covered = reading.take(venue.core().state(), account.core().shard()) && venue.core().state().deadlines.empty() &&
-                 reading.take(account.core().state(), account.core().shard());
+  StateReader reader(products, liquidation);
+  bool covered = reader.load(venue.core().state(), account.core().shard()) && venue.core().state().deadlines.empty() &&
+                 reader.load(account.core().state(), account.core().shard());
   for (DeterministicHost* host : {&account, &venue})
-    host->for_each_cell([&](AnyCell& cell) { covered = covered && reading.take(cell); });
-  if (!covered || !reading.has_no_other(account.core().state().deadlines)) return std::nullopt;
-  return reading.account();
+    host->for_each_cell([&](AnyCell& cell) { covered = covered && reader.load(cell); });
+  if (!covered || !reader.has_only_risk_deadlines(account.core().state().deadlines)) return std::nullopt;
+  return reader.account();
 }
 
 }  // namespace tally::backtest::fast_path
