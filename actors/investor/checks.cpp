@@ -1,3 +1,5 @@
+// Validation shared by the investor entity's commands. Each judge_ function returns the first reason to deny a command, or an
+// empty Denial. A "ceiling" is the operator's upper limit on a subscription's settings.
 #include "actors/investor/checks.hpp"
 
 #include <algorithm>
@@ -13,22 +15,23 @@ void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
   out(CommandDenied{key, *denial.rule, std::move(denial.reason)});
 }
 
+// Whether the idempotency key was used before. Denies the command if the key was used with other content.
 bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
   const ScopedKey scoped{content.subscription.symbol(), key};
-  KeyMatch known = state.answered.look(scoped, content);
-  if (const auto& open = state.withdrawal; known == KeyMatch::no && open && scoped == ScopedKey{{}, open->key}) {
+  KeyMatch match = state.answered.look(scoped, content);
+  if (const auto& open = state.withdrawal; match == KeyMatch::no && open && scoped == ScopedKey{{}, open->key}) {
     const bool same =
         content.what == Investor::Asked::withdrawal && content.amount == open->asked && content.immediate == open->immediate;
-    known = same ? KeyMatch::same : KeyMatch::other;
+    match = same ? KeyMatch::same : KeyMatch::other;
   }
-  if (known == KeyMatch::no && shares_release_keys(moment.rules) && state.released.find(fingerprint_of(scoped)))
-    known = KeyMatch::other;
-  if (known == KeyMatch::other)
+  if (match == KeyMatch::no && shares_release_keys(moment.rules) && state.released.find(fingerprint_of(scoped)))
+    match = KeyMatch::other;
+  if (match == KeyMatch::other)
     deny(key,
          {Code::KEY_REUSED,
           worded(moment.rules, legacy::investor_key_reused, "this idempotency key was already used for a different command")},
          out);
-  return known != KeyMatch::no;
+  return match != KeyMatch::no;
 }
 
 // An investor who has nothing at all is most likely a mistyped name, so that case has a text of its own.

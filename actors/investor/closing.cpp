@@ -37,14 +37,14 @@ void repay_subscription_debts(const Investor::State& state, const IdempotencyKey
 // The reversal of a write-off has overdrawn the free cash. The debt returns to the subscriptions, the largest loss first.
 void restore_subscription_debts(const Investor::State& state, const ShortfallWrittenOff& reversal, const Moment& moment,
                                 Out<Investor::Events>& out) {
-  std::vector<std::pair<Money, SubscriptionId>> results;
+  std::vector<std::pair<Money, SubscriptionId>> pnl_by_subscription;
   for (const auto& [subscription, holding] : state.holdings)
-    results.emplace_back(equity(holding.stake, mark_of(state, holding.product)) - holding.allotted, subscription);
-  std::ranges::sort(results);
+    pnl_by_subscription.emplace_back(equity(holding.stake, mark_of(state, holding.product)) - holding.allotted, subscription);
+  std::ranges::sort(pnl_by_subscription);
   const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(reversal.key.text())));
   Money overdraft = std::max(state.unallotted, reversal.amount);
-  for (const auto& [result, subscription] : results) {
-    const Money amount = std::max(overdraft, result);
+  for (const auto& [pnl, subscription] : pnl_by_subscription) {
+    const Money amount = std::max(overdraft, pnl);
     if (amount >= Money{}) return;
     out(CapitalAllotted{key, InvestorId(moment.self), subscription, amount, moment.now});
     overdraft -= amount;
@@ -69,9 +69,9 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
 
 void restart_closing(const Investor::State& state, const IdempotencyKey& key, Money unit, const Moment& moment,
                      Out<Investor::Events>& out) {
-  InvestorClosingStarted again{key, {}, InvestorId(moment.self), {}, unit, moment.now};
-  for (const auto& [subscription, holding] : state.holdings) again.subscriptions.push_back(subscription);
-  out(std::move(again));
+  InvestorClosingStarted restarted{key, {}, InvestorId(moment.self), {}, unit, moment.now};
+  for (const auto& [subscription, holding] : state.holdings) restarted.subscriptions.push_back(subscription);
+  out(std::move(restarted));
 }
 
 }  // namespace

@@ -18,27 +18,27 @@ SubscriptionUpdated new_receiver(const IdempotencyKey& key, SubscriptionId name,
 }  // namespace
 
 void Investor::decide(const State& state, const BalancesImported& imported, Row row, const Moment& moment, Out<Events>& out) {
-  const OpeningBalance& mine = imported.rows.at(row.index);
-  out(InvestorLedgerUpdated{imported.key, mine.investor, {}, LedgerReason::deposit, mine.equity, moment.now});
-  Money free = state.unallotted - pooled_cash(state) + mine.equity;
-  for (const OpeningHolding& holding : mine.holdings) {
+  const OpeningBalance& balance = imported.rows.at(row.index);
+  out(InvestorLedgerUpdated{imported.key, balance.investor, {}, LedgerReason::deposit, balance.equity, moment.now});
+  Money free = state.unallotted - pooled_cash(state) + balance.equity;
+  for (const OpeningHolding& holding : balance.holdings) {
     if (!state.holdings.contains(holding.subscription))
       out(new_receiver(imported.key, holding.subscription, holding.product, moment));
     const Money capital = std::min(holding.capital, free);
     if (capital <= Money{}) continue;
-    out(CapitalAllotted{imported.key, mine.investor, holding.subscription, capital, moment.now});
+    out(CapitalAllotted{imported.key, balance.investor, holding.subscription, capital, moment.now});
     free -= capital;
   }
-  out(InvestorOpened{imported.key, mine.investor, mine});
+  out(InvestorOpened{imported.key, balance.investor, balance});
 }
 
 void Investor::decide(const State& state, const PositionsConverted& event, Row row, const Moment& moment, Out<Events>& out) {
   if (event.kind == FactKind::cash_in_lieu) return exit_pooled_fractions(state, moment, out);
-  const ConvertedRow& mine = event.rows.at(row.index);
-  if (mine.receiver.empty() || state.holdings.at(mine.receiver).version != 0) return;
+  const ConvertedRow& converted_row = event.rows.at(row.index);
+  if (converted_row.receiver.empty() || state.holdings.at(converted_row.receiver).version != 0) return;
   const IdempotencyKey key("delivery-" + std::to_string(event.sequence));
-  SubscriptionUpdated receiver = new_receiver(key, mine.receiver, event.into, moment);
-  const Holding& origin = state.holdings.at(mine.subscription);
+  SubscriptionUpdated receiver = new_receiver(key, converted_row.receiver, event.into, moment);
+  const Holding& origin = state.holdings.at(converted_row.subscription);
   if (keeps_merged_shares_in_group(moment.rules) && origin.group && event.kind == FactKind::share_exchange) {
     receiver.group = origin.group;
     receiver.auto_convert = origin.auto_convert;

@@ -1,3 +1,5 @@
+// The investor's commands that create and change a group: a set of subscriptions (members) that share a pool of cash and a fixed
+// number of position slots.
 #include "actors/investor/groups.hpp"
 
 #include <algorithm>
@@ -130,6 +132,7 @@ Investor::Holding with_activity(Investor::Holding member, const ChangeGroup& com
 
 }  // namespace
 
+// Shrinks the groups' cash pools, in order of name, until they fit the investor's unallotted cash.
 void fit_pools(Investor::State& state) {
   Money excess = state.groups.empty() ? Money{} : pooled_cash(state) - state.unallotted;
   for (auto& [name, group] : state.groups) {

@@ -1,5 +1,6 @@
-// The investor's part in an investment plan (a model portfolio): how a deposit is divided, and how much equity each subscription
-// keeps in a rebalance.
+// Executes an investment plan (a model portfolio) for one investor: how a deposit is divided, and how much equity each
+// subscription keeps in a rebalance. A plan consists of weighted "parts". Each part is one subscription, or a group of
+// subscriptions that share a cash pool and a fixed number of position slots.
 //
 // Only capital moves here. Each subscription sizes its own trade (actors/subscription/resize.cpp).
 #include <algorithm>
@@ -142,12 +143,12 @@ class Investing {
     Ratio weights;
     for (const Part& part : portfolio_.parts) weights += part.is_active ? part.planned->weight : Ratio{};
     // If possible, the plan's parts also raise the cash for fees owed by inactive subscriptions and those outside the plan.
-    Money carried;
+    Money outside_fees;
     for (const auto& [subscription, holding] : state_.holdings)
-      if (!holding.plan || !holding.terms.active) carried = std::min(carried + holding.stake.payable, owed);
-    const bool plan_covers_debts = weights > Ratio{} && movable >= carried;
+      if (!holding.plan || !holding.terms.active) outside_fees = std::min(outside_fees + holding.stake.payable, owed);
+    const bool plan_covers_debts = weights > Ratio{} && movable >= outside_fees;
     if (plan_covers_debts)
-      for (Money* amount : {&total, &movable}) *amount -= carried;
+      for (Money* amount : {&total, &movable}) *amount -= outside_fees;
     // An inactive part may hold more than its weight. Its excess cannot be moved, so the other targets are scaled down.
     const Money level = weighted_share(total, weights) > positive_part(movable)
                             ? scaled(positive_part(movable), Ratio::whole(1), weights, Rounding::down)
@@ -190,7 +191,7 @@ class Investing {
   void recall() {
     Money missing = -whole_units(std::min(state_.unallotted - row_.reserved, Money{}), due_.minimum_unit).whole;
     const Money total = planned_equity() - missing;
-    boost::container::flat_map<SubscriptionId, Money> taken;
+    boost::container::flat_map<SubscriptionId, Money> recalled;
     for (const bool only_surplus : {true, false})
       for (const Part& part : portfolio_.parts) {
         const Money target = only_surplus ? member_target(part, total) : Money{};
@@ -199,7 +200,7 @@ class Investing {
           const Stake& stake = member.holding->stake;
           const Money idle =
               free_cash(stake, stake.position, mark_of(state_, member.product), member.holding->terms.leverage_max);
-          Money& own = taken[member.subscription];
+          Money& own = recalled[member.subscription];
           const Money amount = std::min(missing, whole(std::min(idle, member.equity - target) - own));
           own += amount;
           missing -= amount;
@@ -209,8 +210,8 @@ class Investing {
   }
 
   void change_pool(GroupId name, const PlanPart* settings, Money change) {
-    const auto known = state_.groups.find(name);
-    const Investor::Group before = known == state_.groups.end() ? Investor::Group{} : known->second;
+    const auto existing = state_.groups.find(name);
+    const Investor::Group before = existing == state_.groups.end() ? Investor::Group{} : existing->second;
     const PlanPart present{.source = before.source,
                            .products = {},
                            .weight = {},
@@ -244,11 +245,11 @@ class Investing {
     }
     shares.push_back(cash);
     fill_by_weight({shares.data(), shares.size()}, whole(amount), due_.minimum_unit);
-    for (const bool gives : {true, false})  // reductions first, so that the pools never exceed the unallotted cash
+    for (const bool reducing : {true, false})  // reductions first, so that the pools never exceed the unallotted cash
       for (std::size_t i = 0; i < portfolio_.parts.size(); ++i) {
         Part& part = portfolio_.parts[i];
         const Money change = shares[i].added - recycled(part);
-        if (part.is_active && gives == (change < Money{}) && (change > Money{} || (rebalances && part.equity > Money{})))
+        if (part.is_active && reducing == (change < Money{}) && (change > Money{} || (rebalances && part.equity > Money{})))
           fund(part, change);
       }
     for (const Member& other : portfolio_.others)
@@ -264,7 +265,7 @@ class Investing {
   }
 
   void fund(Part& part, Money amount) {
-    const bool rebalances = due_.step == InvestmentStep::purchase, joins = rebalances || !due_.plan.waits_for_signal;
+    const bool rebalances = due_.step == InvestmentStep::purchase, trades_now = rebalances || !due_.plan.waits_for_signal;
     if (part.planned->slots > 0) {
       const bool is_new = !part.group;
       if (is_new) part.group = new_group_name(part);
@@ -273,7 +274,7 @@ class Investing {
     for (Member& member : part.members)
       if (member.is_active() && (!member.holding || member.is_retired())) apply_terms(part, member);
     if (!part.group) allot(part.members.front(), amount);
-    if (!joins) return;
+    if (!trades_now) return;
     if (part.group)
       fund_slots(part, part.pool + amount);
     else

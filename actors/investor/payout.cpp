@@ -1,3 +1,5 @@
+// The investor entity's steps of a withdrawal. It requests a clearance from the treasury, makes subscriptions release any missing
+// cash, and books the payment.
 #include "actors/investor/payout.hpp"
 
 #include <algorithm>
@@ -29,8 +31,8 @@ BufferAdjusted from_buffer(const Investor::State& state, const IdempotencyKey& k
 // for more than the equity closes everything, because the positions may fetch more than their marks.
 std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Investor::Withdrawal& due, Money payable,
                                          Money equity, bool capped, const Moment& moment) {
-  const Money most = whole_units(std::max(equity, Money{}), due.minimum_unit).whole;
-  const Money missing = (capped ? std::min(due.asked, most) : due.asked) - payable;
+  const Money equity_cap = whole_units(std::max(equity, Money{}), due.minimum_unit).whole;
+  const Money missing = (capped ? std::min(due.asked, equity_cap) : due.asked) - payable;
   if (missing <= Money{} || due.requests >= Investor::withdrawal_requests_max) return {};
   // A charge or a reversed deposit may have overdrawn the free cash, which the releases refill first.
   const Money overdraft = pays_leavers(moment.rules) ? -withdrawable(state, due.minimum_unit, equity, true) : Money{};
@@ -59,9 +61,10 @@ bool empties_buffer(const Investor::State& state, const Moment& moment) {
 }
 
 Money payable_from(const Investor::State& state, const Investor::Withdrawal& due, Money equity, const Moment& moment) {
-  std::optional<Investor::State> joined;
-  if (empties_buffer(state, moment)) Investor::evolve(joined.emplace(state), from_buffer(state, due.key, moment, state.buffer));
-  const Money cash = withdrawable(joined ? *joined : state, due.minimum_unit, equity, due.immediate);
+  std::optional<Investor::State> with_buffer_merged;
+  if (empties_buffer(state, moment))
+    Investor::evolve(with_buffer_merged.emplace(state), from_buffer(state, due.key, moment, state.buffer));
+  const Money cash = withdrawable(with_buffer_merged ? *with_buffer_merged : state, due.minimum_unit, equity, due.immediate);
   return whole_units(std::max(Money{}, cash), due.minimum_unit).whole;
 }
 

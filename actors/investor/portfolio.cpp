@@ -1,3 +1,5 @@
+// Matches an investor's subscriptions (holdings) with the weighted parts of an investment plan (a model portfolio). A holding's
+// PlanLink records that it belongs to the plan, and the limits that were set on it manually.
 #include "actors/investor/portfolio.hpp"
 
 #include <algorithm>
@@ -38,7 +40,7 @@ class PartMatcher {
     if (best && planned.slots > 0) {
       match_group(*at(*best).group, part);
     } else if (best) {
-      part.members.push_back(take(*best, true));
+      part.members.push_back(claim(*best, true));
     } else {
       for (const ProductId product : planned.products) part.members.push_back({{}, product});
     }
@@ -54,17 +56,17 @@ class PartMatcher {
     return part;
   }
 
-  std::vector<PlanPortfolio::Member> rest() {
+  std::vector<PlanPortfolio::Member> claim_unmatched() {
     std::vector<PlanPortfolio::Member> others;
     for (std::size_t i = 0; i < is_taken_.size(); ++i)
-      if (!is_taken_[i]) others.push_back(take(i, false));
+      if (!is_taken_[i]) others.push_back(claim(i, false));
     return others;
   }
 
  private:
   const Investor::Holding& at(std::size_t index) const { return state_.holdings.nth(index)->second; }
 
-  PlanPortfolio::Member take(std::size_t index, bool is_listed) {
+  PlanPortfolio::Member claim(std::size_t index, bool is_listed) {
     is_taken_[index] = true;
     const auto& [subscription, holding] = *state_.holdings.nth(index);
     return {subscription, holding.product, &holding, equity(holding.stake, mark_of(state_, holding.product)), is_listed};
@@ -97,7 +99,7 @@ class PartMatcher {
       if (holding.group != group) continue;
       const bool is_listed = holding.is_member_of(group) && (missing.erase(holding.product) > 0 ||
                                                              (holding.plan && missing.erase(holding.plan->rolled_from) > 0));
-      part.members.push_back(take(i, is_listed));
+      part.members.push_back(claim(i, is_listed));
     }
     for (const ProductId product : missing) part.members.push_back({{}, product});
   }
@@ -134,7 +136,7 @@ PlanPortfolio portfolio_of(const Investor::State& state, const InvestmentPlan& p
   PlanPortfolio portfolio;
   PartMatcher matcher(state);
   for (const PlanPart& planned : plan.parts) portfolio.parts.push_back(matcher.match(planned));
-  portfolio.others = matcher.rest();
+  portfolio.others = matcher.claim_unmatched();
   for (const PlanPortfolio::Member& other : portfolio.others)
     if (const auto& group = other.holding->group;
         group && other.is_dropped() && std::ranges::count(portfolio.dropped_groups, *group) == 0)

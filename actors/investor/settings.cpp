@@ -1,3 +1,4 @@
+// Merges a partial change into a subscription's settings, and checks them against the upper limits (ceiling) set by an operator.
 #include "actors/investor/settings.hpp"
 
 #include <algorithm>

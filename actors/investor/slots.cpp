@@ -75,14 +75,16 @@ void assign_slots(const Investor::State& state, GroupId name, std::int64_t entri
     cash += std::max(member_equity(state, group.requests[static_cast<std::size_t>(i)].subscription), Money{});
   const Money capital = std::min(equal_share(group_equity(state, name), group.slots, unit),
                                  equal_share(cash, std::max<std::int64_t>(entries, 1), unit));
-  Money left = whole_units(group.pool, unit).whole;
+  Money pool_remaining = whole_units(group.pool, unit).whole;
   for (const auto& [member, number] : group.requests) {
     const bool granted = entries-- > 0;
-    const Money own = member_equity(state, member);
-    const Money most = std::min(left, whole_units(usable - std::min(own, Money{}), unit).whole);
-    const Money amount = granted ? std::clamp(whole_units(capital - own, unit).whole, Money{}, std::max(most, Money{})) : Money{};
-    left -= amount;
-    usable -= std::max(amount + std::min(own, Money{}), Money{});
+    const Money existing_equity = member_equity(state, member);
+    const Money allotment_max = std::min(pool_remaining, whole_units(usable - std::min(existing_equity, Money{}), unit).whole);
+    const Money amount =
+        granted ? std::clamp(whole_units(capital - existing_equity, unit).whole, Money{}, std::max(allotment_max, Money{}))
+                : Money{};
+    pool_remaining -= amount;
+    usable -= std::max(amount + std::min(existing_equity, Money{}), Money{});
     if (amount > Money{})
       out(CapitalAllotted{IdempotencyKey("slot-" + std::to_string(number)), self, member, amount, moment.now});
     const Investor::Holding& holding = state.holdings.at(member);

@@ -69,6 +69,7 @@ Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtu
   return withdrawable(state, minimum_unit, virtual_capital, false);
 }
 
+// Reports the bounds on the holdings' market value at which the investor becomes insolvent, or solvent again.
 void Investor::watches(const State& state, PriceWatch& out) {
   Money cash = state.unallotted + state.buffer + state.receivable - state.payable;
   bool owes_more_than_cash = false;
@@ -81,12 +82,12 @@ void Investor::watches(const State& state, PriceWatch& out) {
   for (const auto& [subscription, holding] : state.holdings) {
     const Stake& stake = holding.stake;
     if (stake.position == Quantity{} && foreign_net(stake) == Money{}) continue;
-    auto place = std::ranges::lower_bound(out.held, holding.product, {}, &Watched::product);
-    if (place == out.held.end() || place->product != holding.product)
-      place = out.held.insert(place, {holding.product, {}, stake.multiplier, mark_of(state, holding.product)});
-    place->quantity += stake.position;
-    place->foreign_cash += foreign_net(stake);
-    if (stake.foreign) place->rate = stake.foreign->rate;
+    auto watched = std::ranges::lower_bound(out.held, holding.product, {}, &Watched::product);
+    if (watched == out.held.end() || watched->product != holding.product)
+      watched = out.held.insert(watched, {holding.product, {}, stake.multiplier, mark_of(state, holding.product)});
+    watched->quantity += stake.position;
+    watched->foreign_cash += foreign_net(stake);
+    if (stake.foreign) watched->rate = stake.foreign->rate;
   }
   if (out.held.empty()) return;
   if (state.insolvent)
