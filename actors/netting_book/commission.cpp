@@ -1,3 +1,5 @@
+// Allocates an order's commission among the members (intents) of its batch. A minimum or maximum commission applies to the whole
+// order, so a later fill can reallocate the fees of earlier fills.
 #include "actors/netting_book/commission.hpp"
 
 #include "actors/cash_rounding.hpp"
@@ -7,7 +9,8 @@
 namespace tally::netting {
 namespace {
 
-constexpr Money proportional_within = Money::from_units(1'000'000'000);  // 1e-9 allows for the rounding of a percentage fee
+constexpr Money proportional_fee_tolerance =
+    Money::from_units(1'000'000'000);  // 1e-9 allows for the rounding of a percentage fee
 
 Money part_of_fee(Money fee, Money part, Money whole) {
   const Money size = proportion_of(abs(fee), part.units(), whole.units());
@@ -39,12 +42,12 @@ void record_costs(Batch& batch, const FillSplit& split) {
   if (!tracks_member_costs(batch.rules) || batch.members.size() == 1) return;
   batch.costs.resize(batch.members.size());
   FillRounding rounding(batch, split.price, split.quantity);
-  std::size_t place = 0;
+  std::size_t member_index = 0;
   for (const SplitRow& row : split.rows) {  // rows and members are both sorted by intent
-    while (batch.members.at(place).wish.intent != row.intent) ++place;
+    while (batch.members.at(member_index).wish.intent != row.intent) ++member_index;
     const Money traded = abs(row.cash + row.residual + row.fee);
-    batch.costs[place].notional += traded;
-    batch.costs[place].fee += row.fee - rounding.take_share(traded);
+    batch.costs[member_index].notional += traded;
+    batch.costs[member_index].fee += row.fee - rounding.take_share(traded);
     batch.cost.notional += traded;
   }
   batch.cost.fee += split.fee - rounding.total();
@@ -59,15 +62,16 @@ bool reallocate_commission(const Batch& batch, const OrderFilled& fill, std::spa
   FillRounding rounding(batch, fill.last_price, fill.change());
   const Money commission = fill.fee - rounding.total();
   const FilledCost order{batch.cost.notional + traded(fill.last_quantity), batch.cost.fee + commission};
-  if (abs(commission - part_of_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_within) return false;
+  if (abs(commission - part_of_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_fee_tolerance)
+    return false;
 
   // Differences of running shares add up to the whole exactly.
   FilledCost before;
   for (std::size_t i = 0; i < lots.size(); ++i) {
-    const Money own = traded(quantity_of(lots[i], batch.lot));
-    before.notional += batch.costs[i].notional + own;
+    const Money member_notional = traded(quantity_of(lots[i], batch.lot));
+    before.notional += batch.costs[i].notional + member_notional;
     const Money running = part_of_fee(order.fee, before.notional, order.notional);
-    fees[i] = running - before.fee - batch.costs[i].fee + rounding.take_share(own);
+    fees[i] = running - before.fee - batch.costs[i].fee + rounding.take_share(member_notional);
     before.fee = running;
   }
   return true;

@@ -1,3 +1,5 @@
+// The netting book's handling of a stock split, a delivery or a settlement. Open batches of intents (requested trades) no longer
+// match the positions, so they are voided and returned to their subscriptions.
 #include "actors/netting_book/conversion.hpp"
 
 #include <algorithm>
@@ -31,15 +33,15 @@ void void_batches(NettingBook::State& state) {
 // Returns intents that are queued or waiting for a mid price to their subscriptions. A batch in the risk check is returned when
 // its approval arrives, and a batch with an order is returned when the order ends.
 void give_back_unordered(const NettingBook::State& state, const Moment& moment, Output& out) {
-  Returns back(state, moment, out);
+  Returns return_intents(state, moment, out);
   for (const auto& [kind, lane] : {std::pair{BatchKind::shared, &state.shared}, {BatchKind::withdrawal, &state.withdrawals}}) {
     std::vector<ReturnedRow> rows;
     for (const Member& member : lane->waiting) rows.push_back({member.wish.intent, member.wanted()});
     std::ranges::sort(rows, {}, &ReturnedRow::intent);
-    back({ProductId(moment.self), kind, 0}, given_back::ask_again, voided_reason, std::move(rows));
+    return_intents({ProductId(moment.self), kind, 0}, given_back::ask_again, voided_reason, std::move(rows));
   }
   if (const Batch* batch = shared_batch(state); batch && batch->phase == BatchPhase::waiting_for_mid)
-    give_back_voided(*batch, back);
+    give_back_voided(*batch, return_intents);
 }
 
 void convert_prices(NettingBook::State& state, const PositionsConverted& split) {
@@ -51,8 +53,8 @@ void convert_prices(NettingBook::State& state, const PositionsConverted& split) 
 
 }  // namespace
 
-void give_back_voided(const Batch& batch, Returns& back) {
-  back(batch.id, given_back::ask_again, voided_reason, rows_at_end(batch, false));
+void give_back_voided(const Batch& batch, Returns& return_intents) {
+  return_intents(batch.id, given_back::ask_again, voided_reason, rows_at_end(batch, false));
 }
 
 bool predates_conversion(const NettingBook::State& state, const Batch& batch, const OrderFilled& fill) {

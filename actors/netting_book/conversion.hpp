@@ -7,7 +7,7 @@
 namespace tally::netting {
 
 // Returns the untraded part of a voided batch, so that each subscription can submit a new intent for its converted position.
-void give_back_voided(const Batch& batch, Returns& back);
+void give_back_voided(const Batch& batch, Returns& return_intents);
 
 // Whether a fill of this batch is in shares that no longer exist.
 bool predates_conversion(const NettingBook::State& state, const Batch& batch, const OrderFilled& fill);

@@ -1,9 +1,11 @@
+// The netting book's handling of "departed" subscriptions, which have rolled from its product to another contract.
 #include "actors/netting_book/departure.hpp"
 
 #include "actors/wording.hpp"
 
 namespace tally::netting {
 
+// The request that cancels a subscription's open entry orders in the contract that it leaves.
 OpeningsCancelRequested entries_left_behind(const SubscriptionUpdated& moved) {
   return {moved.key, moved.previous_product.value_or(ProductId{}), {ScopeKind::subscription, moved.subscription.symbol()}};
 }

@@ -1,3 +1,5 @@
+// Chooses the type and price of the order for a batch of intents (members), and handles the timeout ("patience") of limit and
+// stop entry orders. A "patient" batch has such an order.
 #include "actors/netting_book/entry.hpp"
 
 #include "actors/rule_changes.hpp"
@@ -33,24 +35,25 @@ Price rounded(Price price, Price step, bool up) {
 Price ticks(Price step, std::int64_t count) { return Price::from_units(step.units() * count); }
 
 // Sets the order's limit and stop prices relative to the mark. Returns false if no valid price results.
-bool price(const State& state, const EntryTerms& entry, NetOrderRequested& order) {
+bool set_entry_order_prices(const State& state, const EntryTerms& entry, NetOrderRequested& order) {
   const bool has_venue_tick = state.bounds && state.bounds->tick > Price{};
   const Price step = has_venue_tick ? state.bounds->tick : state.tick;
   if (state.mark == Price{} || step <= Price{}) return false;
   const bool buys = order.side == Side::buy;
-  const auto worse = [&](Price from, std::int64_t count) { return from + ticks(step, buys ? count : -count); };
+  const auto offset_adversely = [&](Price from, std::int64_t count) { return from + ticks(step, buys ? count : -count); };
   if (has_stop(entry.type)) {
-    order.stop = worse(rounded(state.mark, step, buys), entry.ticks);
-    if (has_limit(entry.type)) order.limit = worse(order.stop, entry.limit_ticks);
+    order.stop = offset_adversely(rounded(state.mark, step, buys), entry.ticks);
+    if (has_limit(entry.type)) order.limit = offset_adversely(order.stop, entry.limit_ticks);
   } else {
-    order.limit = worse(rounded(state.mark, step, !buys), entry.ticks);
+    order.limit = offset_adversely(rounded(state.mark, step, !buys), entry.ticks);
   }
-  const auto possible = [&](Price at) { return boundary::may_trade_at(at, state.negative_prices); };
-  return (!has_stop(entry.type) || possible(order.stop)) && (!has_limit(entry.type) || possible(order.limit));
+  const auto is_valid_price = [&](Price at) { return boundary::may_trade_at(at, state.negative_prices); };
+  return (!has_stop(entry.type) || is_valid_price(order.stop)) && (!has_limit(entry.type) || is_valid_price(order.limit));
 }
 
 }  // namespace
 
+// Looks up entry terms by their 1-based index. Zero means a market entry.
 std::optional<EntryTerms> entry_at(const State& state, std::uint32_t place) {
   return place == 0 ? std::nullopt : std::optional(state.entries.at(place - 1));
 }
@@ -61,7 +64,7 @@ void order(const State& state, const Batch& batch, Side side, std::int64_t lots,
   // Other intents are waiting, so the order would be changed to a market order in this step. The broker session has no order to
   // change yet, so a market order is sent from the start.
   const bool is_hurried = hurries_blocking_entries(moment.rules) && entry && !entry->gives_up && !state.shared.waiting.empty();
-  if (!entry || is_hurried || !price(state, *entry, order))
+  if (!entry || is_hurried || !set_entry_order_prices(state, *entry, order))
     return out(NetOrderRequested{batch.id, side, quantity_of(lots, batch.lot)});
   order.type = entry->type;
   order.time_in_force = entry->time_in_force;
@@ -81,6 +84,7 @@ void end_patience(const Batch& ordered, Output& out) {
     out(OrderChangeRequested{ordered.id, OrderType::market, {}});
 }
 
+// The reason that subscriptions get for the unfilled part of an entry order that the book cancelled.
 std::optional<GivenUp> given_up(const Batch& ended, std::uint16_t rules) {
   if (!ended.cancel_requested || !ended.patient) return std::nullopt;
   if (!ended.patience_over)

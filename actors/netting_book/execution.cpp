@@ -1,3 +1,6 @@
+// Executes a batch of intents (members): opposite intents are crossed at the mid price, and the rest is ordered. A member's
+// `wish` holds its requested exit (`close`) and entry (`open`) quantities. `drift` is the broker's position less the recorded
+// one.
 #include "actors/netting_book/execution.hpp"
 
 #include <algorithm>
@@ -33,12 +36,12 @@ std::string why_unusable(const State& state, const Moment& moment) {
 // Returns how many of `lots` must be held back because the broker's position is smaller than the recorded one. Only the shortfall
 // that the remaining positions cannot absorb counts. Sending those lots would open a position on the other side.
 std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
-  const auto towards = [&](Quantity quantity) { return side == Side::sell ? quantity : -quantity; };
-  Quantity missing = -towards(state.drift);
+  const auto closable = [&](Quantity quantity) { return side == Side::sell ? quantity : -quantity; };
+  Quantity missing = -closable(state.drift);
   if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
   if (holds_back_exits(rules))
     for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing -= abs(exit.quantity);
-  Quantity remaining = towards(state.position) - quantity_of(lots, batch.lot);
+  Quantity remaining = closable(state.position) - quantity_of(lots, batch.lot);
   for (const Batch& other : state.open)
     if (other.phase == BatchPhase::ordered && other.side == side)
       remaining -= quantity_of(other.ordered - other.filled, other.lot);
@@ -64,19 +67,20 @@ Orderable orderable_now(const State& state, const Batch& batch, Side side, std::
 
 // Returns the batch to its subscriptions if an unassigned broker trade, reported after the batch formed, matches one of its
 // exits. The exits are retried, and are then held back individually.
-bool give_back_if_held(const State& state, const Batch& batch, const Moment& moment, Returns& back) {
+bool give_back_if_held(const State& state, const Batch& batch, const Moment& moment, Returns& return_intents) {
   if (!contains_held_exit(state, batch, moment)) return false;
-  back(batch.id, drift_open, "the broker reported an unassigned trade", rows_at_end(batch, false), OrderCause::unassigned_trade);
+  return_intents(batch.id, drift_open, "the broker reported an unassigned trade", rows_at_end(batch, false),
+                 OrderCause::unassigned_trade);
   return true;
 }
 
-// Whether no member on `side` needs the rest of the order. `got(i)` is the number of lots that member i has received. A cancel
-// request normally leaves the exit part of an intent in place.
-bool all_want_it_cancelled(const Batch& batch, Side side, const auto& got) {
+// Whether no member on `side` needs the rest of the order. `received_lots(i)` is the number of lots that member i has received. A
+// cancel request normally leaves the exit part of an intent in place.
+bool all_want_it_cancelled(const Batch& batch, Side side, const auto& received_lots) {
   for (std::size_t i = 0; i < batch.members.size(); ++i) {
     const Member& member = batch.members[i];
     const std::int64_t wanted = member.cancel_asked ? whole_lots(member.wish.close, batch.lot) : member.lots;
-    if (on_side(member, side) && !member.cancels_close && got(i) < std::abs(wanted)) return false;
+    if (on_side(member, side) && !member.cancels_close && received_lots(i) < std::abs(wanted)) return false;
   }
   return true;
 }
@@ -112,6 +116,7 @@ bool all_want_it_cancelled(const Batch& ordered) {
   return all_want_it_cancelled(ordered, ordered.side, [&](std::size_t i) { return ordered.shares[i].allotted; });
 }
 
+// Whether further fills could open a position for a subscription whose entries were halted.
 bool opens_for_stopped(const Batch& ordered) {
   if (!ordered.some_stopped) return false;
   for (std::size_t i = 0; i < ordered.members.size(); ++i) {
@@ -123,32 +128,34 @@ bool opens_for_stopped(const Batch& ordered) {
   return false;
 }
 
-bool cross_and_order(const State& state, const Batch& batch, const Moment& moment, Returns& back, Output& out) {
-  if (give_back_if_held(state, batch, moment, back)) return true;
+// Returns true if no order was sent, so that the batch is finished.
+bool cross_and_order(const State& state, const Batch& batch, const Moment& moment, Returns& return_intents, Output& out) {
+  if (give_back_if_held(state, batch, moment, return_intents)) return true;
   const SideLots sides = lots_by_side(batch);
   InternalNettingSettled settled;
   if (sides.two_sided()) settled = settle_cross(batch, *state.mid);
   const bool cancelled = all_want_it_cancelled(batch, sides.heavier(), settled.rows);
   const std::int64_t rest = std::max(sides.buy, sides.sell) - std::min(sides.buy, sides.sell);
-  const Orderable now = rest > 0 ? orderable_now(state, batch, sides.heavier(), rest, moment.rules) : Orderable{};
+  const Orderable sendable = rest > 0 ? orderable_now(state, batch, sides.heavier(), rest, moment.rules) : Orderable{};
   std::vector<ReturnedRow> held;
-  if (rest > 0 && now.lots == 0) held = rows_after(batch, settled.rows);
+  if (rest > 0 && sendable.lots == 0) held = rows_after(batch, settled.rows);
   if (sides.two_sided()) out(with_currencies(state, std::move(settled)));
-  if (now.lots > 0) {
-    order(state, batch, sides.heavier(), now.lots, moment, out);
+  if (sendable.lots > 0) {
+    order(state, batch, sides.heavier(), sendable.lots, moment, out);
     if (cancelled) out(CancelRequested{batch.id});
   } else if (rest > 0) {
-    back(batch.id, now.why, now.reason, std::move(held));
+    return_intents(batch.id, sendable.why, sendable.reason, std::move(held));
   } else if (sides.two_sided()) {
-    finish_whole(batch, back);
+    finish_whole(batch, return_intents);
   } else {
-    back(batch.id, below_min_lot,
-         worded(moment.rules, legacy::exit_below_lot, "the remaining exit quantity is less than one lot"),
-         rows_at_end(batch, false));
+    return_intents(batch.id, below_min_lot,
+                   worded(moment.rules, legacy::exit_below_lot, "the remaining exit quantity is less than one lot"),
+                   rows_at_end(batch, false));
   }
-  return now.lots == 0;
+  return sendable.lots == 0;
 }
 
+// Whether a batch that waits for a mid price now has one, or no longer needs one.
 bool can_go_on(const State& state, const Batch& batch, Time now) {
   return batch.phase == BatchPhase::waiting_for_mid && (mid_usable(state, now) || !lots_by_side(batch).two_sided());
 }
@@ -157,27 +164,30 @@ void ask_for_mid(const Batch& batch, Time at, const Moment& moment, Output& out)
   out(DeadlineSet{{NettingBook::kind, moment.self}, mid_deadline(batch.id), at});
 }
 
+// Handles the timeout of the wait for a mid price. Entries are returned, and only the larger side of the exits is ordered.
 void execute_without_mid(const State& state, const Batch& batch, const Moment& moment, Output& out) {
-  if (Returns back(state, moment, out); give_back_if_held(state, batch, moment, back)) return;
+  if (Returns return_intents(state, moment, out); give_back_if_held(state, batch, moment, return_intents)) return;
   const std::string why = worded(moment.rules, legacy::mid_unavailable, "no mid price is available for the internal cross: {}",
                                  why_unusable(state, moment));
   out(AlertTriggered{mid_unavailable, Severity::warning, text_of(batch.id), why, moment.now});
-  SideLots closing;
+  SideLots exit_lots;
   for (const Member& member : batch.members) {
     const std::int64_t lots = whole_lots(member.wish.close, batch.lot);
-    (lots > 0 ? closing.buy : closing.sell) += std::abs(lots);
+    (lots > 0 ? exit_lots.buy : exit_lots.sell) += std::abs(lots);
   }
-  const Side side = closing.heavier();
-  const Orderable now = closing.on(side) > 0 ? orderable_now(state, batch, side, closing.on(side), moment.rules) : Orderable{};
-  if (closing.on(side) > 0 && now.lots == 0) return Returns(state, out)(batch.id, now.why, now.reason, rows_after(batch, {}));
-  std::vector<ReturnedRow> openings;
+  const Side side = exit_lots.heavier();
+  const Orderable sendable =
+      exit_lots.on(side) > 0 ? orderable_now(state, batch, side, exit_lots.on(side), moment.rules) : Orderable{};
+  if (exit_lots.on(side) > 0 && sendable.lots == 0)
+    return Returns(state, out)(batch.id, sendable.why, sendable.reason, rows_after(batch, {}));
+  std::vector<ReturnedRow> returned_entries;
   for (const Member& member : batch.members) {
     const std::int64_t lots = whole_lots(member.wish.close, batch.lot);
-    const Quantity back = lots == 0 ? member.wanted() : member.wish.open;
-    if (back != Quantity{}) openings.push_back({member.wish.intent, back});
+    const Quantity returned_quantity = lots == 0 ? member.wanted() : member.wish.open;
+    if (returned_quantity != Quantity{}) returned_entries.push_back({member.wish.intent, returned_quantity});
   }
-  Returns(state, out)(batch.id, mid_unavailable, why, std::move(openings));
-  if (now.lots > 0) out(NetOrderRequested{batch.id, side, quantity_of(now.lots, batch.lot)});
+  Returns(state, out)(batch.id, mid_unavailable, why, std::move(returned_entries));
+  if (sendable.lots > 0) out(NetOrderRequested{batch.id, side, quantity_of(sendable.lots, batch.lot)});
 }
 
 }  // namespace tally::netting

@@ -19,7 +19,8 @@ bool can_go_on(const NettingBook::State& state, const Batch& batch, Time now);
 void ask_for_mid(const Batch& batch, Time at, const Moment& moment, Output& out);
 
 // Crosses opposite intents and orders the rest. Returns true if no order was sent, so that the batch is finished.
-bool cross_and_order(const NettingBook::State& state, const Batch& batch, const Moment& moment, Returns& back, Output& out);
+bool cross_and_order(const NettingBook::State& state, const Batch& batch, const Moment& moment, Returns& return_intents,
+                     Output& out);
 
 // Handles the timeout of the wait for a mid price. Entries are returned, and only the larger side of the exits is ordered.
 void execute_without_mid(const NettingBook::State& state, const Batch& batch, const Moment& moment, Output& out);

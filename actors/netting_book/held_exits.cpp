@@ -1,3 +1,6 @@
+// Holds back exits if someone may already have closed the position manually at the broker. Such a trade appears as a position
+// drift (reconciliation break), whose lots are matched with the exits in its direction, oldest first. A member's `wish` holds its
+// requested exit (`close`) and entry (`open`) quantities.
 #include "actors/netting_book/held_exits.hpp"
 
 #include <algorithm>
@@ -53,17 +56,17 @@ std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
   for (const auto& [subscription, exit] : state.returned_exits)
     if (exiting.contains(subscription) || is_still_retried(state, exit, now)) add({exit.age, subscription, exit.quantity});
   std::ranges::stable_sort(parts, {}, [](const ExitPart& part) { return std::pair(part.age, part.member != nullptr); });
-  Quantity left = abs(state.drift);
+  Quantity unmatched = abs(state.drift);
   for (ExitPart& part : parts) {
-    if (part.size > left) part.size = Quantity::from_units(left.units() - left.units() % state.lot.units());
+    if (part.size > unmatched) part.size = Quantity::from_units(unmatched.units() - unmatched.units() % state.lot.units());
     if (part.size < state.lot) part.size = {};
-    left -= part.size;
+    unmatched -= part.size;
   }
   std::erase_if(parts, [](const ExitPart& part) { return part.size == Quantity{}; });
   return parts;
 }
 
-Quantity towards_drift(const NettingBook::State& state, Quantity size) { return state.drift < Quantity{} ? -size : size; }
+Quantity with_sign_of_drift(const NettingBook::State& state, Quantity size) { return state.drift < Quantity{} ? -size : size; }
 
 std::string held_exit_reason(const NettingBook::State& state) {
   if (!state.drift_cash) return "the broker's position differs by " + state.drift.text() + ", and it has reported no such trade";
@@ -76,7 +79,7 @@ std::vector<HeldExit> held_exits(const NettingBook::State& state, Time now) {
   std::vector<HeldExit> held;
   for (const ExitPart& part : matched_exits(state, now)) {
     if (held.empty() || held.back().subscription != part.subscription) held.push_back({part.subscription, {}});
-    held.back().quantity += towards_drift(state, part.size);
+    held.back().quantity += with_sign_of_drift(state, part.size);
   }
   return held;
 }
@@ -129,7 +132,7 @@ std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& stat
     IntentsReturned returned{{ProductId(moment.self), kind, 0}, why, reason, {}, lane.returns + 1, OrderCause::unassigned_trade};
     for (const Member& member : lane.waiting)
       if (const auto size = sizes.find(&member); size != sizes.end())
-        returned.rows.push_back({member.wish.intent, member.wish.open + towards_drift(state, size->second)});
+        returned.rows.push_back({member.wish.intent, member.wish.open + with_sign_of_drift(state, size->second)});
     if (returned.rows.empty()) return;
     std::ranges::sort(returned.rows, {}, &ReturnedRow::intent);
     if (!after) after = state;

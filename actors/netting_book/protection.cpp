@@ -1,3 +1,5 @@
+// Queries on a product's protective stops: their levels, and the quantities that rest or should rest as orders at the broker. For
+// any other quantity, the node watches the level itself. `drift` is the broker's position less the recorded one.
 #include "actors/netting_book/protection.hpp"
 
 #include <algorithm>
@@ -15,7 +17,7 @@ Quantity unassigned_against(const NettingBook::State& state, Direction direction
   return std::max(-in_direction(state.drift, direction), Quantity{});
 }
 
-bool is_under(const NettingBook::State& state, const StopHolder& holder, const SourceStop& stop) {
+bool is_protected_by(const NettingBook::State& state, const StopHolder& holder, const SourceStop& stop) {
   return holder.source == stop.source && direction_held(state, holder) == stop.terms.direction;
 }
 
@@ -39,14 +41,14 @@ std::int64_t lots_that_may_rest(const NettingBook::State& state, std::int64_t lo
   return is_below_venue_minimum(state, quantity_of(lots, state.lot), level) ? 0 : lots;
 }
 
-// Allocates at most `room` among the stop's holders, in proportion to the lots that they are not already exiting.
-void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, Quantity>& intents, Quantity room,
+// Allocates at most `capacity` among the stop's holders, in proportion to the lots that they are not already exiting.
+void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, Quantity>& intents, Quantity capacity,
                 WantedStop& wanted) {
   const Direction direction = wanted.stop->terms.direction;
   std::vector<Share> shares;
   std::int64_t weight = 0;
   for (const auto& [subscription, holder] : state.protection->holders) {
-    if (!is_under(state, holder, *wanted.stop)) continue;
+    if (!is_protected_by(state, holder, *wanted.stop)) continue;
     Quantity kept = abs(holder.position);
     if (const auto intent = intents.find(subscription); intent != intents.end())
       kept += std::min(in_direction(intent->second, direction), Quantity{});
@@ -55,7 +57,7 @@ void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, 
     weight += shares.back().weight;
     wanted.rows.push_back({{subscription, 0}, holder.investor, holder.source, {}, {}});
   }
-  const std::int64_t lots = lots_that_may_rest(state, std::min(weight, whole_lots(room, state.lot)), wanted.level);
+  const std::int64_t lots = lots_that_may_rest(state, std::min(weight, whole_lots(capacity, state.lot)), wanted.level);
   std::vector<std::int64_t> parts(shares.size());
   if (lots > 0) allot(shares, weight, lots, parts);
   for (std::size_t i = 0; i < parts.size(); ++i) wanted.rows[i].close = quantity_of(-direction.value * parts[i], state.lot);
@@ -87,13 +89,13 @@ bool is_lost(const NettingBook::State& state, const SourceStop& stop) {
   if (!stop.was_placed || stop.triggered) return false;
   if (!book.unsupported) return stop.unrested_since.has_value();
   const StopOrder* order = open_stop_order(book, stop.source);
-  Quantity bare = held_under(state, stop) - (order ? order->leaves() : Quantity{});
+  Quantity unprotected = held_under(state, stop) - (order ? order->leaves() : Quantity{});
   for_each_open_intent(state, false, [&](SubscriptionId subscription, Quantity wanted) {
     if (const auto holder = book.holders.find(subscription);
-        holder != book.holders.end() && is_under(state, holder->second, stop))
-      bare += std::min(in_direction(wanted, stop.terms.direction), Quantity{});
+        holder != book.holders.end() && is_protected_by(state, holder->second, stop))
+      unprotected += std::min(in_direction(wanted, stop.terms.direction), Quantity{});
   });
-  return bare >= state.lot;
+  return unprotected >= state.lot;
 }
 
 }  // namespace
@@ -129,9 +131,9 @@ const StopOrder* find_stop_order(const StopBook& book, const BatchId& batch) {
 
 Quantity covered_by(const StopOrder& order, SubscriptionId owner) {
   const Batch& batch = order.batch;
-  const std::size_t place = place_of(batch, {owner, 0});
-  if (place == batch.members.size()) return {};
-  return quantity_of(batch.shares[place].weight - batch.shares[place].allotted, batch.lot);
+  const std::size_t member_index = place_of(batch, {owner, 0});
+  if (member_index == batch.members.size()) return {};
+  return quantity_of(batch.shares[member_index].weight - batch.shares[member_index].allotted, batch.lot);
 }
 
 Quantity resting_for(const StopBook& book, Direction direction) {
@@ -144,7 +146,7 @@ Quantity resting_for(const StopBook& book, Direction direction) {
 Quantity held_under(const NettingBook::State& state, const SourceStop& stop) {
   Quantity sum;
   for (const auto& [subscription, holder] : state.protection->holders)
-    if (is_under(state, holder, stop)) sum += quantity_of(whole_lots(abs(holder.position), state.lot), state.lot);
+    if (is_protected_by(state, holder, stop)) sum += quantity_of(whole_lots(abs(holder.position), state.lot), state.lot);
   return sum;
 }
 
@@ -180,16 +182,17 @@ std::vector<WantedStop> wanted_stops(const NettingBook::State& state) {
   std::ranges::stable_sort(all, {}, [&](const WantedStop& one) { return direction.value > 0 ? -one.level : one.level; });
   std::map<SubscriptionId, Quantity> intents;
   for_each_open_intent(state, true, [&](SubscriptionId subscription, Quantity wanted) { intents[subscription] += wanted; });
-  Quantity room =
+  Quantity capacity =
       std::min(stop_capacity(state, direction), net_position(state, direction) - open_intents(state, true).against(direction));
   for (WantedStop& wanted : all) {
-    if (wanted.stop->terms.direction != direction || room < state.lot) continue;
-    allot_stop(state, intents, room, wanted);
-    room -= wanted.size;
+    if (wanted.stop->terms.direction != direction || capacity < state.lot) continue;
+    allot_stop(state, intents, capacity, wanted);
+    capacity -= wanted.size;
   }
   return all;
 }
 
+// Whether less than the target quantity of an untriggered stop rests at the broker.
 bool is_unrested(const StopBook& book, const WantedStop& wanted) {
   const StopOrder* order = open_stop_order(book, wanted.stop->source);
   const bool rests = order && order->rests() && order->level == wanted.level;

@@ -79,6 +79,7 @@ struct WantedStop {
 };
 // Returns the target order for each stop that has a level, nearest level first. A size may be zero.
 std::vector<WantedStop> wanted_stops(const NettingBook::State& state);
+// Whether less than the target quantity of an untriggered stop rests at the broker.
 bool is_unrested(const StopBook& book, const WantedStop& wanted);
 
 }  // namespace netting

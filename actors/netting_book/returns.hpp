@@ -37,7 +37,8 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole);
 // Like rows_at_end(), for a batch that ends with the allocations `traded`, which are not applied to the state yet.
 std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitRow>& traded);
 
-void finish_whole(const Batch& batch, Returns& back);
+// These end a batch that was filled completely (finish_whole), or whose order ended before it was filled (finish_short).
+void finish_whole(const Batch& batch, Returns& return_intents);
 void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, Output& out);
 void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, OrderCause cause,
                   Output& out);
@@ -45,10 +46,10 @@ void finish_short(const NettingBook::State& state, const BatchId& id, const Rule
 // Returns the batch's whole unfilled quantity. Members that match the predicate get the code `why`. The others get ASK_AGAIN, so
 // that they resubmit.
 void give_back(const Batch& batch, const RuleId& why, std::string reason,
-               const std::function<bool(const Member&)>& is_refused_entry, Returns& back);
+               const std::function<bool(const Member&)>& is_refused_entry, Returns& return_intents);
 
 // These detect and return a batch that contains a halted entry.
 bool holds_stopped_opening(const Batch& batch);
-void give_back_stopped(const Batch& batch, Returns& back);
+void give_back_stopped(const Batch& batch, Returns& return_intents);
 
 }  // namespace tally::netting

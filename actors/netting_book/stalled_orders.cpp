@@ -1,3 +1,5 @@
+// The netting book's rules for a stalled order: when exits may bypass it, and when it is replaced or expires. An order is "in
+// doubt" if it is unknown whether the broker has it. A member's `wish` holds its exit (`close`) and entry (`open`) quantities.
 #include "actors/netting_book/stalled_orders.hpp"
 
 #include <algorithm>
@@ -35,10 +37,10 @@ bool only_enters(const Batch& ordered) {
 
 bool has_opposite_exit(const NettingBook::State& state, const Batch& ordered) {
   const auto opposes = [&](const Member& member) { return sign(member.wish.close) == (ordered.side == Side::buy ? -1 : 1); };
-  const auto holds_one = [&](const Batch& other) {
+  const auto has_opposing_member = [&](const Batch& other) {
     return other.id != ordered.id && std::ranges::any_of(other.members, opposes);
   };
-  return std::ranges::any_of(state.shared.waiting, opposes) || std::ranges::any_of(state.open, holds_one);
+  return std::ranges::any_of(state.shared.waiting, opposes) || std::ranges::any_of(state.open, has_opposing_member);
 }
 
 }  // namespace

@@ -1,3 +1,5 @@
+// Applies events to the netting book's record of protective stops (StopBook). Each signal source has one stop per direction.
+// `offered` holds the stop terms for each source's next position, and `asks` counts the requests to confirm a crossing price.
 #include "actors/netting_book/stop_folds.hpp"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Checks waiting intents (members) against the stop orders that rest at the broker, so that no position is sold twice. A
+// conflicting stop is cancelled before the intent trades. A member's `wish` holds its exit (`close`) and entry (`open`)
+// quantities.
 #include "actors/netting_book/stop_gate.hpp"
 
 #include <algorithm>
@@ -46,6 +49,7 @@ void StopGate::cancel(const StopOrder& order) {
   out_(CancelRequested{order.batch.id});
 }
 
+// Cancels the farthest stops of that direction until at most the quantity `room` rests.
 void StopGate::cancel_beyond(Direction direction, Quantity room) {
   std::vector<const StopOrder*> orders;
   for (const StopOrder& order : book_.orders)
@@ -119,7 +123,7 @@ void StopGate::return_part(BatchKind lane, std::vector<Member>& members, const R
   }
   std::erase_if(members, [](const Member& member) { return member.wanted() == Quantity{}; });
   std::ranges::sort(rows, {}, &ReturnedRow::intent);
-  back_({book_.product, lane, 0}, why, reason, std::move(rows), cause);
+  return_intents_({book_.product, lane, 0}, why, reason, std::move(rows), cause);
 }
 
 void StopGate::return_refused(BatchKind lane, std::vector<Member>& members) {
@@ -127,14 +131,14 @@ void StopGate::return_refused(BatchKind lane, std::vector<Member>& members) {
               [&](const Member& member) { return exceeds_position(member) ? member.wanted() : Quantity{}; });
   return_part(lane, members, Code::STOP_LEVEL_CROSSED, "the price is beyond the level of the protective stop", {},
               [&](const Member& member) { return is_beyond_level(member) ? member.wish.open : Quantity{}; });
-  OpenIntents patient = admitted_;
+  OpenIntents with_resting_entries = admitted_;
   return_part(lane, members, Code::STOP_CONFLICT,
               "a protective stop would have to be cancelled while this limit or stop entry waits. Use market entries", {},
               [&](const Member& member) {
                 if (member.entry == 0 || member.wish.close != Quantity{}) return Quantity{};
                 if (state_.entries.at(member.entry - 1).type == OrderType::market) return Quantity{};
-                if (free_part(member, patient) < abs(tradable_part(member, state_.lot))) return member.wish.open;
-                patient.add(member.wanted());
+                if (free_part(member, with_resting_entries) < abs(tradable_part(member, state_.lot))) return member.wish.open;
+                with_resting_entries.add(member.wanted());
                 return Quantity{};
               });
 }
@@ -185,6 +189,7 @@ std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const 
   return members;
 }
 
+// Reduces `members` to the intents that may trade now. The others keep waiting, or are returned to their subscriptions.
 void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   return_refused(lane, members);
   hold_back_opposing(members);

@@ -24,8 +24,13 @@ bool was_crossed_in_session(const NettingBook::State& state, const SourceStop& s
 // Use one instance per decision. Requires `state.protection`.
 class StopGate {
  public:
-  StopGate(const NettingBook::State& state, const Moment& moment, Returns& back, Output& out)
-      : state_(state), book_(*state.protection), moment_(moment), back_(back), out_(out), admitted_(open_intents(state, false)) {}
+  StopGate(const NettingBook::State& state, const Moment& moment, Returns& return_intents, Output& out)
+      : state_(state),
+        book_(*state.protection),
+        moment_(moment),
+        return_intents_(return_intents),
+        out_(out),
+        admitted_(open_intents(state, false)) {}
 
   // Reduces `members` to the intents that may trade now. The others keep waiting, or are returned to their subscriptions.
   void admit(BatchKind lane, std::vector<Member>& members);
@@ -52,7 +57,7 @@ class StopGate {
   const NettingBook::State& state_;
   const StopBook& book_;
   const Moment& moment_;
-  Returns& back_;
+  Returns& return_intents_;
   Output& out_;
   OpenIntents admitted_;
   std::vector<BatchId> cancelled_;

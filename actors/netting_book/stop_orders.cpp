@@ -1,3 +1,4 @@
+// The netting book's decisions that place, resize, retry and trigger protective stop orders.
 #include "actors/netting_book/stop_orders.hpp"
 
 #include <algorithm>
@@ -18,8 +19,8 @@ constexpr std::int64_t brief_retry_s_max = 30;
 constexpr std::int64_t refused_retry_s_max = 300;
 constexpr int split_like_drift_divisor = 50;
 
-std::int64_t stop_back_off_ns(std::uint32_t failures, std::int64_t most_s) {
-  return std::min(std::int64_t{1} << std::min(failures, 30U), most_s) * ns_per_s;
+std::int64_t stop_back_off_ns(std::uint32_t failures, std::int64_t delay_max_s) {
+  return std::min(std::int64_t{1} << std::min(failures, 30U), delay_max_s) * ns_per_s;
 }
 
 void back_off_until(Time at, const StopOrder& order, const Moment& moment, Output& out) {
@@ -27,7 +28,7 @@ void back_off_until(Time at, const StopOrder& order, const Moment& moment, Outpu
 }
 
 // Returns the stop that has lost its order `batch`. Null if the book cancelled the order itself, or no longer needs the stop.
-const SourceStop* stop_left_bare(const NettingBook::State& state, const BatchId& batch) {
+const SourceStop* stop_that_lost_order(const NettingBook::State& state, const BatchId& batch) {
   const StopOrder* order = state.protection ? find_stop_order(*state.protection, batch) : nullptr;
   return order && !order->batch.cancel_requested ? find_stop(*state.protection, order->source, order->direction()) : nullptr;
 }
@@ -94,22 +95,22 @@ class StopUpkeep {
       if (order) resize(*order, wanted);
       if (is_unrested(book_, wanted) != wanted.stop->unrested_since.has_value()) wake_at(moment_.now);
       if (wanted.stop->crossed_at && !wanted.stop->noticed_at && queues_exits(state_, moment_)) wake_at(moment_.now);
-      if (const auto due = watched_trigger_time(state_, *wanted.stop, moment_); due && has_come(*due)) any_crossed = true;
+      if (const auto due = watched_trigger_time(state_, *wanted.stop, moment_); due && is_due_else_wake(*due)) any_crossed = true;
     }
     if (any_crossed) report_crossing();
-    if (is_waiting() && is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
+    if (has_queued_intents() && is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
     return next_;
   }
 
  private:
   void wake_at(Time at) { next_ = std::min(next_.value_or(at), at); }
 
-  bool has_come(Time at) {
+  bool is_due_else_wake(Time at) {
     if (at > moment_.now) wake_at(at);
     return at <= moment_.now;
   }
 
-  bool is_waiting() const { return !state_.shared.waiting.empty() || !state_.withdrawals.waiting.empty(); }
+  bool has_queued_intents() const { return !state_.shared.waiting.empty() || !state_.withdrawals.waiting.empty(); }
 
   bool may_send(const SourceStop& stop) {
     if (stop.retry_at || (stop.crossed_at && stop.was_placed)) return false;
@@ -120,7 +121,7 @@ class StopUpkeep {
     if (state_.open.empty() || takes_orders_while_closed(state_, moment_)) return true;
     const Time since = std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now));
     const bool clock_set_back = moment_.now < since;
-    return clock_set_back || has_come(since + fill_gathering_ns);
+    return clock_set_back || is_due_else_wake(since + fill_gathering_ns);
   }
 
   bool place(const WantedStop& wanted) {
@@ -140,19 +141,20 @@ class StopUpkeep {
 
   void resize(const StopOrder& order, const WantedStop& wanted) {
     if (order.direction() != wanted.stop->terms.direction || order.leaves() == wanted.size) return;
-    if (!order.rests() || wanted.stop->triggered || book_.unsupported || is_waiting() || !may_send(*wanted.stop)) return;
+    if (!order.rests() || wanted.stop->triggered || book_.unsupported || has_queued_intents() || !may_send(*wanted.stop)) return;
     if (is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
     const bool grows = wanted.size > order.leaves();  // for example after a queued exit has ended unfilled
     if (can_trade_now(state_, moment_.now) || (grows && takes_orders_while_closed(state_, moment_))) gate_.cancel(order);
   }
 
   void report_crossing() {
-    const auto again_after = [&](Time asked, std::uint32_t asks) {
+    const auto next_report_time = [&](Time asked, std::uint32_t asks) {
       return time_after_open(asked, stop_back_off_ns(asks, brief_retry_s_max), std::span(&state_.closure, 1));
     };
-    if (book_.asked_at && *book_.asked_at <= moment_.now && !has_come(again_after(*book_.asked_at, book_.asks - 1))) return;
+    if (book_.asked_at && *book_.asked_at <= moment_.now && !is_due_else_wake(next_report_time(*book_.asked_at, book_.asks - 1)))
+      return;
     out_(StopLevelCrossed{book_.product, state_.mark, moment_.now});
-    wake_at(again_after(moment_.now, book_.asks));
+    wake_at(next_report_time(moment_.now, book_.asks));
   }
 
   const NettingBook::State& state_;
@@ -204,7 +206,7 @@ void trigger_by_fill(const NettingBook::State& state, const StopOrder& order, co
 }
 
 void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, const Moment& moment, Output& out) {
-  const SourceStop* stop = stop_left_bare(state, rejected.batch);
+  const SourceStop* stop = stop_that_lost_order(state, rejected.batch);
   if (!stop) return;
   if (rejected.cause == OrderCause::stops_unsupported) {
     // This is normal at a broker without stop orders. Warn only if a stop has rested before, because the operator then relies on
@@ -231,7 +233,7 @@ void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, 
 
 // Even an immediate renewal waits for a deadline, because that input carries the current price.
 void renew_stop(const NettingBook::State& state, const OrderCanceled& canceled, const Moment& moment, Output& out) {
-  if (!stop_left_bare(state, canceled.batch)) return;
+  if (!stop_that_lost_order(state, canceled.batch)) return;
   const StopOrder& order = *find_stop_order(*state.protection, canceled.batch);
   const Time from = canceled.expired ? std::min(order.batch.formed_at, moment.now) : moment.now;
   back_off_until(std::max(from + stop_renewal_ns, moment.now), order, moment, out);

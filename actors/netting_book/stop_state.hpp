@@ -55,15 +55,15 @@ struct StopBook {
   std::vector<SourceStop> stops{};
   std::vector<StopOrder> orders{};  // open orders, at most one per source
   std::vector<StopOrder> ended{};   // kept for late fills, oldest first
-  std::uint64_t planned = 0;
-  std::uint64_t triggers = 0;
-  bool unsupported = false;        // the venue does not accept stop orders
-  bool settling = false;           // subscriptions may respond with an intent, so no stop is placed before the next deadline
-  Price quote{};                   // the broker's quote for checking waiting entries, or zero
-  std::optional<Time> check_at{};  // time of the next check
-  std::optional<Time> asked_at{};  // time of the last StopLevelCrossed, which requests confirmation of the price
-  std::uint32_t asks = 0;          // number of consecutive StopLevelCrossed events
-  Time refused_until{};            // the market open that follows the last exit rejected outside trading hours
+  std::uint64_t planned = 0;        // batch number of the last stop order
+  std::uint64_t triggers = 0;       // number of StopTriggered events
+  bool unsupported = false;         // the venue does not accept stop orders
+  bool settling = false;            // subscriptions may respond with an intent, so no stop is placed before the next deadline
+  Price quote{};                    // the broker's quote for checking waiting entries, or zero
+  std::optional<Time> check_at{};   // time of the next check
+  std::optional<Time> asked_at{};   // time of the last StopLevelCrossed, which requests confirmation of the price
+  std::uint32_t asks = 0;           // number of consecutive StopLevelCrossed events
+  Time refused_until{};             // the market open that follows the last exit rejected outside trading hours
 };
 BOOST_DESCRIBE_STRUCT(StopBook, (),
                       (product, holders, offered, stops, orders, ended, planned, triggers, unsupported, settling, quote, check_at,

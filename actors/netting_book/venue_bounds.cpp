@@ -1,3 +1,5 @@
+// Fits an order to the venue's trading status and size limits. After a rejection as too large, later orders are capped at half
+// its size.
 #include "actors/netting_book/venue_bounds.hpp"
 
 #include <algorithm>
@@ -32,12 +34,13 @@ bool order_cap_applies(const NettingBook::State& state, const Batch& batch, std:
 
 // The venue values an order at its own price, so 10 % of the maximum notional is reserved for a price move since the mark.
 std::int64_t lots_per_order_max(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
-  Int128 most = lots;
-  if (order_cap_applies(state, batch, lots)) most = std::min<Int128>(most, whole_lots(state.order_cap, batch.lot));
+  Int128 order_lots_max = lots;
+  if (order_cap_applies(state, batch, lots))
+    order_lots_max = std::min<Int128>(order_lots_max, whole_lots(state.order_cap, batch.lot));
   if (state.bounds && state.bounds->notional_max > Money{})
     if (const Money per_lot = abs(notional(state.mark, batch.lot, batch.multiplier)); per_lot != Money{})
-      most = std::min(most, state.bounds->notional_max.units() / 10 * 9 / per_lot.units());
-  return std::max<std::int64_t>(static_cast<std::int64_t>(most), 1);
+      order_lots_max = std::min(order_lots_max, state.bounds->notional_max.units() / 10 * 9 / per_lot.units());
+  return std::max<std::int64_t>(static_cast<std::int64_t>(order_lots_max), 1);
 }
 
 Orderable within_bounds(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
@@ -69,16 +72,16 @@ Orderable within_bounds(const NettingBook::State& state, const Batch& batch, std
 
 Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
   Orderable allowed = within_bounds(state, batch, lots, rules);
-  const std::int64_t most = lots_per_order_max(state, batch, allowed.lots);
+  const std::int64_t order_lots_max = lots_per_order_max(state, batch, allowed.lots);
   if (state.may_be_halted && is_cash_bound(batch) && lots_by_side(batch).heavier() == Side::buy) {
-    std::int64_t entries = lots;
-    for (const Member& member : batch.members) entries -= std::max<std::int64_t>(whole_lots(member.wish.close, batch.lot), 0);
-    const std::int64_t first = lots - entries / 2;
-    if (entries > 1 && first <= most && within_bounds(state, batch, entries / 2, rules).lots > 0)
+    std::int64_t entry_lots = lots;
+    for (const Member& member : batch.members) entry_lots -= std::max<std::int64_t>(whole_lots(member.wish.close, batch.lot), 0);
+    const std::int64_t first = lots - entry_lots / 2;
+    if (entry_lots > 1 && first <= order_lots_max && within_bounds(state, batch, entry_lots / 2, rules).lots > 0)
       return {first, given_back::ask_again, "half of the entry waits until the product trades again"};
   }
-  if (allowed.lots <= most) return allowed;
-  const std::int64_t orders = (lots - 1) / most + 1;  // equal parts, so that the last order is not below the minimum
+  if (allowed.lots <= order_lots_max) return allowed;
+  const std::int64_t orders = (lots - 1) / order_lots_max + 1;  // equal parts, so that the last order is not below the minimum
   return {(lots - 1) / orders + 1, given_back::ask_again, "the order exceeds the venue's maximum value"};
 }
 
