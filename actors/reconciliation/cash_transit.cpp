@@ -1,3 +1,5 @@
+// Tracks deposits and withdrawals that are recorded but not yet visible at the broker, and allows for them in the cash
+// reconciliation.
 #include "actors/reconciliation/cash_transit.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
 // The reconciliation of the account's positions and cash with a complete broker report. Differences become drifts (breaks).
+// `ours` is the figure in our books. A position has `moved` if a trade was reported while the request to the broker was open.
 #include <algorithm>
 
 #include "actors/reconciliation/legacy_wording.hpp"
@@ -79,15 +80,15 @@ std::optional<Money> expected_balance(const ReconciliationState& state, const st
 // A difference below the minimum unit is the broker's rounding.
 void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& new_drifts, Time now, Output& out) {
   for (const auto& [currency, balance] : state.foreign) {
-    const std::optional<Money> known = balance.reported ? expected_balance(state, currency, balance.ours) : std::nullopt;
-    if (!known) continue;
-    const Money found = *balance.reported - *known;
-    if (abs(found) < std::max(balance.minimum_unit, state.balance_rounding)) continue;
-    take_cash(state, {}, found, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
-              {{}, {}, {}, found}, new_drifts, now, out);
-    if (found < Money{})
+    const std::optional<Money> expected = balance.reported ? expected_balance(state, currency, balance.ours) : std::nullopt;
+    if (!expected) continue;
+    const Money difference = *balance.reported - *expected;
+    if (abs(difference) < std::max(balance.minimum_unit, state.balance_rounding)) continue;
+    take_cash(state, {}, difference, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
+              {{}, {}, {}, difference}, new_drifts, now, out);
+    if (difference < Money{})
       out(AlertTriggered{Code::FOREIGN_CASH_MISSING, Severity::critical, currency,
-                         "The broker's cash balance is " + recorded_money_text(-found) + " " + currency +
+                         "The broker's cash balance is " + recorded_money_text(-difference) + " " + currency +
                              " lower than the books. See docs/operations.md#cash-drift",
                          now});
   }
@@ -106,11 +107,12 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   const Money before = open ? unexplained_in(open->second) : Money{};
   BalanceResult result = compare_with_range(state.pending, difference->excess(), cash_tolerance(state));
-  Money found = result.difference() - before;
-  if (abs(found) < cash_tolerance(state) && result.difference() != Money{}) found = {};
-  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, new_drifts, now, out);
+  Money new_difference_amount = result.difference() - before;
+  if (abs(new_difference_amount) < cash_tolerance(state) && result.difference() != Money{}) new_difference_amount = {};
+  take_cash(state, {}, new_difference_amount, {}, "the venue's balance is " + state.balance->text(),
+            {{}, {}, {}, new_difference_amount}, new_drifts, now, out);
   // The balance does not show a movement that the broker has reported, so the two cancel out.
-  if (open && open->second.amount + found == Money{} && result.difference() != Money{})
+  if (open && open->second.amount + new_difference_amount == Money{} && result.difference() != Money{})
     result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state));
   range = std::move(result.range);
   return std::move(result.check);
@@ -134,7 +136,7 @@ void defer_cash_check(const ReconciliationState& state, std::uint64_t& new_drift
 
 // The broker's balance minus the recorded cash while position drifts are open, adjusted for unassigned trades with a reported
 // price. The treasury allows for the other trades, because it has the marks.
-std::optional<Money> excess_beside_drifts(const ReconciliationState& state) {
+std::optional<Money> excess_during_position_drifts(const ReconciliationState& state) {
   std::optional<Money> expected = expected_balance(state, {}, state.cash + state.remainder.total(), &ComparedPosition::reported);
   if (!state.balance || !expected || has_moved(state)) return std::nullopt;
   if (const NumberedDrift* open = cash_drift_of(state, {}, {})) *expected -= unexplained_in(open->second);
@@ -151,18 +153,18 @@ std::optional<Money> excess_beside_drifts(const ReconciliationState& state) {
 
 // The cash that is missing at the broker while position drifts are open. Accrued fees and rounding are not tracked during that
 // time, so they widen the tolerance.
-Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees, Time now, Boxed<CashRange>& range) {
-  const std::optional<Money> excess = excess_beside_drifts(state);
+Money deficit_during_position_drifts(const ReconciliationState& state, Money accrued_fees, Time now, Boxed<CashRange>& range) {
+  const std::optional<Money> excess = excess_during_position_drifts(state);
   if (!excess) return {};
   const Money noise =
       Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) + accrued_fees;
   if (!lists_pending_transfers(state.rules)) return legacy_deficit_beside_drifts(state, *excess, noise, now);
-  const auto below = [&](Money end) { return end - *excess < noise ? Money{} : end - *excess; };
+  const auto shortfall_from = [&](Money end) { return end - *excess < noise ? Money{} : end - *excess; };
   if (!range) range.emplace().pending = state.pending.list();
   if (match_transfers(range->pending, *excess, noise).match == BalanceMatch::none)
-    range->suspense = below(high_end(range->pending));
-  range->absent = below({});
-  return below(low_end(range->pending));
+    range->suspense = shortfall_from(high_end(range->pending));
+  range->absent = shortfall_from({});
+  return shortfall_from(low_end(range->pending));
 }
 
 // Reconciles positions and cash, and emits the drifts and the result. Returns whether the positions agree.
@@ -200,7 +202,8 @@ bool compare(const ReconciliationState& state, const VenueStateFolded& report, c
   if (lists_pending_transfers(state.rules) && !range && state.pending.has_balance && !skipped)
     range = CashRange{.pending = state.pending.list(), .confirmed = state.pending.confirmed};
   const Money accrued_fees = std::clamp(report.notes.value_or({}).accrued_fees, Money{}, boundary::amount_max);
-  if (proves_cash(state.rules) && !positions_agree) unproven = deficit_beside_drifts(state, accrued_fees, moment.now, range);
+  if (proves_cash(state.rules) && !positions_agree)
+    unproven = deficit_during_position_drifts(state, accrued_fees, moment.now, range);
   if (range) {
     range->accrued_fees = std::max(accrued_fees, state.remainder.fees);
     range->at = moment.now;
@@ -217,20 +220,20 @@ bool has_moved(const ReconciliationState& state) {
 }
 
 std::optional<CashDifference> cash_difference(const ReconciliationState& state) {
-  const auto known = state.balance ? expected_balance(state, {}, state.cash + state.remainder.total()) : std::nullopt;
-  if (!known) return std::nullopt;
+  const auto expected = state.balance ? expected_balance(state, {}, state.cash + state.remainder.total()) : std::nullopt;
+  if (!expected) return std::nullopt;
   const NumberedDrift* open = cash_drift_of(state, {}, {});
-  const Money unbooked = *state.balance - *known;
+  const Money unbooked = *state.balance - *expected;
   const Money before = open ? unexplained_in(open->second) : Money{};
   if (lists_pending_transfers(state.rules)) {
     // A known difference must not be mistaken for a transfer, so it is deducted first, unless the balance matches better without
     // that.
-    const auto beside = [&](Money earlier) {
+    const auto residual_after = [&](Money earlier) {
       return match_transfers(state.pending.list(), unbooked + before - earlier, cash_tolerance(state)).residual;
     };
     const Money earlier = open || state.pending.open.empty() ? before : state.pending.residual;
-    const Money found = beside(earlier), alone = earlier == Money{} ? found : beside({});
-    const Money residual = abs(alone) < abs(found) ? alone : found + earlier;
+    const Money with_earlier = residual_after(earlier), without_earlier = earlier == Money{} ? with_earlier : residual_after({});
+    const Money residual = abs(without_earlier) < abs(with_earlier) ? without_earlier : with_earlier + earlier;
     return CashDifference{residual - earlier, earlier, unbooked + before - residual};
   }
   const Money transfers = open_transfers_of(state).explained(unbooked + before);

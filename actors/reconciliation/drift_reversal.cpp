@@ -49,10 +49,10 @@ void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift
           new_drifts, now, out);
   if (!fact.cash || state.balance) return;
   // If the assignment price differed from the broker's price, the difference became a cash drift. Reverse that too.
-  const Money left = *fact.cash + notional(drift.price, quantity, position.multiplier);
-  if (abs(left) >= state.minimum_unit)
-    take_cash(state, drift.product, -left, position.currency, "an assignment at another price was reversed", {fact.at},
-              new_drifts, now, out);
+  const Money price_difference = *fact.cash + notional(drift.price, quantity, position.multiplier);
+  if (abs(price_difference) >= state.minimum_unit)
+    take_cash(state, drift.product, -price_difference, position.currency, "an assignment at another price was reversed",
+              {fact.at}, new_drifts, now, out);
 }
 
 }  // namespace

@@ -1,3 +1,5 @@
+// Opens, replaces and resolves drifts (reconciliation breaks). A drift never changes: a new value supersedes it under a new
+// number. `new_drifts` counts the drifts that the current decision has opened.
 #include "actors/reconciliation/drifts.hpp"
 
 #include <algorithm>
@@ -11,7 +13,7 @@
 namespace tally::reconciling {
 namespace {
 
-const char* replaced(const ReconciliationState& state) {
+const char* drift_replaced_reason(const ReconciliationState& state) {
   return worded(state.rules, legacy::drift_replaced, "The difference changed, so a new drift replaces this one.");
 }
 
@@ -35,8 +37,8 @@ std::optional<DriftOrigin> origin_after(const ReconciliationState& state, const 
   return origin;
 }
 
-void take_quantity(const ReconciliationState& state, ProductId product, Quantity quantity, const std::string& cause,
-                   const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
+void add_to_position_drift(const ReconciliationState& state, ProductId product, Quantity quantity, const std::string& cause,
+                           const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
   if (quantity == Quantity{} || product.empty()) return;
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
   const auto position = state.positions.find(product);
@@ -56,11 +58,12 @@ std::string currency_of(const ReconciliationState& state, ProductId product) {
 }
 
 const NumberedDrift* drift_of(const ReconciliationState& state, DriftKind kind, ProductId product) {
-  const auto place = std::ranges::find_if(
+  const auto found = std::ranges::find_if(
       state.drifts, [&](const auto& drift) { return drift.second.kind == kind && drift.second.product == product; });
-  return place == state.drifts.end() ? nullptr : &*place;
+  return found == state.drifts.end() ? nullptr : &*found;
 }
 
+// Builds the event that resolves a drift, without an assignee.
 DriftResolved ended(const NumberedDrift& drift, DriftResolution resolution, std::string reason, Time now) {
   const auto& [number, open] = drift;
   DriftResolved resolved{number, open.kind, resolution, open.product, open.difference, {}, {}, std::move(reason), 1, now, {}};
@@ -82,10 +85,10 @@ Money unexplained_in(const OpenDrift& drift) {
 }
 
 const NumberedDrift* cash_drift_of(const ReconciliationState& state, ProductId product, const std::string& currency) {
-  const auto place = std::ranges::find_if(state.drifts, [&](const auto& drift) {
+  const auto found = std::ranges::find_if(state.drifts, [&](const auto& drift) {
     return drift.second.kind == DriftKind::cash && drift.second.product == product && drift.second.currency == currency;
   });
-  return place == state.drifts.end() ? nullptr : &*place;
+  return found == state.drifts.end() ? nullptr : &*found;
 }
 
 DriftFact trade_fact(const ReconciliationState& state, ProductId product, Quantity quantity, Price price, Time at) {
@@ -95,13 +98,15 @@ DriftFact trade_fact(const ReconciliationState& state, ProductId product, Quanti
   return {at, price == Price{} || boundary::beyond_measure(paid) ? std::nullopt : std::optional(-paid())};
 }
 
+// Sets a product's drift to a new value. Returns whether a new drift was opened.
 bool restate(const ReconciliationState& state, const Restatement& to, std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, to.kind, to.product);
   if ((open ? open->second.difference : Quantity{}) == to.difference) return false;
-  const bool none = to.difference == Quantity{};
+  const bool is_zero = to.difference == Quantity{};
   if (open)
-    out(none ? ended(*open, to.gone, to.gone_reason, now) : ended(*open, DriftResolution::superseded, replaced(state), now));
-  if (none) return false;
+    out(is_zero ? ended(*open, to.gone, to.gone_reason, now)
+                : ended(*open, DriftResolution::superseded, drift_replaced_reason(state), now));
+  if (is_zero) return false;
   DriftDetected drift{state.drift_count + ++new_drifts, to.kind, to.product, to.expected, to.reported, to.difference,
                       playbook_of(state, to.kind),      now};
   if (records_drift_causes(state.rules)) drift.cause = to.cause;
@@ -114,6 +119,7 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
   return true;
 }
 
+// Adds `amount` to the cash drift of the product and currency.
 void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
                const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
   const bool is_known = cause != unknown_result_cause;
@@ -125,7 +131,7 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
   const bool ends = sum == Money{} && !awaits_operator;
   if (open)
     out(ends ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
-             : ended(*open, DriftResolution::superseded, replaced(state), now));
+             : ended(*open, DriftResolution::superseded, drift_replaced_reason(state), now));
   if (ends) return;
   DriftDetected drift{
       state.drift_count + ++new_drifts, DriftKind::cash, product, {}, {}, {}, playbook_of(state, DriftKind::cash), now};
@@ -137,6 +143,7 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
   out(std::move(drift));
 }
 
+// Opens a placeholder cash drift if the broker's trades end a position drift with an unknown P&L. Returns whether it did.
 bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing, Money fee,
                          std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
@@ -147,22 +154,23 @@ bool take_unknown_result(const ReconciliationState& state, ProductId product, co
   return true;
 }
 
+// Adds a broker report that matches nothing in our books to the position and cash drifts.
 void take_report(const ReconciliationState& state, const UnbookedReport& report, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, report.product);
   const bool closes = open && open->second.difference == -report.quantity;
   const bool priced = closes && open->second.origin && open->second.origin->cash && report.trade.cash;
-  const Money result = priced ? *open->second.origin->cash + *report.trade.cash : Money{};
+  const Money round_trip_pnl = priced ? *open->second.origin->cash + *report.trade.cash : Money{};
   std::uint64_t new_drifts = 0;
   const Money fee = report.currency.empty() ? report.amount : Money{};
   const bool took_fee = closes && !priced && take_unknown_result(state, report.product, report.trade, fee, new_drifts, now, out);
-  take_quantity(state, report.product, report.quantity, report.cause, report.trade, new_drifts, now, out);
+  add_to_position_drift(state, report.product, report.quantity, report.cause, report.trade, new_drifts, now, out);
   if (took_fee && report.currency.empty()) return;
   const std::string traded_in = currency_of(state, report.product);
-  if (report.currency != traded_in || result == Money{})
+  if (report.currency != traded_in || round_trip_pnl == Money{})
     take_cash(state, report.product, report.amount, report.currency, report.cause, report.movement, new_drifts, now, out);
-  if (result != Money{})
-    take_cash(state, report.product, result + (report.currency == traded_in ? report.amount : Money{}), traded_in, report.cause,
-              {open->second.origin->first_at}, new_drifts, now, out);
+  if (round_trip_pnl != Money{})
+    take_cash(state, report.product, round_trip_pnl + (report.currency == traded_in ? report.amount : Money{}), traded_in,
+              report.cause, {open->second.origin->first_at}, new_drifts, now, out);
 }
 
 }  // namespace tally::reconciling

@@ -1,3 +1,6 @@
+// The cash reconciliation of rules versions 8 and earlier, kept to replay old journals. It infers from the broker's balance which
+// deposits and withdrawals have happened. An "announced" deposit is one that an investor has reported but nobody has confirmed.
+// In a CashDifference, `found` is the new part, and `before` is the part known from the previous report.
 #include "actors/reconciliation/legacy_transfers.hpp"
 
 #include <algorithm>
@@ -27,6 +30,7 @@ std::vector<Money> announced_amounts(const ReconciliationState& state) {
   return amounts;
 }
 
+// Whether `amount` is the sum of some open transfers, each taken in full.
 bool is_whole_transfers(const ReconciliationState& state, Money amount) {
   TransfersInTransit whole = open_transfers_of(state);
   whole.withdrawals.merge(whole.deposits);
@@ -148,9 +152,9 @@ void note_departed_withdrawals(ReconciliationState& state) {
   const std::optional<CashDifference> difference = cash_difference(state);
   if (!difference) return;
   const Money at_broker = difference->found + difference->transfers;
-  const bool one_is_back = at_broker - pending_sum(state.open_transfers) >= cash_tolerance(state);
+  const bool withdrawal_was_returned = at_broker - pending_sum(state.open_transfers) >= cash_tolerance(state);
   for (auto& [number, amount] : state.open_transfers.withdrawals) {
-    if (one_is_back) amount = abs(amount);
+    if (withdrawal_was_returned) amount = abs(amount);
     if (amount - at_broker >= cash_tolerance(state)) amount = -amount;
   }
 }
@@ -182,12 +186,12 @@ std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& 
 
 // A withdrawal that becomes a transfer leaves CashTransit, or it would explain a surplus twice.
 void note_open_transfer(ReconciliationState& state, const Transfer& transfer) {
-  const auto known = state.open_transfers.withdrawals.extract(transfer.number);
+  const auto previous = state.open_transfers.withdrawals.extract(transfer.number);
   state.open_transfers.take(transfer);
   const auto open = state.open_transfers.withdrawals.find(transfer.number);
   if (!matches_transfers_to_cash(state.rules) || open == state.open_transfers.withdrawals.end()) return;
-  if (known)
-    open->second = known.mapped();
+  if (previous)
+    open->second = previous.mapped();
   else
     state.transit.withdrawals -= std::min(state.transit.withdrawals, transfer.amount);
 }

@@ -1,3 +1,6 @@
+// Tracks deposits and payouts that may not have reached or left the broker, and matches them with its cash balance. A transfer is
+// "posted" once it is known to have happened. `excess` is the broker's balance minus the recorded cash. `known` is the cash
+// difference when the balance was last explained, and `unbooked` is that difference less later bookings.
 #include "actors/reconciliation/pending_transfers.hpp"
 
 #include <algorithm>
@@ -46,10 +49,10 @@ Money explain_balance(const PendingTransfers& transfers, Money excess, Money tol
   const Money low = low_end(list), high = high_end(list);
   result = match_transfers(list, excess, tolerance);
   for (const Money difference : list.empty() ? std::vector{excess} : possible_differences(transfers, excess - high)) {
-    TransferMatch beside = difference == Money{} ? result : match_transfers(list, excess - difference, tolerance);
-    if (beside.match == BalanceMatch::none) continue;
-    if (abs(difference) >= tolerance && result.match != BalanceMatch::none) beside.match = BalanceMatch::several;
-    result = std::move(beside);
+    TransferMatch candidate = difference == Money{} ? result : match_transfers(list, excess - difference, tolerance);
+    if (candidate.match == BalanceMatch::none) continue;
+    if (abs(difference) >= tolerance && result.match != BalanceMatch::none) candidate.match = BalanceMatch::several;
+    result = std::move(candidate);
     result.residual += difference;
     return difference;
   }
@@ -143,6 +146,7 @@ void PendingTransfers::note_flow(const InvestorLedgerUpdated& moved) {
   }
 }
 
+// Applies a change of a transfer's status.
 void PendingTransfers::note_step(const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   if (transfer.kind > TransferKind::withdrawal) return;

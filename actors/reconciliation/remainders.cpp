@@ -1,3 +1,6 @@
+// Remainders: small ordinary differences from the broker's balances, caused by rounding, accrued fees and unreported rewards.
+// They are carried forward until the treasury books them, and open no drift (reconciliation break). In a CashDifference, `found`
+// is the new part, and `before` is the part known from the previous report.
 #include "actors/reconciliation/remainders.hpp"
 
 #include <algorithm>
@@ -101,11 +104,11 @@ void carry_accrued_fees(ReconciliationState& state, Money accrued) {
   if (carried.fees <= accrued) carried.fees_seen = state.asked_at;
   if (state.asked_at - carried.fees_seen > fee_posting_ns) carried.fees = accrued;
   const Money unlisted = std::max(carried.fees - carried.accrued, Money{});
-  const Money most = accrued + (accrued < carried.accrued ? carried.fees : unlisted);
+  const Money fees_max = accrued + (accrued < carried.accrued ? carried.fees : unlisted);
   carried.accrued = accrued;
   const Money difference = new_difference(*cash_difference(state));
   if (abs(difference) < cash_tolerance(state)) return;
-  const Money fees = std::clamp(carried.fees - difference, Money{}, most);
+  const Money fees = std::clamp(carried.fees - difference, Money{}, fees_max);
   const Money rounding = carried.inexact_fills > 0 ? rounding_bound(state) : Money{};
   if (abs(difference + fees - carried.fees) < cash_tolerance(state) + rounding) carried.fees = fees;
 }
@@ -145,7 +148,7 @@ void carry_balance(ReconciliationState& state, Money accrued_fees) {
   carry_accrued_fees(state, std::clamp(accrued_fees, Money{}, boundary::amount_max));
   if (!carried.rewarded_at) carried.rewarded_at = state.asked_at;
   carry_cash(state);
-  if (const CashDifference left = *cash_difference(state); abs(left.found + left.before) < cash_tolerance(state))
+  if (const CashDifference remaining = *cash_difference(state); abs(remaining.found + remaining.before) < cash_tolerance(state))
     carried.withdrawal.reset();
   carried.inexact_fills = 0;
   carried.credited = {};

@@ -22,6 +22,7 @@ struct CashDifference {
   Money excess() const { return found + before + transfers; }
 };
 std::optional<CashDifference> cash_difference(const ReconciliationState& state);
+// Whether a trade was reported while the request to the broker was open.
 bool has_moved(const ReconciliationState& state);
 
 // A smaller difference in the cash balance is ignored.

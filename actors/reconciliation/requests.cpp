@@ -1,3 +1,5 @@
+// The reconciliation's requests for the account's state at the broker, with their timeouts and retries. The ask functions send or
+// schedule a request. `folded_to` is the time up to which executions have been processed.
 #include "actors/reconciliation/requests.hpp"
 
 #include <algorithm>
@@ -11,8 +13,8 @@ namespace {
 
 // Executions that were already processed are not requested again, except for an overlap that allows for lag at the venue.
 Time executions_from(const ReconciliationState& state) {
-  const bool known = state.overlap_ms > 0 && state.clean && state.folded_to != Time{};
-  return known ? state.folded_to + -state.overlap_ms * ns_per_ms : Time{};
+  const bool is_incremental = state.overlap_ms > 0 && state.clean && state.folded_to != Time{};
+  return is_incremental ? state.folded_to + -state.overlap_ms * ns_per_ms : Time{};
 }
 
 void send_request(const ReconciliationState& state, std::string cause, bool with_booked, const Moment& moment, Output& out) {
@@ -76,6 +78,7 @@ void ask_later(const ReconciliationState& state, const Moment& moment, Output& o
                      moment.now});
 }
 
+// Whether resolving the drift (reconciliation break) with the number `resolved` must trigger a new reconciliation.
 bool awaits_comparison(const ReconciliationState& state, std::uint64_t resolved) {
   return !state.clean && !state.request && std::ranges::none_of(state.drifts, [&](const auto& drift) {
     return drift.first != resolved && drift.second.kind == DriftKind::position;

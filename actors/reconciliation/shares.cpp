@@ -1,3 +1,4 @@
+// Validates and builds the shares into which an operator divides a drift (reconciliation break) among several subscriptions.
 #include "actors/reconciliation/shares.hpp"
 
 #include <set>
@@ -31,19 +32,21 @@ template <class Size>
 std::string share_sizes_error(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size,
                               std::uint16_t rules) {
   if (allows_signed_drift_shares(rules)) return signed_share_sizes_error(whole, shares, size);
-  Size left = whole;
+  Size unassigned = whole;
   for (const DriftShare& share : shares) {
     const Size part = (share.*size).value_or(Size{});
     if (sign(part) != sign(whole))
       return fill_placeholders(legacy::share_sign.pattern, {std::string(share.subscription.text()), whole.text()});
-    if (whole > Size{} ? part > left : part < left) return fill_placeholders(legacy::shares_exceed_drift.pattern, {whole.text()});
-    left -= part;
+    if (whole > Size{} ? part > unassigned : part < unassigned)
+      return fill_placeholders(legacy::shares_exceed_drift.pattern, {whole.text()});
+    unassigned -= part;
   }
-  return left == Size{} ? "" : fill_placeholders(legacy::shares_incomplete.pattern, {left.text()});
+  return unassigned == Size{} ? "" : fill_placeholders(legacy::shares_incomplete.pattern, {unassigned.text()});
 }
 
 }  // namespace
 
+// Returns the reason why the command's shares do not match the drift, or an empty string.
 std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command, std::uint16_t rules) {
   if (drift.kind == DriftKind::target_residual)
     return worded(rules, legacy::residual_not_shareable, "A target residual can only be acknowledged. Omit the shares.");
