@@ -1,3 +1,5 @@
+// The startup gate. After a start, the account is "disarmed" and opens no positions. It is armed by a reconciliation that is
+// clean, or that finds only the breaks with which it already traded.
 #include "actors/risk_authority/arming.hpp"
 
 #include <algorithm>
@@ -15,9 +17,10 @@ bool finds_only_known_breaks(const RiskState& state, const ReconciliationComplet
   const RiskBreaks& breaks = state.prices.breaks;
   const Money missing = completed.cash ? breaks.missing_cash : std::max(breaks.missing_cash, completed.unproven);
   if (!breaks.known || missing > breaks.known->cash + new_missing_cash_max(state)) return false;
-  std::uint64_t known = breaks.missing_cash > Money{} ? 1 : 0;
-  for (const ProductId product : breaks.known->products) known += state.products.at(product).drift != Quantity{} ? 1 : 0;
-  return completed.differences <= known;
+  std::uint64_t known_break_count = breaks.missing_cash > Money{} ? 1 : 0;
+  for (const ProductId product : breaks.known->products)
+    known_break_count += state.products.at(product).drift != Quantity{} ? 1 : 0;
+  return completed.differences <= known_break_count;
 }
 
 }  // namespace

@@ -1,3 +1,5 @@
+// Updates the risk authority's record of cash, exchange rates and positions, including for "facts" (corporate actions and
+// payments that are not trades).
 #include "actors/risk_authority/balances.hpp"
 
 #include <algorithm>
@@ -64,10 +66,10 @@ void add_cash(RiskState& state, const std::string& currency, Money amount) {
 }
 
 void set_rate(RiskState& state, const std::string& currency, Price rate, Time at) {
-  CurrencyRisk& known = state.currencies[currency];
-  if (rate <= Price{} || newest_of(known.rate_at, at) != at) return;
-  known.rate_at = at;
-  if (std::exchange(known.rate, rate) == rate) return;
+  CurrencyRisk& currency_risk = state.currencies[currency];
+  if (rate <= Price{} || newest_of(currency_risk.rate_at, at) != at) return;
+  currency_risk.rate_at = at;
+  if (std::exchange(currency_risk.rate, rate) == rate) return;
   revalue_foreign_cash(state);
   for (const auto& [id, product] : state.products)
     if (product.currency == currency) change_product(state, id, [&](ProductRisk& foreign) { foreign.rate = rate; });

@@ -1,3 +1,6 @@
+// Corrects the peak equity and the day's opening equity when a booking is reversed, so that the reversal counts as neither gain
+// nor loss. Each recent booking has a checkpoint. A "flow" is a deposit or withdrawal, and a "fact" is a corporate action or
+// payment.
 #include "actors/risk_authority/equity_checkpoints.hpp"
 
 #include <algorithm>
@@ -13,16 +16,17 @@ namespace {
 
 // Returns the booking's checkpoint and all later ones, or an empty span if that checkpoint is not retained.
 std::span<EquityCheckpoint> checkpoints_since(RiskState& state, const EquityCheckpoint& booking) {
-  const auto found = std::find_if(state.checkpoints.rbegin(), state.checkpoints.rend(), [&](const EquityCheckpoint& one) {
-    return one.cause == booking.cause && one.number == booking.number &&
-           (one.cause != EquityCause::flow || one.amount == -booking.amount);
+  const auto found = std::find_if(state.checkpoints.rbegin(), state.checkpoints.rend(), [&](const EquityCheckpoint& checkpoint) {
+    return checkpoint.cause == booking.cause && checkpoint.number == booking.number &&
+           (checkpoint.cause != EquityCause::flow || checkpoint.amount == -booking.amount);
   });
   if (found == state.checkpoints.rend()) return {};
   return {std::prev(found.base()), state.checkpoints.end()};
 }
 
-Money peak_after_checkpoint(const EquityCheckpoint& one) {
-  return one.cause == EquityCause::flow ? peak_after_flow(one.peak, one.equity, one.amount) : one.peak;
+Money peak_after_checkpoint(const EquityCheckpoint& checkpoint) {
+  return checkpoint.cause == EquityCause::flow ? peak_after_flow(checkpoint.peak, checkpoint.equity, checkpoint.amount)
+                                               : checkpoint.peak;
 }
 
 // Corrects an equity high for a reversed booking. A wrongly booked position had a higher value then than now, so it is removed

@@ -35,21 +35,21 @@ std::optional<InvalidLimit> invalid_equity_limit(const EquityLimits& limits) {
 }
 
 std::optional<InvalidLimit> invalid_limit(const RiskLimits& limits) {
-  std::optional<InvalidLimit> wrong;
-  const auto blame = [&](const char* name, const char* because) {
-    if (!wrong) wrong = InvalidLimit{name, because};
+  std::optional<InvalidLimit> first_invalid;
+  const auto reject = [&](const char* name, const char* because) {
+    if (!first_invalid) first_invalid = InvalidLimit{name, because};
   };
   shape::for_each_member<RiskLimits>([&](auto member) {
     const auto& value = limits.*member.pointer;
     using Value = std::remove_cvref_t<decltype(value)>;
     if constexpr (shape::is_optional<Value>) {
-      if (value && *value < typename Value::value_type{}) blame(member.name, "is below zero");
+      if (value && *value < typename Value::value_type{}) reject(member.name, "is below zero");
     } else if constexpr (std::same_as<Value, std::int64_t>) {
-      if (value < 1) blame(member.name, "is below 1");
+      if (value < 1) reject(member.name, "is below 1");
     }
   });
-  if (limits.reject_alert_count > reject_alert_count_max) blame("reject_alert_count", "is above 10000");
-  return wrong;
+  if (limits.reject_alert_count > reject_alert_count_max) reject("reject_alert_count", "is above 10000");
+  return first_invalid;
 }
 
 }  // namespace tally

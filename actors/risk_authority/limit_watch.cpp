@@ -1,3 +1,4 @@
+// Detects risk limits that price moves breach without a trade, and computes the bounds within which none can be breached.
 #include "actors/risk_authority/limit_watch.hpp"
 
 #include <algorithm>
@@ -67,9 +68,9 @@ bool awaits_second_price(const RiskState& state) {
 }  // namespace
 
 std::vector<Violation> violations_of(const RiskState& state) {
-  std::vector<Violation> all;
+  std::vector<Violation> violations;
   if (drawdown_confirmed(state) && !state.halts.contains(drawdown_rule))
-    all.push_back(
+    violations.push_back(
         {drawdown_rule.text(), true, drawdown(state), drawdown_allowed(state),
          worded(state.rules, legacy::drawdown_halt,
                 "Equity fell by {} from its peak of {}, above the drawdown limit of {} times the peak. Entries are halted.",
@@ -77,11 +78,11 @@ std::vector<Violation> violations_of(const RiskState& state) {
   if (!state.halts.contains(daily_loss_rule)) {
     const bool by_late_close = previous_day_loss_exceeded(state);
     if (const auto& previous = state.previous_day; by_late_close)
-      all.push_back(daily_loss_violation(state, previous->day, previous->loss, *previous->loss_max));
+      violations.push_back(daily_loss_violation(state, previous->day, previous->loss, *previous->loss_max));
     if (daily_loss_exceeded(state) && (state.equity_limits.daily_loss_halt_ends ? !state.pause : !by_late_close))
-      all.push_back(daily_loss_violation(state, state.day, daily_loss(state), *daily_loss_limit(state)));
+      violations.push_back(daily_loss_violation(state, state.day, daily_loss(state), *daily_loss_limit(state)));
   }
-  if (!watches_position_limits(state.rules) || state.totals.open == 0) return all;
+  if (!watches_position_limits(state.rules) || state.totals.open == 0) return violations;
   // The cached exposure includes open orders, so it is an upper bound for the positions. The products are summed only if this
   // bound exceeds a limit.
   const RiskLimits& limits = state.limits;
@@ -89,21 +90,24 @@ std::vector<Violation> violations_of(const RiskState& state) {
   const bool gross = gross_max && state.totals.exposed > *gross_max && !alerted_today(state, gross_rule);
   const bool leverage =
       limits.leverage_max && state.totals.exposed > exposure_allowed_by_leverage(state) && !alerted_today(state, leverage_rule);
-  if (!gross && !leverage) return all;
+  if (!gross && !leverage) return violations;
   const Money held = gross_notional(state);
   if (gross && held > *gross_max)
-    all.push_back({gross_rule.text(), false, held, *gross_max,
-                   worded(state.rules, legacy::gross_notional_alert,
-                          "Price moves raised the account's gross exposure to {}, above the limit of {}.", held, *gross_max)});
+    violations.push_back(
+        {gross_rule.text(), false, held, *gross_max,
+         worded(state.rules, legacy::gross_notional_alert,
+                "Price moves raised the account's gross exposure to {}, above the limit of {}.", held, *gross_max)});
   if (leverage && held > Money{} && held > exposure_allowed_by_leverage(state))
-    all.push_back({leverage_rule.text(), false, held, exposure_allowed_by_leverage(state),
-                   worded(state.rules, legacy::leverage_alert,
-                          "After price moves, the gross exposure is {1} on an equity of {0} in subscriptions, above the leverage "
-                          "limit of {2}x.",
-                          carrying_equity(state), held, *limits.leverage_max)});
-  return all;
+    violations.push_back(
+        {leverage_rule.text(), false, held, exposure_allowed_by_leverage(state),
+         worded(state.rules, legacy::leverage_alert,
+                "After price moves, the gross exposure is {1} on an equity of {0} in subscriptions, above the leverage "
+                "limit of {2}x.",
+                carrying_equity(state), held, *limits.leverage_max)});
+  return violations;
 }
 
+// Sets the bounds on the positions' net market value ("worth"), exposure and leverage at which the host must deliver new prices.
 void RiskAuthority::watches(const State& state, PriceWatch& out) {
   out.splits = state.splits;
   if (!watches_position_limits(state.rules) || state.totals.open == 0) return;
@@ -114,8 +118,8 @@ void RiskAuthority::watches(const State& state, PriceWatch& out) {
     at_least(state.peak - drawdown_allowed(state) - loss_in_doubt(state));
   if (const auto loss_max = daily_loss_limit(state); loss_max && !state.pause && !state.halts.contains(daily_loss_rule))
     at_least(state.day_start - *loss_max);
-  const Money whole = state.peak > Money{} ? state.peak : state.totals.exposed;
-  out.stale_most = Money::from_units(whole.units() / peak_parts);
+  const Money tolerance_base = state.peak > Money{} ? state.peak : state.totals.exposed;
+  out.stale_most = Money::from_units(tolerance_base.units() / peak_parts);
   out.worth_most = state.peak - cash + *out.stale_most;
   if (!state.jumps.empty()) out.worth_most = std::max(*out.worth_most, equity(state) - cash + *out.stale_most);
   if (awaits_second_price(state)) out.worth_least = out.worth_most = equity(state) - cash;

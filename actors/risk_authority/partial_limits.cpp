@@ -1,3 +1,4 @@
+// Merges a partial change of risk limits into those in force. `only` names the fields to change. If it is empty, all change.
 #include "actors/risk_authority/partial_limits.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// The risk authority's handling of pending entries: positions whose opening waits for a retry after a temporary obstacle. It
+// cancels them, and reports when their obstacle may have cleared.
 #include "actors/risk_authority/pending_entries.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Tracks price jumps in held products, which may be bad ticks or unbooked stock splits. A gain from a jump does not raise the
+// peak equity until a later price agrees and a reconciliation has ruled out a split.
 #include "actors/risk_authority/price_jumps.hpp"
 
 #include <algorithm>
@@ -50,8 +52,8 @@ void check_new_mark(RiskState& state, ProductId product, Price price, Time at) {
   if (!state.prices.live || price == Price{}) return;
   const ProductRisk& held = state.products[product];
   if (at < held.mark_at) return;
-  const auto known = state.jumps.find(product);
-  UnconfirmedJump jump = known == state.jumps.end() ? UnconfirmedJump{held.mark, held.mark_at, price, at} : known->second;
+  const auto existing = state.jumps.find(product);
+  UnconfirmedJump jump = existing == state.jumps.end() ? UnconfirmedJump{held.mark, held.mark_at, price, at} : existing->second;
   if (!doubts_jumps_of(state, held) || !is_exposed_to_jumps(state, held) ||
       !is_price_jump(jump.from, price, state.prices.jump_factor)) {
     state.jumps.erase(product);

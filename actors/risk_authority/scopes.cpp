@@ -1,3 +1,4 @@
+// Trading halts that are limited to a signal source, an investor or a subscription.
 #include "actors/risk_authority/scopes.hpp"
 
 #include <algorithm>
@@ -69,6 +70,7 @@ std::vector<SubscriptionId> subscriptions_in(const RiskState& state, const Tradi
   return found;
 }
 
+// Returns the denials for the batch's halted entries, and the batch without them. Returns nullopt if no entry is halted.
 std::optional<StoppedOpenings> stopped_openings(const RiskState& state, const NettingBatchFormed& batch) {
   if (state.scoped_halts.empty() && state.switched_off.empty()) return std::nullopt;
   std::optional<StoppedOpenings> stopped;
@@ -90,6 +92,7 @@ std::optional<StoppedOpenings> stopped_openings(const RiskState& state, const Ne
   return stopped;
 }
 
+// Returns the scope's products in which an approved entry order may still be open.
 std::vector<ProductId> products_opening(const RiskState& state, const TradingScope& scope) {
   std::vector<ProductId> products;
   for (const auto& [product, risk] : state.products)

@@ -1,3 +1,5 @@
+// The UTC days over which the risk authority measures the daily loss. `day_start` is the day's opening equity, and a "pause" is a
+// daily-loss halt that ends with the day.
 #include "actors/risk_authority/trading_day.hpp"
 
 #include "actors/capital.hpp"
@@ -35,6 +37,7 @@ void start_trading_day(RiskState& state, std::int64_t day) {
   state.withdrawn_loss = {};
 }
 
+// The clock was set back to `day`. The losses of the days that ended too early count towards it again.
 void reopen_trading_day(RiskState& state, std::int64_t day) {
   if (state.day <= day) return;
   RiskClock& clock = state.prices.clock;
@@ -49,6 +52,7 @@ void reopen_trading_day(RiskState& state, std::int64_t day) {
   if (state.previous_day) state.previous_day.emplace();
 }
 
+// The clock was verified. If it had been set back by mistake, the interrupted day (`left_day`) continues.
 void verify_trading_day(RiskState& state, std::int64_t day) {
   RiskClock& clock = state.prices.clock;
   if (clock.left_day == day) {
@@ -68,6 +72,7 @@ void start_pause(RiskState& state, const TradingHalted& halted) {
   if (*halted.until <= state.seen_at) start_trading_day(state, state.day + 1);
 }
 
+// Applies a closing price that arrived after its day had ended. The price move counts for that day, and not for today.
 void take_late_close(RiskState& state, ProductId product, Price price, Time at) {
   const std::int64_t day = utc_day_number(at + -1);  // a close at midnight belongs to the day that it ends
   if (!state.previous_day || day >= state.day || price == Price{}) return;
