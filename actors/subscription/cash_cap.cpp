@@ -1,7 +1,7 @@
 // The cap on an unleveraged entry at a broker: quantity x quote x (1 + fee rate + reserve) is at most the subscription's cash.
 //
 // The cap ignores the broker's credit, because a pooled account would first spend the other investors' cash. The quote can only
-// reduce an entry, so an entry below the cap has the same size as in a backtest.
+// reduce an entry, so an entry below the cap has the same size as in a backtest. `state.heard` is the latest signal.
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
@@ -86,8 +86,8 @@ std::optional<QuoteWait> wait_for_open(const State& state, const Moment& moment)
 
 Quantity within_cash(const State& state, const IntentCreated& intent, Quantity entry, bool will_convert) {
   if (entry == Quantity{} || !is_capped(state, intent.price)) return entry;
-  const Quantity most = payable_size(state, intent, price_reserve(state), will_convert);
-  return std::clamp(entry, -most, most);
+  const Quantity size_max = payable_size(state, intent, price_reserve(state), will_convert);
+  return std::clamp(entry, -size_max, size_max);
 }
 
 bool is_bound_by_cash(const State& state, const IntentCreated& intent) {

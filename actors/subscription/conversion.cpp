@@ -1,4 +1,6 @@
-// Currency conversions of a subscription's cash. Each is an intent in the currency pair, netted and allocated like any other.
+// Currency conversions of a subscription's cash. Each is an intent (a requested trade) in the currency pair, netted and allocated
+// like any other. `state.heard` is the latest signal, and works() is true while the subscription has an open intent in its
+// product.
 #include <algorithm>
 
 #include "actors/denial.hpp"
@@ -31,11 +33,11 @@ std::optional<CommandDenied> conversion_denial(const State& state, const Convert
   if (abs(amount) < lot || (command.amount && whole_units(amount, lot).residual != Money{}))
     return denied(rules::below_min_lot,
                   "the amount must be a multiple of " + lot.text() + ' ' + state.currency + ", and not zero");
-  const Money most = amount > Money{} ? purchase_limit(state) : convertible_cash(state, state.price);
-  if (abs(amount) <= most) return std::nullopt;
+  const Money convertible_max = amount > Money{} ? purchase_limit(state) : convertible_cash(state, state.price);
+  if (abs(amount) <= convertible_max) return std::nullopt;
   return denied(rules::insufficient_free_cash, "the amount exceeds the subscription's free cash. At most " +
-                                                   recorded_money_text(whole_units(most, lot).whole) + ' ' + state.currency +
-                                                   " can be " + (amount > Money{} ? "bought" : "sold"));
+                                                   recorded_money_text(whole_units(convertible_max, lot).whole) + ' ' +
+                                                   state.currency + " can be " + (amount > Money{} ? "bought" : "sold"));
 }
 
 }  // namespace
@@ -111,10 +113,10 @@ void Subscription::decide(const State& state, const ConvertCash& command, const 
   if (state.investor.empty()) return deny(command.key, Code::UNKNOWN_SUBSCRIPTION, "there is no subscription of this name", out);
   if (command.investor != state.investor)
     return deny(command.key, Code::OTHER_INVESTOR, "the subscription belongs to another investor", out);
-  const KeyMatch known = state.answered.look(wishes::conversion_key(command.key), command.amount.value_or(Money{}));
-  if (known == KeyMatch::other && command.amount)
+  const KeyMatch key_match = state.answered.look(wishes::conversion_key(command.key), command.amount.value_or(Money{}));
+  if (key_match == KeyMatch::other && command.amount)
     return deny(command.key, Code::KEY_REUSED, "this idempotency key was already used with a different amount", out);
-  if (known != KeyMatch::no) return;  // a retry changes nothing
+  if (key_match != KeyMatch::no) return;  // a retry changes nothing
   if (auto denial = wishes::conversion_denial(state, command)) return out(std::move(*denial));
 
   const Money amount = command.amount.value_or(-state.foreign->cash);

@@ -1,4 +1,5 @@
-// The size of a subscription's entry, and the reasons for refusing one. `state.heard` is the latest signal.
+// The size of a subscription's entry into a position, and the reasons for refusing one. `state.heard` is the latest signal, and
+// an Opening holds the inputs of position sizing.
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
@@ -168,19 +169,19 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped,
   defer_entry(state, sized.rule, sized.reason, state.pending ? state.pending->target : Quantity{}, moment, out);
 }
 
-Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity) {
+Quantity affordable_part(const State& state, Quantity entry, Quantity kept_position, Money equity) {
   if (state.price <= Price{} || state.lot <= Quantity{}) return entry;
   if (state.foreign && state.foreign->rate == Price{}) return {};
   const Money capital = in_product_currency(state, std::max(equity, Money{}));
   const Price price = exposure_price(state.contract, state.price, entry < Quantity{});
   const Money budget = scaled(capital, entry_leverage(state), Ratio::whole(1), Rounding::down);
-  const Money left = std::max(budget - abs(notional(price, keeps, state.multiplier)), Money{});
-  Int128 lots = left.units() / notional(price, state.lot, state.multiplier).units();
+  const Money remaining_budget = std::max(budget - abs(notional(price, kept_position, state.multiplier)), Money{});
+  Int128 lots = remaining_budget.units() / notional(price, state.lot, state.multiplier).units();
   const auto margin_of = [&](Quantity position) { return broker_margin(*state.margin, position, state.price, state.multiplier); };
   if (state.margin && margin_of(state.lot) > Money{})
-    lots = std::min(lots, std::max(capital - margin_of(keeps), Money{}).units() / margin_of(state.lot).units());
-  const Quantity most = Quantity::from_units(lots * state.lot.units());
-  return std::clamp(entry, -most, most);
+    lots = std::min(lots, std::max(capital - margin_of(kept_position), Money{}).units() / margin_of(state.lot).units());
+  const Quantity size_max = Quantity::from_units(lots * state.lot.units());
+  return std::clamp(entry, -size_max, size_max);
 }
 
 }  // namespace tally::wishes

@@ -1,5 +1,8 @@
-// Applies dividends, splits, deliveries and settlements to a subscription. They change its cash and lots directly, without a
-// trade.
+// Applies "facts" (dividends, splits, deliveries and settlements) to a subscription. They change its cash and tax lots directly,
+// without a trade.
+//
+// `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
+// position does not match the latest signal.
 #include <utility>
 
 #include "actors/rule_changes.hpp"
@@ -67,21 +70,21 @@ ExecutionId delivery_booking(const LotDelivery& delivery) {
 }
 
 // Undoes a corporate action. A restored position in the direction of the latest signal gets that signal's stop ratio again.
-void reverse_conversion(State& state, const PositionsConverted& event, const ConvertedRow& mine) {
+void reverse_conversion(State& state, const PositionsConverted& event, const ConvertedRow& own_row) {
   const int side = sign(held(state));
   if (std::exchange(state.ended, false)) state.rolling = false;
   if (state.price_at <= event.effective_at && event.mark != Price{}) state.price = event.mark;
-  LotFill fill = conversion_fill(event, mine, state.multiplier);
+  LotFill fill = conversion_fill(event, own_row, state.multiplier);
   const auto& kept = state.lot_checkpoints;
   if (fill.quantity != Quantity{} && !kept.empty() && kept.back().booking.text().starts_with(delivery_prefix))
     fill.execution = kept.back().booking;
   result_of(state, event) += restore_lots(state, state.lots, fill);
-  if (state.dust == state.position && state.dust != Quantity{}) state.dust = mine.after;
-  state.position = mine.after;
+  if (state.dust == state.position && state.dust != Quantity{}) state.dust = own_row.after;
+  state.position = own_row.after;
   const bool follows_signal = state.heard && sign(held(state)) == state.heard->direction.value;
   note_position(state, side, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
-  state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
-  state.fees += mine.fee;
+  state.buffer += add_cash(state, event.currency, own_row.cash, own_row.residual);
+  state.fees += own_row.fee;
 }
 
 // Closes a position that remains after its exit. This happens if the exit traded in pre-split shares before the split was booked,
@@ -112,27 +115,27 @@ void Subscription::evolve(State& state, const ProductTermsApplied& terms, Row ro
 }
 
 void Subscription::evolve(State& state, const CashAttributed& event, Row row) {
-  const CashRow& mine = event.rows.at(row.index);
-  state.buffer += add_cash_row(state, event, mine);
-  if (!event.currency.empty() && mine.cash != Money{} && held(state) == Quantity{}) state.converts_back = state.auto_convert;
+  const CashRow& own_row = event.rows.at(row.index);
+  state.buffer += add_cash_row(state, event, own_row);
+  if (!event.currency.empty() && own_row.cash != Money{} && held(state) == Quantity{}) state.converts_back = state.auto_convert;
   const bool changes_cost = event.kind == FactKind::return_of_capital || event.kind == FactKind::cash_in_lieu;
   if (changes_cost && event.product == state.product)
-    state.realized += adjust_cost_basis(state.lots, event, mine, state.multiplier);
+    state.realized += adjust_cost_basis(state.lots, event, own_row, state.multiplier);
   else if (wishes::corrects_trading_pnl(event.kind))
-    state.realized += mine.amount();
+    state.realized += own_row.amount();
   else
-    (event.currency.empty() ? state.income : state.foreign_income) += mine.amount();
+    (event.currency.empty() ? state.income : state.foreign_income) += own_row.amount();
 }
 
 void Subscription::evolve(State& state, const PositionsConverted& event, Row row) {
   if (event.product != state.product) return;
-  const ConvertedRow& mine = event.rows.at(row.index);
+  const ConvertedRow& own_row = event.rows.at(row.index);
   const int side = sign(held(state));
   if (event.corrected_lot) {  // the part of the lot that was sold changes the realized P&L
     const Money change = event.lots.front().cost + event.lots.back().cost;
     wishes::result_of(state, event) += change;
-    state.realized += convert_lots(state.lots, event, mine, state.multiplier).realized - change;
-    for (LotCheckpoint& kept : state.lot_checkpoints) convert_lots(kept.before, event, mine, state.multiplier);
+    state.realized += convert_lots(state.lots, event, own_row, state.multiplier).realized - change;
+    for (LotCheckpoint& kept : state.lot_checkpoints) convert_lots(kept.before, event, own_row, state.multiplier);
     return;
   }
   if (event.ended) wishes::end_product(state);
@@ -140,33 +143,33 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   wishes::convert_prices(state, event);
   if (state.stop && state.stop->terms) convert_stop_level(*state.stop->terms, event);
   if (event.kind == FactKind::split) wishes::convert_waiting_entry(state, event);
-  if (event.reversal) return wishes::reverse_conversion(state, event, mine);
+  if (event.reversal) return wishes::reverse_conversion(state, event, own_row);
   Lots before = state.lots;
-  const LotConversion conversion = convert_lots(state.lots, event, mine, state.multiplier);
-  const Money proceeds = mine.receiver.empty() ? mine.cash + mine.residual + mine.fee - conversion.realized : Money{};
+  const LotConversion conversion = convert_lots(state.lots, event, own_row, state.multiplier);
+  const Money proceeds = own_row.receiver.empty() ? own_row.cash + own_row.residual + own_row.fee - conversion.realized : Money{};
   keep_lots(state, fact_execution(event.fact), std::move(before), state.lots, proceeds, state.multiplier);
-  if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : mine.after;
-  if (event.kind == FactKind::cash_in_lieu && wishes::closable(state, mine.after)) state.dust = {};  // pooled fractions
-  state.position = mine.after;
+  if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : own_row.after;
+  if (event.kind == FactKind::cash_in_lieu && wishes::closable(state, own_row.after)) state.dust = {};  // pooled fractions
+  state.position = own_row.after;
   wishes::note_position(state, side, std::nullopt);
-  if (!mine.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, mine, conversion));
-  state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
+  if (!own_row.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, own_row, conversion));
+  state.buffer += add_cash(state, event.currency, own_row.cash, own_row.residual);
   wishes::result_of(state, event) += conversion.realized;
-  state.fees += mine.fee;
+  state.fees += own_row.fee;
 }
 
 void Subscription::evolve(State& state, const PositionsSettled& event, Row row) {
   if (event.product != state.product) return;
-  const SettledRow& mine = event.rows.at(row.index);
+  const SettledRow& own_row = event.rows.at(row.index);
   const int side = sign(held(state));
   wishes::end_product(state);
-  state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
-  state.fees += mine.fee;
-  state.position += mine.quantity;
-  if (mine.quantity != Quantity{}) state.realized += take_and_keep(state, state.lots, settlement_fill(event, mine));
+  state.buffer += add_cash(state, event.currency, own_row.cash, own_row.residual);
+  state.fees += own_row.fee;
+  state.position += own_row.quantity;
+  if (own_row.quantity != Quantity{}) state.realized += take_and_keep(state, state.lots, settlement_fill(event, own_row));
   wishes::note_position(state, side, std::nullopt);
   wishes::see_price(state, event.price, "settlement", event.effective_at);
-  if (state.stop && mine.quantity != Quantity{}) state.stop->rolled_from = event.price;
+  if (state.stop && own_row.quantity != Quantity{}) state.stop->rolled_from = event.price;
 }
 
 void Subscription::evolve(State& state, const LotsTransferred& transferred) {

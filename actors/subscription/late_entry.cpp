@@ -2,6 +2,9 @@
 // source's last signal for this subscription alone.
 //
 //   EnterLate --> LateEntryRequested --> LateEntryGranted --> as after any signal
+//
+// `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
+// position does not match the latest signal.
 #include "actors/denial.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"

@@ -19,6 +19,7 @@ IdempotencyKey loss_limit_key(const State& state, const Moment& moment) {
   return IdempotencyKey(std::string(loss_limit_key_prefix) + std::to_string(fingerprint_of(subscription_version)));
 }
 
+// Whether the subscription has no open intent, no open currency conversion and no position that could be closed.
 bool is_closed(const State& state) { return !works(state) && !converting(state) && !closable(state, held(state)); }
 
 void start_final_exit(const State& state, const IdempotencyKey& key, const Moment& moment, Outlet& out) {

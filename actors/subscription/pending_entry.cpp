@@ -1,4 +1,6 @@
-// Pending entries: entries that wait for a retry after a temporary obstacle. `state.heard` is the latest signal.
+// Pending entries: positions whose opening waits for a retry after a temporary obstacle.
+// `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
+// position does not match the latest signal.
 //
 //   intent --released--> EntryDeferred --> pending --EntriesDue--> a new intent, or EntryExpired
 //

@@ -1,5 +1,7 @@
 // A subscription's handling of a protective stop. It passes the level to the netting book, carries it over a contract roll, and
-// stays flat after a trigger. `state.heard` is the latest signal.
+// stays flat after a trigger.
+// `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
+// position does not match the latest signal.
 //
 // After an outage, an entry signal and a fill of the stop may arrive out of order. Their timestamps decide which came first.
 #include "actors/stop_level.hpp"

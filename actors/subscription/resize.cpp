@@ -1,3 +1,5 @@
+// Resizes a subscription's position: a purchase with new money, or a sale for a rebalance. A resize that meets a temporary
+// obstacle is deferred and retried. works() is true while the subscription has an open intent (a requested trade).
 #include "actors/subscription/resize.hpp"
 
 #include <algorithm>
@@ -37,7 +39,8 @@ bool needs_no_purchase(const State& state, const RuleId& rule) {
 
 void defer_resize(const State& state, const RuleId& obstacle, const Moment& moment, Outlet& out) {
   std::int64_t delay = std::min(std::int64_t{1} << std::min(state.resize->waits, 30U), resize_delay_max_s) * ns_per_s;
-  if (const EntryObstacle* known = temporary_obstacle(obstacle)) delay = std::min(delay, known->delay_ns(state.resize->waits));
+  if (const EntryObstacle* temporary = temporary_obstacle(obstacle))
+    delay = std::min(delay, temporary->delay_ns(state.resize->waits));
   if (is_halt(obstacle)) delay = halt_delay_ns;
   if (obstacle.empty() || obstacle == given_back::ask_again) delay = 0;
   out(ResizeDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, obstacle, moment.now + delay, moment.now});
@@ -96,9 +99,9 @@ Money cash_without_conversion(const State& state) {
 // Releases the surplus capital to the investor, up to the free cash. Foreign cash is converted first.
 void finish_sale(const State& state, const RuleId& refusal, const Moment& moment, Outlet& out) {
   const Subscription::Resize& resize = *state.resize;
-  const Money own = equity(state, state.price);
-  Money wanted = resize.kind == ResizeKind::shrink ? std::max(resize.surplus, own - resize.capital) : resize.surplus;
-  if (state.loss_limit) wanted = std::min(wanted, own - resize.capital);
+  const Money current_equity = equity(state, state.price);
+  Money wanted = resize.kind == ResizeKind::shrink ? std::max(resize.surplus, current_equity - resize.capital) : resize.surplus;
+  if (state.loss_limit) wanted = std::min(wanted, current_equity - resize.capital);
   if (state.foreign && !resize.converted && wanted >= resize.minimum_unit)
     if (const Quantity sale = currency_to_sell(state, wanted - cash_without_conversion(state)); sale > Quantity{})
       return convert(state, -sale, resize.key, moment, out);

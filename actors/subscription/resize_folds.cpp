@@ -1,4 +1,7 @@
-// The state updates that start a resize (resize.hpp) and record the outcome of its attempts. `state.heard` is the latest signal.
+// The state updates that start a resize of a position (a purchase with new money, or a sale for a rebalance), and record the
+// outcome of its attempts.
+// `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
+// position does not match the latest signal.
 #include <algorithm>
 #include <array>
 
@@ -119,33 +122,33 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   if (request.investor != state.investor) return;
   // This subscription sold in the same rebalance.
   if (request.step == InvestmentStep::purchase && state.resize && state.resize->key == request.key) return;
-  const ResizeRow& mine = request.rows.at(row.index);
+  const ResizeRow& own_row = request.rows.at(row.index);
   const bool was_buying = is_resizing(state) && (is_purchase(state.resize->kind) || state.resize->buys_afterwards);
-  Resize& resize = state.resize.emplace({mine.kind,
+  Resize& resize = state.resize.emplace({own_row.kind,
                                          ResizePhase::waiting,
                                          request.number,
                                          request.key,
                                          request.by,
                                          request.at,
                                          state.intents,
-                                         mine.capital,
+                                         own_row.capital,
                                          {},
                                          request.minimum_unit});
   if (state.heard) state.heard->uncapped_size = {};
-  if (mine.kind == ResizeKind::rejoin) {
+  if (own_row.kind == ResizeKind::rejoin) {
     state.missed.reset();
     state.entry_accepted = false;
     if (state.heard) state.heard->by_operator = false;
   }
-  if (is_purchase(mine.kind)) {
+  if (is_purchase(own_row.kind)) {
     if (state.pending && !is_busy(state)) resize.phase = ResizePhase::attempted;  // its next attempt uses the new money
     return;
   }
-  if (mine.mark != Price{}) see_price(state, mine.mark, "rebalance", request.at);
-  if (!state.currency_differs) see_rate(state, mine.rate);
+  if (own_row.mark != Price{}) see_price(state, own_row.mark, "rebalance", request.at);
+  if (!state.currency_differs) see_rate(state, own_row.rate);
   resize.phase = ResizePhase::due;
-  resize.surplus = equity(state, state.price) - mine.capital;
-  resize.buys_afterwards = was_buying && mine.kind == ResizeKind::release;
+  resize.surplus = equity(state, state.price) - own_row.capital;
+  resize.buys_afterwards = was_buying && own_row.kind == ResizeKind::release;
   if (!was_buying || (!state.pending && !resize.buys_afterwards)) return;
   end_pending_entry(state, rules::withdrawal, "its capital was reduced");
   state.stage = Stage::none;

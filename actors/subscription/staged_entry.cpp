@@ -4,7 +4,8 @@
 //   signal --> exit --> SlotUpdated(requested) --> SlotAssigned --> conversion --> entry --> surplus cash returns to the group
 //   flat signal --> exit --> conversion back --> cash returns to the group --> SlotUpdated(free)
 //
-// follow_up() takes the one step that the state calls for, and is called again until none is left.
+// follow_up() takes the one step that the state calls for, and is called again until none is left. works() is true while an
+// intent (a requested trade) is open, and unwanted() is true if the position does not match the latest signal.
 #include <algorithm>
 
 #include "actors/rule_changes.hpp"

@@ -48,6 +48,7 @@ void warn_of_crossed_stop(const State& state, const Moment& moment, Outlet& out)
 
 using namespace wishes;
 
+// Sets the bounds on the position's market value ("worth") at which the host must deliver a new price.
 void Subscription::watches(const State& state, PriceWatch& out) {
   const std::optional<Money> limit = value_at_loss_limit(state);
   const bool flat_below_limit = limit > Money{};  // no price satisfies this bound, so the host reports a breach at once
