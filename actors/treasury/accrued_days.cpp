@@ -1,3 +1,5 @@
+// Daily accrual of interest and borrow fees. The AccrualLedger stores each day's balance changes, prices and rates, so that the
+// day can be recomputed after a backdated change. A holder's `weight` carries the accrued amount.
 #include "actors/treasury/accrued_days.hpp"
 
 #include <algorithm>
@@ -19,7 +21,7 @@ constexpr std::int64_t ended_mark_age_ns = 7 * ns_per_day;
 using VisitAmounts = std::function<void(const AccrualKey&, const std::vector<FactHolder>&)>;
 
 void compute_accruals(const TreasuryState& books, const VisitAmounts& visit) {
-  const auto pass = [&](const AccountFact& fact, std::vector<FactHolder> holders, const std::vector<Money>& amounts) {
+  const auto report_amounts = [&](const AccountFact& fact, std::vector<FactHolder> holders, const std::vector<Money>& amounts) {
     for (std::size_t i = 0; i < holders.size(); ++i) holders[i].weight = amounts[i];
     visit({fact.kind, fact.product, fact.currency}, holders);
   };
@@ -27,14 +29,15 @@ void compute_accruals(const TreasuryState& books, const VisitAmounts& visit) {
     if (!market.terms.borrow_rate || market.open == 0 || !market.price) continue;
     const AccountFact fact{FactKind::borrow_fee, {}, product, market.terms.currency};
     const std::vector<FactHolder> holders = present_holders(books, product);
-    pass(fact, holders,
-         accounting::daily_borrow_fee(holders, *market.price, *market.terms.borrow_rate, allocation_terms(books, fact)));
+    report_amounts(
+        fact, holders,
+        accounting::daily_borrow_fee(holders, *market.price, *market.terms.borrow_rate, allocation_terms(books, fact)));
   }
   for (const InterestTerms& terms : books.interest) {
     if (terms.days_per_year <= 0) continue;
     const AccountFact fact{FactKind::interest, {}, {}, terms.currency == books.currency ? "" : terms.currency};
     const std::vector<FactHolder> holders = interest_balances(books, fact.currency);
-    pass(fact, holders, accounting::daily_interest(holders, terms, allocation_terms(books, fact).unit));
+    report_amounts(fact, holders, accounting::daily_interest(holders, terms, allocation_terms(books, fact).unit));
   }
 }
 
@@ -170,6 +173,7 @@ void accrue_holding_costs(const TreasuryState& books, Time day_end, TreasuryDraf
   });
 }
 
+// Returns a function that rebuilds and visits the books of each recorded day that ends in (from, to].
 DailyBooks kept_days(const TreasuryState& state, Time from, Time to) {
   return [&state, from, to](const VisitDay& visit) {
     TreasuryState books = empty_books(state);
@@ -201,6 +205,7 @@ AccruedAmounts accrued_amounts(const TreasuryState& state, Time from, Time to) {
   return all;
 }
 
+// Returns the ledger updates for backdated changes and price corrections.
 AccrualsRecorded late_days(const TreasuryState& state, std::span<const accounting::DatedChange> changes,
                            std::span<const Repricing> prices, Time now) {
   const auto& days = state.facts.accrued.days;

@@ -1,3 +1,6 @@
+// Amendments of the books (AmendBooks): backdated deposits and withdrawals ("flows"), their move to another investor or date
+// ("rebooking"), and corrections of opening balances and fee terms. A plan_ function validates a command and prepares its
+// booking.
 #include "actors/treasury/amendments.hpp"
 
 #include <algorithm>
@@ -49,28 +52,30 @@ std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorI
   return FactRefusal{hold->rule, hold->reason};
 }
 
-// The investor must have owned the money on the value date. If a withdrawal is moved to another date, `own` is its amount.
-std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& state, const BooksAmended& event, Money own) {
+// The investor must have owned the money on the value date. If a withdrawal is moved to another date, `moved_amount` is its
+// amount.
+std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& state, const BooksAmended& event,
+                                                       Money moved_amount) {
   const std::string name(event.investor.text());
   const auto index = state.account_index.find(event.investor);
   if (index == state.account_index.end())
     return FactRefusal{Code::UNKNOWN_INVESTOR, "there is no investor '" + name + "'. Check the name"};
   if (auto refused = event.rebooked ? std::nullopt : check_as_payout(state, index->second, event.at)) return refused;
-  Money refund = own, later;
-  const RestatedFees fees = fees_with_withdrawal(state, event.investor, *event.value_at, -event.amount - own);
+  Money refund = moved_amount, later_flows;
+  const RestatedFees fees = fees_with_withdrawal(state, event.investor, *event.value_at, -event.amount - moved_amount);
   for (const auto& [scope, fee] : fees.corrections)
     if (scope.investor == event.investor) refund -= fee.accrued + fee.total_charged();
   for (const auto& [serial, booking] : state.bookings.kept)
     if (is_flow(booking.id.kind) && !booking.reversed_by && booking.rows.contains({event.investor, {}}) &&
         booking.value_at.value_or(booking.at) >= end_of_day(state, *event.value_at))
-      later += booking.rows.begin()->second.amount;
+      later_flows += booking.rows.begin()->second.amount;
   // Until it is booked, the withdrawal may look like a deposit that has not arrived, or like another withdrawal.
   const InvestorSolvency solvency = solvency_of(state, event.at)[index->second];
   const Money doubted = std::max({awaited_deposits(state), hidden_deficit(state), suspense_of(state)});
   const Money held = state.proof.doubt ? solvency.suspense + solvency.pending_deposits : doubted;
   const Money explained =
       !event.rebooked && state.cash_check.missing + doubted >= -event.amount ? std::min(held, -event.amount) : Money{};
-  const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later, Money{}));
+  const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later_flows, Money{}));
   const Money free = std::min(unallotted_cash(state, state.accounts[index->second]), equity) + refund;
   const Money covered = -whole_units(-free, state.minimum_unit).whole;  // the fees' fractions are not booked
   if (-event.amount <= (fees.corrections.empty() ? free : covered)) return std::nullopt;
@@ -111,7 +116,7 @@ std::optional<FactRefusal> check_is_new_payment(const TreasuryState& state, cons
   return std::nullopt;
 }
 
-std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const BooksAmended& event, Money own = {}) {
+std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const BooksAmended& event, Money moved_amount = {}) {
   if (event.investor.empty()) return invalid_amendment("the command names no investor");
   if (auto refused = check_value_date(state, event)) return refused;
   if (auto refused = event.rebooked ? std::nullopt : check_is_new_payment(state, event)) return refused;
@@ -119,7 +124,7 @@ std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const Bo
     return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS,
                        std::string(event.investor.text()) +
                            " has a withdrawal under way. Wait for it, or cancel it with `tally investor cancel-withdrawal`"};
-  if (event.kind == BookingKind::withdrawal) return check_withdrawal_is_covered(state, event, own);
+  if (event.kind == BookingKind::withdrawal) return check_withdrawal_is_covered(state, event, moved_amount);
   const auto index = state.account_index.find(event.investor);
   if (index == state.account_index.end() || state.accounts[index->second].cash + event.amount <= boundary::amount_max)
     return std::nullopt;

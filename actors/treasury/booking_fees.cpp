@@ -1,4 +1,5 @@
-// The fees and the interest that each booking has caused.
+// Records the fees and the interest that each booking (such as a deposit or withdrawal) has caused, so that its reversal can undo
+// them.
 #include <algorithm>
 
 #include "actors/treasury/booking_edits.hpp"

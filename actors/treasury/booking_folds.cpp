@@ -1,3 +1,5 @@
+// Event handlers that maintain the treasury's register of recent bookings, with the data needed to reverse each one. An "opening"
+// is an investor's imported opening balance. A "fact" is a corporate action or a payment that is not a trade.
 #include "actors/treasury/booking_folds.hpp"
 
 #include <algorithm>
@@ -93,6 +95,7 @@ void restore_traded_at(HeldMarket& market, SubscriptionId subscription, const Bo
 
 }  // namespace
 
+// The investor's latest opening balance. Null if it was reversed or is no longer in the register.
 const Booking* standing_opening(const BookingRegister& bookings, InvestorId investor) {
   for (const auto& [serial, booking] : std::views::reverse(bookings.kept))
     if (booking.id.kind == BookingKind::opening && booking.rows.contains({investor, {}}))
@@ -176,8 +179,8 @@ void note_booking(TreasuryState& state, const FactRecorded& recorded) {
     if (Booking* booking = kept_booking(state.bookings, id)) booking->reversed_by = recorded.key;
     return;
   }
-  const auto known = state.facts.records.find(recorded.number);
-  const FactStatus before = known == state.facts.records.end() ? FactStatus::scheduled : known->second.status;
+  const auto existing = state.facts.records.find(recorded.number);
+  const FactStatus before = existing == state.facts.records.end() ? FactStatus::scheduled : existing->second.status;
   const FactKind kind = recorded.fact->kind;
   if (recorded.status == FactStatus::scheduled || before == FactStatus::booked || before == FactStatus::confirmed) return;
   if (kind == FactKind::funding || (kind == FactKind::broker_fee && (recorded.by.empty() || recorded.by == venue_as_operator)))

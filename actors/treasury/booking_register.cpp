@@ -1,4 +1,5 @@
-// Adding, dropping and finding bookings.
+// Adds, evicts and finds entries in the treasury's bounded register of recent, reversible bookings. A "fact" is a corporate
+// action or a payment that is not a trade. A "drift" is a reconciliation break.
 #include <algorithm>
 
 #include "actors/treasury/booking_edits.hpp"
@@ -17,7 +18,7 @@ void drop_booking(BookingRegister& bookings, std::uint64_t serial) {
 }
 
 // A bar-driven clock reads zero until the first bar. Bookings made before then count as being as old as the first dated booking.
-bool holds_too_much(const BookingRegister& bookings, Time now) {
+bool booking_register_is_over_limit(const BookingRegister& bookings, Time now) {
   if (bookings.kept.size() >= bookings_kept_max || bookings.rows > booking_rows_max) return true;
   if (now.ns < ns_per_day) return false;
   const auto dated = std::ranges::find_if(bookings.kept, [](const auto& kept) { return kept.second.at.ns >= ns_per_day; });
@@ -37,11 +38,12 @@ Booking* kept_booking(BookingRegister& bookings, BookingId id) {
 }
 
 Booking& add_booking(BookingRegister& bookings, BookingId id, IdempotencyKey key, Time at) {
-  while (holds_too_much(bookings, at)) drop_booking(bookings, bookings.kept.begin()->first);
+  while (booking_register_is_over_limit(bookings, at)) drop_booking(bookings, bookings.kept.begin()->first);
   std::uint64_t& newest = bookings.newest[id.kind];
   if (id.number == 0) id.number = newest + 1;
   newest = std::max(newest, id.number);
-  if (const auto known = bookings.serials.find(id); known != bookings.serials.end()) drop_booking(bookings, known->second);
+  if (const auto existing = bookings.serials.find(id); existing != bookings.serials.end())
+    drop_booking(bookings, existing->second);
   bookings.serials[id] = ++bookings.count;
   return bookings.kept[bookings.count] = Booking{id, key, at};
 }
@@ -69,6 +71,7 @@ const Booking* find_booking(const BookingRegister& bookings, BookingId id) {
   return nullptr;
 }
 
+// The booking's contribution to each investor's equity, at the latest prices.
 std::map<InvestorId, Money> equity_from(const TreasuryState& state, const Booking& booking) {
   std::map<InvestorId, Money> equities;
   const auto fact =

@@ -1,3 +1,5 @@
+// Updates to the treasury's records of each investor's and each subscription's cash and positions. The "buffer" holds an
+// investor's fractions of a cent.
 #include "actors/treasury/books.hpp"
 
 #include <algorithm>
@@ -85,10 +87,11 @@ void HolderLedger::move_position(ProductHolder& holder, Quantity quantity) {
     return book_subscription_cash(state_, holder.book, market_.terms.base_currency, amount, {});
   }
   if (holder.position == Quantity{}) ++market_.open;
-  if (InstructionRegister& kept = state_.instructions;
-      (!kept.closing.empty() || !kept.entry_leverage.empty()) && sign(holder.position + quantity) != sign(holder.position)) {
-    kept.closing.erase(state_.subscriptions[holder.book].subscription);
-    kept.entry_leverage.erase(state_.subscriptions[holder.book].subscription);
+  if (InstructionRegister& margin_state = state_.instructions;
+      (!margin_state.closing.empty() || !margin_state.entry_leverage.empty()) &&
+      sign(holder.position + quantity) != sign(holder.position)) {
+    margin_state.closing.erase(state_.subscriptions[holder.book].subscription);
+    margin_state.entry_leverage.erase(state_.subscriptions[holder.book].subscription);
   }
   holder.position += quantity;
   if (quantity > Quantity{}) holder.peak = holder.position;

@@ -1,4 +1,5 @@
-// The treasury's deadlines: the end of each day, ex-dates and pay dates, and the expiry of contracts.
+// The treasury's deadlines: the end of each day, the ex-dates and pay dates of "facts" (corporate actions and payments that are
+// not trades), and the expiry of contracts.
 //
 // Days that a node missed are accrued one by one when it starts. On the live clock, each waits for its closing marks
 // (waiting_days.hpp).
@@ -123,7 +124,7 @@ bool book_scheduled(const TreasuryState& state, std::uint64_t number, TreasuryDr
   return false;
 }
 
-void reach_fact(const TreasuryState& state, const DeadlineReached& reached, TreasuryDraft& draft) {
+void handle_fact_deadline(const TreasuryState& state, const DeadlineReached& reached, TreasuryDraft& draft) {
   const std::uint64_t number = std::strtoull(reached.name.c_str() + reached.name.rfind(':') + 1, nullptr, 10);
   if (!state.facts.open.contains(number)) return;
   const FactRecord& record = state.facts.records.at(number);
@@ -177,7 +178,7 @@ void warn_of_delivery(const TreasuryState& state, const HeldMarket& market, Trea
   }
 }
 
-void reach_contract(const TreasuryState& state, const DeadlineReached& reached, TreasuryDraft& draft) {
+void handle_contract_deadline(const TreasuryState& state, const DeadlineReached& reached, TreasuryDraft& draft) {
   const std::string name = reached.name.substr(reached.name.find(':') + 1);
   const HeldMarket& market = state.markets.at(ProductId(name));
   if (market.ended || !market.terms.contract) return;
@@ -263,9 +264,9 @@ void Treasury::decide(const State& state, const DeadlineReached& reached, const 
   if (reached.name == treasury_deadline::day_end)
     end_day(state, reached.at, draft);
   else if (reached.name.starts_with(treasury_deadline::fact))
-    reach_fact(state, reached, draft);
+    handle_fact_deadline(state, reached, draft);
   else if (reached.name.starts_with(treasury_deadline::expiry) || reached.name.starts_with(treasury_deadline::warning))
-    reach_contract(state, reached, draft);
+    handle_contract_deadline(state, reached, draft);
   else
     reach_payout_deadline(reached.name, draft);
   draft.review();

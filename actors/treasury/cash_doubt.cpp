@@ -1,3 +1,7 @@
+// Decides how much of each investor's equity is held back from withdrawal after a cash reconciliation, and when payouts stop.
+//
+// Pending transfers give a range of expected broker balances. The "suspense" is the amount that the account may have lost, given
+// the actual balance. CashDoubt holds both. A "drift" is a reconciliation break.
 #include "actors/treasury/cash_doubt.hpp"
 
 #include <algorithm>
@@ -69,29 +73,29 @@ PayoutHold broker_cash_hold() {
           "status`)"};
 }
 
-Money hold_back_pending_deposits(const TreasuryState& state, Solvencies& all) {
+Money hold_back_pending_deposits(const TreasuryState& state, Solvencies& solvencies) {
   Money uncovered;
   for (const auto& [investor, amount] : pending_deposits(state.proof.doubt->range)) {
-    InvestorSolvency& own = all[state.account_index.at(investor)];
-    own.pending_deposits = hold_back(own, amount);
-    uncovered += amount - own.pending_deposits;
+    InvestorSolvency& solvency = solvencies[state.account_index.at(investor)];
+    solvency.pending_deposits = hold_back(solvency, amount);
+    uncovered += amount - solvency.pending_deposits;
   }
   return uncovered;
 }
 
 // The allocation is unknown until the broker posts the fees, so the full amount is held back from each recent trader.
-void hold_back_accrued_fees(const TreasuryState& state, Solvencies& all) {
+void hold_back_accrued_fees(const TreasuryState& state, Solvencies& solvencies) {
   const CashRange& range = state.proof.doubt->range;
   if (range.accrued_fees == Money{}) return;
   std::set<InvestorIndex> traders;
   for (const auto& [product, market] : state.markets)
     for (const auto& [subscription, holder] : market.holders)
       if (range.at - holder.traded_at < fee_accrual_ns) traders.insert(holder.investor);
-  for (const InvestorIndex trader : traders) hold_back(all[trader], range.accrued_fees);
+  for (const InvestorIndex trader : traders) hold_back(solvencies[trader], range.accrued_fees);
 }
 
 // The suspense may consist of amounts that are already held back from their owners, so those amounts absorb their share first.
-void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& all) {
+void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& solvencies) {
   const CashDoubt& doubt = *state.proof.doubt;
   Money suspense = suspense_of(state), doubtful, total;
   Money uncovered = uncovered_deposits;
@@ -99,22 +103,22 @@ void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, So
   // Unconfirmed income explains the missing cash, but its owner may no longer be able to cover it.
   if (suspense == Money{} && missing_cash(state) > Money{}) {
     Money held;
-    for (const InvestorSolvency& investor : all) held += investor.unconfirmed;
+    for (const InvestorSolvency& investor : solvencies) held += investor.unconfirmed;
     uncovered += std::max(missing_cash(state) - held, Money{});
   }
   if (suspense + uncovered == Money{}) return;
 
-  std::vector<Money> weights(all.size());
-  for (InvestorIndex i = 0; i < all.size(); ++i) {
+  std::vector<Money> weights(solvencies.size());
+  for (InvestorIndex i = 0; i < solvencies.size(); ++i) {
     const auto found = doubt.flows.find(state.accounts[i].investor);
     const Money flow = found == doubt.flows.end() ? Money{} : found->second;
-    weights[i] = std::max(all[i].available - flow + std::clamp(flow, Money{}, all[i].pending_deposits), Money{});
+    weights[i] = std::max(solvencies[i].available - flow + std::clamp(flow, Money{}, solvencies[i].pending_deposits), Money{});
     total += weights[i];
-    doubtful += all[i].unconfirmed + (includes_deposits ? all[i].pending_deposits : Money{});
+    doubtful += solvencies[i].unconfirmed + (includes_deposits ? solvencies[i].pending_deposits : Money{});
   }
   if (doubtful > Money{}) suspense -= std::min(doubtful, proportion_of(suspense, doubtful.units(), (doubtful + total).units()));
   hold_back_pro_rata(includes_deposits ? std::max(suspense, uncovered) : suspense + uncovered, std::move(weights),
-                     &InvestorSolvency::suspense, all);
+                     &InvestorSolvency::suspense, solvencies);
 
   // The missing cash may be a deposit that an operator confirmed by mistake, or that the bank has reversed.
   InvestorAmounts confirmed;
@@ -123,8 +127,8 @@ void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, So
       if (transfer.kind != PendingKind::payout) confirmed[transfer.investor] += transfer.amount;
   for (const auto& [investor, amount] : confirmed)
     if (const auto index = state.account_index.find(investor); index != state.account_index.end()) {
-      InvestorSolvency& own = all[index->second];
-      own.suspense += hold_back(own, std::max(std::min(amount, missing_cash(state)) - own.suspense, Money{}));
+      InvestorSolvency& solvency = solvencies[index->second];
+      solvency.suspense += hold_back(solvency, std::max(std::min(amount, missing_cash(state)) - solvency.suspense, Money{}));
     }
 }
 
@@ -157,15 +161,15 @@ void note_range(TreasuryState& state, const ReconciliationCompleted& completed) 
 
 // The cash effect of unassigned trades is only an estimate, so only pending deposits may explain the rest of the gap. Those
 // deposits stay held back.
-Money note_suspense_beside_drifts(TreasuryState& state, Money least, Money proceeds, Money most) {
+Money note_suspense_beside_drifts(TreasuryState& state, Money gap_min, Money proceeds, Money gap_max) {
   CashDoubt& doubt = *state.proof.doubt;
   std::vector<PendingTransfer> deposits = doubt.range.pending;
   std::erase_if(deposits, [](const PendingTransfer& transfer) { return transfer.kind == PendingKind::payout; });
-  const Money radius = Money::from_units((most - least - proceeds).units() / 2);
-  if (least < state.minimum_unit || explains_distance(deposits, most - radius, radius + state.minimum_unit)) least = {};
-  if (least > suspense_of(state)) note_larger_suspense(doubt);
-  doubt.beside_drifts = least;
-  return least - high_end(doubt.range.pending) + low_end(doubt.range.pending);
+  const Money radius = Money::from_units((gap_max - gap_min - proceeds).units() / 2);
+  if (gap_min < state.minimum_unit || explains_distance(deposits, gap_max - radius, radius + state.minimum_unit)) gap_min = {};
+  if (gap_min > suspense_of(state)) note_larger_suspense(doubt);
+  doubt.beside_drifts = gap_min;
+  return gap_min - high_end(doubt.range.pending) + low_end(doubt.range.pending);
 }
 
 // Payouts stop only when the missing amount grows. Withdrawals and price moves alone never make a difference critical.

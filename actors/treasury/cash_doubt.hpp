@@ -25,17 +25,17 @@ PayoutHold broker_cash_hold();
 
 // These require CashProof::doubt to be set. hold_back_pending_deposits() returns the amount that the depositors cannot cover.
 // Pass that amount to hold_back_suspense().
-Money hold_back_pending_deposits(const TreasuryState& state, Solvencies& all);
-void hold_back_accrued_fees(const TreasuryState& state, Solvencies& all);
-void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& all);
+Money hold_back_pending_deposits(const TreasuryState& state, Solvencies& solvencies);
+void hold_back_accrued_fees(const TreasuryState& state, Solvencies& solvencies);
+void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& solvencies);
 
 AlertTriggered missing_cash_alert(const TreasuryState& state, Time now);
 
 // ---- event handlers ----
 void note_range(TreasuryState& state, const ReconciliationCompleted& completed);
-// Updates the suspense while position drifts are open, and returns the missing amount. The balance is an estimated `least +
-// proceeds` to `most` below the upper bound of its expected range. A gap of `least` is certain.
-Money note_suspense_beside_drifts(TreasuryState& state, Money least, Money proceeds, Money most);
+// Updates the suspense while position drifts are open, and returns the missing amount. The balance is an estimated `gap_min +
+// proceeds` to `gap_max` below the upper bound of its expected range. A gap of `gap_min` is certain.
+Money note_suspense_beside_drifts(TreasuryState& state, Money gap_min, Money proceeds, Money gap_max);
 void note_missing_cash(TreasuryState& state, Money missing_before);
 void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved);
 void note_step_in_doubt(TreasuryState& state, const TransferUpdated& updated);

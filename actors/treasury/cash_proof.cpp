@@ -1,3 +1,6 @@
+// The "cash proof": the reconciliation with the broker's cash that must precede a payout. Income that the broker has not reported
+// stays unconfirmed until a balance shows it. CashProof's `requested`, `answered`, `compared` and `before_booking` are
+// reconciliation request numbers.
 #include "actors/treasury/cash_proof.hpp"
 
 #include <algorithm>
@@ -16,8 +19,8 @@ namespace {
 // of 1 %, and a purchase without a price may have cost 10 % more than its market value. The cash of a foreign-currency trade is
 // not in `deficit`, but the broker may have converted it.
 void note_deficit_beside_drifts(TreasuryState& state, Money deficit) {
-  Money most = deficit;  // upper bound: assumes no fees, and prices that were 10 % better
-  Money proceeds;        // from sales without a known price, at 10 % below their market value
+  Money deficit_max = deficit;  // upper bound: assumes no fees, and prices that were 10 % better
+  Money proceeds;               // from sales without a known price, at 10 % below their market value
   for (const auto& [number, drift] : state.drifts) {
     if (drift.kind != DriftKind::position || deficit < state.minimum_unit) continue;
     const auto market = state.markets.find(drift.product);
@@ -26,12 +29,12 @@ void note_deficit_beside_drifts(TreasuryState& state, Money deficit) {
     deficit -= Money::from_units(abs(value).units() / 100 * (!is_counted && value > Money{} ? 110 : 1));
     if (is_counted) continue;
     const Money tenth = Money::from_units(abs(value).units() / 10);
-    most += tenth - value;
+    deficit_max += tenth - value;
     proceeds += std::max(-value - tenth, Money{});
   }
   if (state.proof.doubt)
-    deficit = note_suspense_beside_drifts(state, deficit, proceeds, most);
-  else if (deficit >= state.minimum_unit && await_deposits_beside_drifts(state, deficit + proceeds, most))
+    deficit = note_suspense_beside_drifts(state, deficit, proceeds, deficit_max);
+  else if (deficit >= state.minimum_unit && await_deposits_beside_drifts(state, deficit + proceeds, deficit_max))
     deficit = {};
   for (auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position) drift.charges = whole_units(std::max(deficit, Money{}), state.minimum_unit).whole;
@@ -54,6 +57,7 @@ Money missing_cash(const TreasuryState& state) {
   return missing;
 }
 
+// Returns the reconciliation to wait for, or nullopt if it is complete or not needed.
 std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::uint64_t requested_after) {
   const CashProof& proof = state.proof;
   const std::uint64_t too_early = std::max(requested_after, proof.before_booking);

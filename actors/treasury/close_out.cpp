@@ -1,3 +1,6 @@
+// Margin close-out per investor. The broker sees only the pooled account, so the treasury itself warns and liquidates an investor
+// whose equity no longer covers their short or leveraged positions. A "doubted" price may be an error or a stock split, and
+// causes no close-out until it is confirmed.
 #include "actors/treasury/close_out.hpp"
 
 #include "actors/price_jump.hpp"
@@ -208,9 +211,9 @@ void review_margins(const TreasuryState& state, const Moment& moment, Out<Treasu
 }
 
 void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket& market, Price price, Time at) {
-  InstructionRegister& kept = state.instructions;
-  if (!kept.live_clock && !kept.in_force.close_out.enabled) return;
-  if (!market.price || market.open == 0) return void(kept.doubts.erase(product));
+  InstructionRegister& margin_state = state.instructions;
+  if (!margin_state.live_clock && !margin_state.in_force.close_out.enabled) return;
+  if (!market.price || market.open == 0) return void(margin_state.doubts.erase(product));
   const DoubtedPrice* open = open_price_doubt(state, product, market);
   const Price trusted = open ? open->trusted : *market.price;
   const Time newest = open ? std::max(open->at, market.priced_at) : market.priced_at;
@@ -219,14 +222,14 @@ void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket
   const bool is_option = market.terms.contract && market.terms.contract->kind != ContractKind::future;
   const bool is_jump = is_price_jump(trusted, price, state.price_jump_factor);
   const bool is_gap =
-      kept.in_force.close_out.enabled && !market.terms.contract && is_price_jump(trusted, price, split_gap_factor);
+      margin_state.in_force.close_out.enabled && !market.terms.contract && is_price_jump(trusted, price, split_gap_factor);
   if (at < newest && !has_jumped) {
-    kept.doubts[product] = {trusted, price, newest, false};
-  } else if (!kept.live_clock || is_option || !(is_jump || is_gap)) {
-    kept.doubts.erase(product);
+    margin_state.doubts[product] = {trusted, price, newest, false};
+  } else if (!margin_state.live_clock || is_option || !(is_jump || is_gap)) {
+    margin_state.doubts.erase(product);
   } else if (!has_jumped || is_price_jump(open->price, price, state.price_jump_factor) ||
              is_jump != is_price_jump(trusted, open->price, state.price_jump_factor)) {
-    kept.doubts[product] = {trusted, price, at, true};
+    margin_state.doubts[product] = {trusted, price, at, true};
     if (is_jump) return;
     BrokerDoubt& awaited = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
     if (awaited.request != no_request_settles) awaited.request = 0;
@@ -240,13 +243,13 @@ void note_margin_terms(TreasuryState& state, const SubscriptionBook& book, const
 }
 
 void Treasury::evolve(State& state, const MarginUpdated& updated) {
-  InstructionRegister& kept = state.instructions;
-  ++kept.margin_updates;
-  kept.closing.insert(updated.subscriptions.begin(), updated.subscriptions.end());
+  InstructionRegister& margin_state = state.instructions;
+  ++margin_state.margin_updates;
+  margin_state.closing.insert(updated.subscriptions.begin(), updated.subscriptions.end());
   if (updated.status == MarginStatus::low || updated.status == MarginStatus::awaits_price)
-    kept.warned[updated.investor] = updated.status;
+    margin_state.warned[updated.investor] = updated.status;
   else
-    kept.warned.erase(updated.investor);
+    margin_state.warned.erase(updated.investor);
 }
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// The checks that precede every treasury command: the status ("standing") of its idempotency key, its operator, and whether an
+// entity that it depends on is stopped after a failure. A "fact" is a corporate action or a payment that is not a trade.
 #include "actors/treasury/command_gate.hpp"
 
 #include <algorithm>

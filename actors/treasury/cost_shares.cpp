@@ -1,3 +1,5 @@
+// Allocates interest, borrow fees and account charges among investors, by their end-of-day balances over the billing period. A
+// "fact" is such a payment or a corporate action, and a "posting" is the broker's report of the actual amount.
 #include "actors/treasury/cost_shares.hpp"
 
 #include <algorithm>
@@ -34,7 +36,8 @@ std::optional<Time> previous_posting(const TreasuryState& state, const AccountFa
 Time month_before(const TreasuryState& state, Time at) {
   const std::int64_t month = month_number(state, at) - 1;
   std::int64_t days = 0;
-  for (std::int64_t back = 0; back <= 62; ++back) days += month_number(state, at + -back * ns_per_day) == month ? 1 : 0;
+  for (std::int64_t days_back = 0; days_back <= 62; ++days_back)
+    days += month_number(state, at + -days_back * ns_per_day) == month ? 1 : 0;
   return at + -days * ns_per_day;
 }
 
@@ -57,8 +60,8 @@ Time first_unposted_day(const TreasuryState& state, const AccountFact& fact, Tim
 
 // The days whose accruals a posting replaces.
 std::optional<std::pair<Time, Time>> accrued_days(const TreasuryState& state, const AccountFact& fact) {
-  if (const auto known = state.facts.records.find(same_fact(state.facts, fact)); known != state.facts.records.end()) {
-    const FactRecord& record = known->second;
+  if (const auto existing = state.facts.records.find(same_fact(state.facts, fact)); existing != state.facts.records.end()) {
+    const FactRecord& record = existing->second;
     return record.accrued ? std::optional(std::pair(*record.fact.period_from, record.fact.effective_at)) : std::nullopt;
   }
   const auto open = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
@@ -248,11 +251,11 @@ void PeriodChangeSums::add(const accounting::DatedChange& change, Time booked_at
   if (fact_.kind == FactKind::interest && change.currency != fact_.currency) return;
   // The reversal of a transfer corrects the accruals itself.
   const std::uint32_t booked = change.cause == ChangeCause::transfer ? day : std::max(day, period_day_of(period_, booked_at));
-  const bool is_investors = change.quantity == Quantity{} && change.currency.empty();
+  const bool is_investor_level_cash = change.quantity == Quantity{} && change.currency.empty();
   const PeriodChange place{day,
                            booked,
                            change.investor,
-                           is_investors ? SubscriptionId{} : change.subscription,
+                           is_investor_level_cash ? SubscriptionId{} : change.subscription,
                            change.quantity == Quantity{} ? ProductId{} : change.product,
                            change.currency};
   PeriodChange& sum =
@@ -323,6 +326,7 @@ std::vector<FactHolder> missed_accruals(const TreasuryState& state, const Accoun
   return weighted_holders(missed);
 }
 
+// Adjusts the mark for the booked stock splits that took effect before `until`.
 Price split_until(const TreasuryState& state, const PeriodMark& mark, Time until) {
   Price price = mark.price;
   const auto listed = state.facts.by_product.find(mark.product);

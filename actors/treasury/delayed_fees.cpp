@@ -1,3 +1,5 @@
+// Delayed fees. A fee is not charged while the investor's valuation is in doubt. The positions at the end of the fee period are
+// kept, so that the fee can be recomputed if closing prices or backdated changes arrive late.
 #include "actors/treasury/delayed_fees.hpp"
 
 #include <algorithm>
@@ -23,14 +25,14 @@ void change_delayed_position(const TreasuryState& state, const accounting::Dated
 
 Repricing closing_repricing(const TreasuryState& state, const ClosingMark& closing, Time end) {
   const Price price = split_until(state, {closing.product, closing.at, closing.price}, end);
-  const auto take = [closing, end, price](const FeeBasisRecorded& basis, PeriodMark& mark) {
+  const auto apply_closing_mark = [closing, end, price](const FeeBasisRecorded& basis, PeriodMark& mark) {
     if (basis.occasion != FeeOccasion::day_end || basis.effective_at != end) return;
     if (closing.rate && closing.rate->at <= end && closing.at >= mark.at) mark.rate = closing.rate->price;
     if (closing.at <= mark.at && mark.at <= end) return;
     mark.at = closing.at;
     mark.price = price;
   };
-  return {closing.product, take};
+  return {closing.product, apply_closing_mark};
 }
 
 }  // namespace
@@ -50,12 +52,12 @@ std::vector<DelayedPosition> positions_to_delay(const TreasuryState& books, Inve
 void restate_delayed_positions(std::span<const accounting::DatedChange> late, TreasuryDraft& draft) {
   if (draft.base().fees.delayed.empty()) return;
   const TreasuryState& state = draft.state();
-  for (const auto& [investor, known] : state.fees.delayed) {
-    std::vector<DelayedPeriod> periods = known;
+  for (const auto& [investor, recorded] : state.fees.delayed) {
+    std::vector<DelayedPeriod> periods = recorded;
     for (DelayedPeriod& period : periods)
       for (const accounting::DatedChange& change : late)
         if (change.investor == investor) change_delayed_position(state, change, period);
-    if (periods != known) draft(FeesDelayed{investor, std::move(periods), draft.now()});
+    if (periods != recorded) draft(FeesDelayed{investor, std::move(periods), draft.now()});
   }
 }
 
@@ -66,12 +68,12 @@ void revalue_delayed_fees(const ClosingMarksRecorded& close, TreasuryDraft& draf
     for (const DelayedPeriod& period : periods)
       for (const DelayedPosition& held : period.positions)
         holders[{period.end, held.mark.product}].push_back({investor, held.subscription, held.position, held.foreign});
-  FeeNews news;
-  for (const auto& [place, held] : holders)
+  FeeNews updates;
+  for (const auto& [end_and_product, held] : holders)
     for (const ClosingMark& mark : close.marks)
-      if (mark.product == place.second && mark.at <= place.first)
-        news.prices.emplace_back(closing_repricing(state, mark, place.first)).holders = held;
-  if (!news.prices.empty()) book_restated_fees(replay_fees(state, news), nullptr, draft);
+      if (mark.product == end_and_product.second && mark.at <= end_and_product.first)
+        updates.prices.emplace_back(closing_repricing(state, mark, end_and_product.first)).holders = held;
+  if (!updates.prices.empty()) book_restated_fees(replay_fees(state, updates), nullptr, draft);
 }
 
 void Treasury::evolve(State& state, const FeesDelayed& delayed) {

@@ -17,10 +17,12 @@ void copy_without_history(const Part& from, Part& to) {
 
 }  // namespace
 
+// A cheap copy of the treasury's state in the middle of a decision. It includes the events emitted so far, but not the history of
+// past bookings.
 TreasuryState TreasuryDraft::present_books() const {
   TreasuryState books;
   copy_without_history(copy_ ? *copy_ : base_, books);
-  for (const auto& fold : unfolded_) fold(books);
+  for (const auto& apply_update : pending_updates_) apply_update(books);
   return books;
 }
 

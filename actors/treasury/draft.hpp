@@ -24,9 +24,9 @@ class TreasuryDraft {
 
   // A reference into the result is valid until the next call.
   const TreasuryState& state() {
-    if (!unfolded_.empty() && !copy_) copy_ = base_;
-    for (const auto& fold : unfolded_) fold(*copy_);
-    unfolded_.clear();
+    if (!pending_updates_.empty() && !copy_) copy_ = base_;
+    for (const auto& apply_update : pending_updates_) apply_update(*copy_);
+    pending_updates_.clear();
     return copy_ ? *copy_ : base_;
   }
   // A cheap copy of state() without past facts, bookings, assessments and accrued days. Precondition: since the last call to
@@ -43,7 +43,7 @@ class TreasuryDraft {
       assert_sums(event);
       if (event.fact != 0) note(event);
     }
-    unfolded_.emplace_back([emitted = std::move(event)](TreasuryState& folded) { Treasury::evolve(folded, emitted); });
+    pending_updates_.emplace_back([emitted = std::move(event)](TreasuryState& folded) { Treasury::evolve(folded, emitted); });
   }
   void alert(Code rule, Severity severity, std::string_view subject, std::string text) {
     out_(AlertTriggered{rule, severity, std::string(subject), std::move(text), now()});
@@ -96,7 +96,7 @@ class TreasuryDraft {
   std::uint64_t fact_count_;
   std::uint64_t assessment_count_;
   std::optional<TreasuryState> copy_;
-  std::vector<std::function<void(TreasuryState&)>> unfolded_;
+  std::vector<std::function<void(TreasuryState&)>> pending_updates_;
 };
 
 }  // namespace tally

@@ -1,4 +1,7 @@
 // The treasury's state updates (`evolve`). Those for its own fact and fee events are in evolve_facts.cpp.
+//
+// A "fact" is a corporate action or a payment that is not a trade. A "drift" is a reconciliation break. A BrokerDoubt marks a
+// price or the books as unverified until the reconciliation with its request number completes.
 #include <algorithm>
 
 #include "actors/epoch.hpp"
@@ -45,8 +48,8 @@ void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Pri
 
 void take_rate(TreasuryState& state, const std::string& currency, const ExchangeRate& rate) {
   if (currency.empty() || rate.price <= Price{}) return;
-  ExchangeRate& known = state.rates[currency];
-  if (newest_of(known.at, rate.at) == rate.at) known = rate;
+  ExchangeRate& stored = state.rates[currency];
+  if (newest_of(stored.at, rate.at) == rate.at) stored = rate;
 }
 
 void take_mark(TreasuryState& state, ProductId product, Price price, Time at, const std::optional<ExchangeRate>& rate) {
@@ -341,9 +344,9 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.resolution != DriftResolution::assigned) return;
   record_ended_days(state, resolved.at);
   void_cash_proof(state.proof);
-  const InvestorId taker = resolved.investor.value_or(InvestorId{});
-  if (!resolved.subscription) return book_cash(state, open_account(state, taker), resolved.amount);
-  const SubscriptionIndex book = open_subscription(state, *resolved.subscription, taker);
+  const InvestorId assignee = resolved.investor.value_or(InvestorId{});
+  if (!resolved.subscription) return book_cash(state, open_account(state, assignee), resolved.amount);
+  const SubscriptionIndex book = open_subscription(state, *resolved.subscription, assignee);
   if (resolved.kind == DriftKind::cash) return book_subscription_cash(state, book, resolved.cash_currency, resolved.amount, {});
   HeldMarket& market = state.markets[resolved.product];
   market.multiplier = multiplier_of(resolved);
@@ -352,7 +355,7 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
     market.priced_at = resolved.at;
   }
   HolderLedger(state, resolved.product, resolved.at, resolved.cash_currency)
-      .book(*resolved.subscription, taker, resolved.quantity, -notional(resolved.price, resolved.quantity, market.multiplier));
+      .book(*resolved.subscription, assignee, resolved.quantity, -notional(resolved.price, resolved.quantity, market.multiplier));
   if (resolved.reverses != 0) restore_holder(state, resolved);
 }
 
@@ -376,9 +379,9 @@ void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   }
   note_missing_cash(state, missing_before);
   note_in_plans(state, completed);
-  std::uint64_t known = state.cash_check.missing > Money{} ? 1 : 0;
-  for (const auto& [number, drift] : state.drifts) known += drift.kind == DriftKind::position ? 1 : 0;
-  if (completed.differences > known) {
+  std::uint64_t explained_differences = state.cash_check.missing > Money{} ? 1 : 0;
+  for (const auto& [number, drift] : state.drifts) explained_differences += drift.kind == DriftKind::position ? 1 : 0;
+  if (completed.differences > explained_differences) {
     state.unverified = BrokerDoubt{};
     return;
   }

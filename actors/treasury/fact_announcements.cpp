@@ -1,3 +1,5 @@
+// Dividends that the broker has announced but not yet paid ("posted"). Such a dividend is a receivable or a payable from its
+// ex-date on, and the posting replaces the announced terms. A "fact" is the treasury's record of the dividend.
 #include "actors/treasury/fact_announcements.hpp"
 
 #include <algorithm>
@@ -48,11 +50,11 @@ std::uint64_t dividend_of_announcement(const TreasuryState& state, const Account
   if (const std::uint64_t number = find_fact(state.facts, announcement.product, is_revised); number != 0) return number;
   // An operator or a broker posting may have booked the dividend first, possibly under its pay date.
   return find_fact(state.facts, announcement.product, [&](const FactRecord& record) {
-    const AccountFact& known = record.fact;
-    if (known.kind != FactKind::dividend || known.reference.starts_with(announced_dividend_prefix)) return false;
-    return std::abs(known.effective_at - announcement.effective_at) <= ex_dates_apart_max_ns ||
-           (!known.pay_at && known.effective_at > announcement.effective_at &&
-            known.effective_at <= *announcement.pay_at + ex_dates_apart_max_ns);
+    const AccountFact& recorded = record.fact;
+    if (recorded.kind != FactKind::dividend || recorded.reference.starts_with(announced_dividend_prefix)) return false;
+    return std::abs(recorded.effective_at - announcement.effective_at) <= ex_dates_apart_max_ns ||
+           (!recorded.pay_at && recorded.effective_at > announcement.effective_at &&
+            recorded.effective_at <= *announcement.pay_at + ex_dates_apart_max_ns);
   });
 }
 
@@ -62,16 +64,16 @@ std::uint64_t announcement_of_posting(const TreasuryState& state, const AccountF
   std::optional<std::tuple<std::int64_t, bool, std::int64_t, std::uint64_t>> best;
   for (const std::uint64_t number : listed->second.numbers) {
     const FactRecord& record = state.facts.records.at(number);
-    const AccountFact& known = record.fact;
-    if (!is_booked(record) || !is_announced_dividend(known, state.rules) || known.currency != posting.currency) continue;
+    const AccountFact& recorded = record.fact;
+    if (!is_booked(record) || !is_announced_dividend(recorded, state.rules) || recorded.currency != posting.currency) continue;
     // A posting without a pay date is dated by its payment.
-    const std::int64_t ex_dates_apart = posting.pay_at ? std::abs(known.effective_at - posting.effective_at) : 0;
+    const std::int64_t ex_dates_apart = posting.pay_at ? std::abs(recorded.effective_at - posting.effective_at) : 0;
     const bool may_pay = posting.pay_at ? ex_dates_apart <= ex_dates_apart_max_ns
-                                        : !record.paid && known.effective_at <= posting.effective_at &&
+                                        : !record.paid && recorded.effective_at <= posting.effective_at &&
                                               sign(announced_amount(state, record)) == sign(*posting.broker_amount);
     if (!may_pay) continue;
     const std::tuple rank(ex_dates_apart, !has_announced_rate(state, record, posting),
-                          std::abs(*known.pay_at - posting.pay_at.value_or(posting.effective_at)), number);
+                          std::abs(*recorded.pay_at - posting.pay_at.value_or(posting.effective_at)), number);
     if (!best || rank < *best) best = rank;
   }
   return best ? std::get<3>(*best) : 0;
