@@ -1,3 +1,4 @@
+// The temporary obstacles to opening a position, and the back-off with which the entry is retried.
 #include "actors/entry_obstacles.hpp"
 
 #include <algorithm>
@@ -21,7 +22,8 @@ std::optional<ProductId> product_to_quote(const Message& input) {
 
 const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason, OrderCause cause) {
   using enum EntryObstacle::Awaits;
-  // The maximum delay is short if the obstacle can end without an event that triggers a retry.
+  // Columns: code, the event that triggers an early retry, the maximum back-off in seconds, and the text for the user.
+  // The maximum is short if the obstacle can end without an event that triggers a retry.
   static constexpr auto obstacles = std::to_array<EntryObstacle>({
       {Code::NOT_RECONCILED, reconciliation, 3'600, "there has been no clean reconciliation since startup"},
       {Code::CLOCK_UNCHECKED, nothing, 2, "the node is checking its clock"},
@@ -42,10 +44,10 @@ const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view rea
       {Code::DAILY_LOSS_PAUSE, nothing, 3'600, "the daily loss limit pauses entries until midnight UTC"},
       {Code::EXIT_OPEN, nothing, 3'600, "an exit, a conversion or a withdrawal is under way"},
   });
-  const RuleId of_order = order_obstacle::of(rule, reason, cause);
-  if (of_order.empty() && rule.text() == order_obstacle::not_at_venue) return nullptr;  // the broker had accepted the order
-  const auto found =
-      std::ranges::find_if(obstacles, [&](const EntryObstacle& row) { return (of_order.empty() ? rule : of_order) == row.code; });
+  const RuleId order_code = order_obstacle::of(rule, reason, cause);
+  if (order_code.empty() && rule.text() == order_obstacle::not_at_venue) return nullptr;  // the broker had accepted the order
+  const auto found = std::ranges::find_if(
+      obstacles, [&](const EntryObstacle& row) { return (order_code.empty() ? rule : order_code) == row.code; });
   return found == obstacles.end() ? nullptr : &*found;
 }
 

@@ -1,3 +1,4 @@
+// A compact set of idempotency key hashes. It is stored as sorted runs, each more than twice as long as the next.
 #include "actors/key_fingerprints.hpp"
 
 #define XXH_INLINE_ALL

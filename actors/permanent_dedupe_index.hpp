@@ -1,6 +1,7 @@
 // Permanent deduplication index, by idempotency key. A command that moves money is never applied twice, however late the retry.
 //
-// Recent commands are stored in full (answered.hpp). Older ones are reduced to fingerprints of their key and content.
+// Recent commands are stored in full, in `lately_`. Older ones are reduced to fingerprints of their key and content, in
+// `before_`.
 #pragma once
 
 #include "actors/answered.hpp"
@@ -19,11 +20,12 @@ using KeyKnown = KeyMatch;                               // alias kept for API c
 template <class Content, std::size_t Bound>  // Content::text() must cover every field
 class PermanentDedupeIndex {
  public:
+  // Whether the key was used before, and with the same content.
   KeyMatch look(const ScopedKey& key, const Content& content) const {
     if (const Content* earlier = lately_.find(key)) return *earlier == content ? KeyMatch::same : KeyMatch::other;
-    const auto print = before_.find(fingerprint_of(key));
-    if (!print) return KeyMatch::no;
-    return *print == short_fingerprint_of(content) ? KeyMatch::same : KeyMatch::other;
+    const auto stored_fingerprint = before_.find(fingerprint_of(key));
+    if (!stored_fingerprint) return KeyMatch::no;
+    return *stored_fingerprint == short_fingerprint_of(content) ? KeyMatch::same : KeyMatch::other;
   }
 
   // Returns the content stored under a key while the current input is processed, so that the caller can complete it.

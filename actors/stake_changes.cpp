@@ -1,3 +1,5 @@
+// Updates to a Stake (a subscription's cash and position). A function that returns Money returns the amount that goes to the
+// investor's rounding buffer. An empty currency means the account's currency.
 #include "actors/stake_changes.hpp"
 
 namespace tally {

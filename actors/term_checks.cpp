@@ -1,3 +1,4 @@
+// Validation of amounts and subscription settings. Each judge_ function returns an empty Denial if its input is valid.
 #include "actors/term_checks.hpp"
 
 #include <cstdlib>
@@ -33,8 +34,8 @@ Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
 Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment) {
   const auto refuse = [](const char* reason) { return Denial{Code::ENTRY_OUT_OF_RANGE, reason}; };
   if (!entry) return {};
-  const auto far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
-  if (far(entry->ticks) || far(entry->limit_ticks))
+  const auto is_too_far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
+  if (is_too_far(entry->ticks) || is_too_far(entry->limit_ticks))
     return refuse(worded(moment.rules, legacy::entry_ticks_range,
                          "an entry order's price must be within 1,000,000 ticks of the mark price"));
   if (entry->patience_ms < 0 || entry->patience_ms > Investor::patience_ms_max)

@@ -1,3 +1,5 @@
+// A bounded subset-sum search for the pending transfers that explain `excess`, the broker's cash balance minus the books.
+// high_end() is the largest excess that the transfers can cause. A transfer has `moved` if it has reached or left the broker.
 #include "actors/transfer_match.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// The broker session's rules for protective stop orders. An "orphan" is a stop that the broker lists, but that is not open in the
+// journal.
 #include "actors/broker_session/resting_stops.hpp"
 
 #include <algorithm>
@@ -11,14 +13,15 @@ namespace tally::resting_stops {
 namespace {
 
 bool has_had_stop(const BrokerSessionState& state, ProductId product) {
-  const auto is_its_stop = [&](const auto& order) {
+  const auto is_stop_for_product = [&](const auto& order) {
     return order.second.is_protective() && order.second.batch.product == product;
   };
-  return std::ranges::any_of(state.open, is_its_stop) || std::ranges::any_of(state.closed, is_its_stop);
+  return std::ranges::any_of(state.open, is_stop_for_product) || std::ranges::any_of(state.closed, is_stop_for_product);
 }
 
 }  // namespace
 
+// Checks an order request against the rules for stops. If it fails, emits OrderRejected and returns false.
 bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& request, const Moment& moment,
            Out<BrokerSession::Events>& out) {
   const auto reject = [&](OrderCause cause, const char* reason) {

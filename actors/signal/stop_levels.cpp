@@ -1,5 +1,6 @@
-// The protective stop levels of a product's entry signals. Each entry signal is recorded as an Opening even if its source has no
-// stop instruction, so that a later instruction can protect the open positions.
+// The protective stop levels of a product's entry signals. An Opening is the record of an entry signal: its direction, stop ratio
+// and price. It is kept even if the source has no stop instruction, so that a later instruction can protect the open positions.
+// For each source, `first` is the signal that began the position, and `latest` is the newest one.
 #include "actors/signal/signal.hpp"
 #include "actors/stop_level.hpp"
 
@@ -28,7 +29,7 @@ void convert_opening(Signal::Opening& opening, const PositionsConverted& convert
   opening.spun_off = opening.mark - *terms.level;
 }
 
-Signal::Opening opening_by(const Signal::State& state, const SignalReceived& signal) {
+Signal::Opening entry_record_of(const Signal::State& state, const SignalReceived& signal) {
   Signal::Opening opening{signal.direction, signal.stop_loss_ratio, signal.mark, signal.mark_at,
                           signal.window ? signal.window->from : signal.received_at};
   if (!state.priced || state.priced->source != signal.source || state.priced->key != signal.key) return opening;
@@ -44,11 +45,11 @@ void apply_stop_level(const Signal::State& state, const SignalReceived& signal, 
                       Out<Signal::Events>& out) {
   const auto instruction = std::ranges::find(state.stops, signal.source, &StopInstruction::source);
   if (instruction == state.stops.end() || signal.direction.value == 0) return;
-  Signal::Opening opening = opening_by(state, signal);
-  if (const auto known = state.openings.find(signal.source); late_entrant && known != state.openings.end()) {
-    const Time now = opening.decided_at;
-    opening = known->second.first;
-    opening.decided_at = now;
+  Signal::Opening opening = entry_record_of(state, signal);
+  if (const auto source_entries = state.openings.find(signal.source); late_entrant && source_entries != state.openings.end()) {
+    const Time decided_at = opening.decided_at;
+    opening = source_entries->second.first;
+    opening.decided_at = decided_at;
   }
   out(StopLevelSet{signal.product, state.stop_levels + 1, signal.source, stop_terms_of(opening, *instruction), true,
                    late_entrant ? std::vector{*late_entrant} : signal.subscriptions});
@@ -56,9 +57,9 @@ void apply_stop_level(const Signal::State& state, const SignalReceived& signal, 
 
 std::optional<StopTerms> present_stop_terms(const Signal::State& state, SignalSourceId source) {
   const auto instruction = std::ranges::find(state.stops, source, &StopInstruction::source);
-  const auto known = state.openings.find(source);
-  if (instruction == state.stops.end() || known == state.openings.end()) return std::nullopt;
-  return stop_terms_of(known->second.first, *instruction);
+  const auto source_entries = state.openings.find(source);
+  if (instruction == state.stops.end() || source_entries == state.openings.end()) return std::nullopt;
+  return stop_terms_of(source_entries->second.first, *instruction);
 }
 
 void record_opening(Signal::State& state, const SignalReceived& signal) {
@@ -66,14 +67,15 @@ void record_opening(Signal::State& state, const SignalReceived& signal) {
     state.openings.erase(signal.source);
     return;
   }
-  Signal::Openings& known = state.openings[signal.source];
-  known.latest = opening_by(state, signal);
-  if (std::exchange(known.stopped, false) || known.first.direction != signal.direction) known.first = known.latest;
+  Signal::Openings& source_entries = state.openings[signal.source];
+  source_entries.latest = entry_record_of(state, signal);
+  if (std::exchange(source_entries.stopped, false) || source_entries.first.direction != signal.direction)
+    source_entries.first = source_entries.latest;
 }
 
 void convert_openings(Signal::State& state, const PositionsConverted& converted) {
-  for (auto& [source, known] : state.openings)
-    for (Signal::Opening* opening : {&known.first, &known.latest}) convert_opening(*opening, converted);
+  for (auto& [source, source_entries] : state.openings)
+    for (Signal::Opening* opening : {&source_entries.first, &source_entries.latest}) convert_opening(*opening, converted);
   if (converted.kind != FactKind::split && converted.kind != FactKind::spin_off) return;
   if (state.conversions.size() == Signal::conversions_max) state.conversions.erase(state.conversions.begin());
   state.conversions.emplace_back(converted).rows.clear();
@@ -84,12 +86,14 @@ void Signal::decide(const State& state, const InstructionsApplied& applied, cons
   std::uint64_t number = state.stop_levels;
   const StandingInstructions before{state.previous_stops};
   for (const auto& [source, subscriptions] : state.subscribers) {
-    const StopInstruction* was = before.stop_of(source);
-    const StopInstruction* is = applied.instructions.stop_of(source);
-    if (was && is ? *was == *is : was == is) continue;
+    const StopInstruction* old_instruction = before.stop_of(source);
+    const StopInstruction* new_instruction = applied.instructions.stop_of(source);
+    if (old_instruction && new_instruction ? *old_instruction == *new_instruction : old_instruction == new_instruction) continue;
     StopLevelSet set{ProductId(moment.self), ++number, source};
-    const auto known = state.openings.find(source);
-    if (is) set.terms = stop_terms_of(known == state.openings.end() ? Opening{} : known->second.first, *is);
+    const auto source_entries = state.openings.find(source);
+    if (new_instruction)
+      set.terms =
+          stop_terms_of(source_entries == state.openings.end() ? Opening{} : source_entries->second.first, *new_instruction);
     set.subscriptions.assign(subscriptions.begin(), subscriptions.end());
     out(std::move(set));
   }
@@ -102,9 +106,9 @@ void Signal::evolve(State& state, const InstructionsApplied& applied) {
 void Signal::evolve(State& state, const StopTriggered& stop) {
   const auto found = state.openings.find(stop.source);
   if (found == state.openings.end() || found->second.first.direction != stop.direction) return;
-  Openings& known = found->second;
-  known.stopped = known.latest.decided_at <= stop.at;
-  if (!known.stopped) known.first = known.latest;
+  Openings& source_entries = found->second;
+  source_entries.stopped = source_entries.latest.decided_at <= stop.at;
+  if (!source_entries.stopped) source_entries.first = source_entries.latest;
 }
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// Interpolation along the assumed price path within a bar: from the open through both extremes to the close.
 #include "actors/simulated_exchange/bar_path.hpp"
 
 #include <algorithm>
@@ -8,8 +9,8 @@ namespace {
 // The time at which the straight segment from `a` to `b` reaches `price`.
 Time segment_time_at(const Point& a, const Point& b, Price price) {
   const Int128 price_change = (b.price - a.price).units();
-  const Int128 done = (price - a.price).units();
-  return a.at + static_cast<std::int64_t>(static_cast<Int128>(b.at - a.at) * done / price_change);
+  const Int128 price_distance = (price - a.price).units();
+  return a.at + static_cast<std::int64_t>(static_cast<Int128>(b.at - a.at) * price_distance / price_change);
 }
 
 Price segment_price_at(const Point& a, const Point& b, Time at) {
@@ -27,6 +28,7 @@ Price price_on(const Path& path, Time at) {
   return path.back().price;
 }
 
+// The time and price at which a stop order triggers in the bar, if it does.
 std::optional<Reached> reached(const OrderCommanded& stop, Time arrives_at, const BarObserved& bar) {
   const auto beyond = [&](Price price) { return stop.side == Side::buy ? price >= stop.stop : price <= stop.stop; };
   const Path path = path_of(bar);

@@ -42,18 +42,18 @@ std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& st
   OrderCommanded order;
   order.side = position->second > Quantity{} ? Side::sell : Side::buy;
   order.quantity = abs(position->second);
-  auto met = matching::side_of_market(order.side, *state.settings, market->product, bar, quotes);
-  met.settings.fills = FillModel::same_close;
-  met.bar.close = liquidation_price(bar, met.bar, point.price, order.side == Side::buy, market->product.tick);
-  const auto quote = matching::quote(met.settings, state.models_or_null(), market->product, order, bar.closed_at, met.bar,
-                                     order.quantity, matching::Within::next_bar);
+  auto market_side = matching::side_of_market(order.side, *state.settings, market->product, bar, quotes);
+  market_side.settings.fills = FillModel::same_close;
+  market_side.bar.close = liquidation_price(bar, market_side.bar, point.price, order.side == Side::buy, market->product.tick);
+  const auto quote = matching::quote(market_side.settings, state.models_or_null(), market->product, order, bar.closed_at,
+                                     market_side.bar, order.quantity, matching::Within::next_bar);
   VenueFactReported fact;
   fact.execution = liquidation_id(bar.product, point.at);
   fact.account = account;
   fact.product = bar.product;
   fact.quantity = -position->second;
   fact.price = quote->price;
-  fact.amount = -matching::OrderCosts(met.settings, market->product).charge(quote->price, order.quantity, false);
+  fact.amount = -matching::OrderCosts(market_side.settings, market->product).charge(quote->price, order.quantity, false);
   fact.currency = market->product.currency;
   fact.cause = "liquidation";
   fact.at = point.at;

@@ -1,3 +1,5 @@
+// The commission of one order at a simulated venue. The minimum and the cap apply to the order's total, so each fill pays the
+// change in that total.
 #include "actors/simulated_exchange/order_costs.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Triggers protective stop orders at the simulated exchange: at their level, or at the open after a gap.
 #include "actors/simulated_exchange/resting_stop.hpp"
 
 #include <ranges>
@@ -10,8 +11,8 @@ namespace tally::matching {
 namespace {
 
 // The bar on the stop's side of the market.
-BarObserved bar_met_by(const VenueOrder& stop, const VenueConfigured& settings, const VenueMarket& market, const BarObserved& bar,
-                       Time from) {
+BarObserved bar_on_stop_side(const VenueOrder& stop, const VenueConfigured& settings, const VenueMarket& market,
+                             const BarObserved& bar, Time from) {
   return with_open_held(side_of_market(stop.command.side, settings, market.product, bar, market.quotes_of(bar)).bar, from);
 }
 
@@ -42,7 +43,7 @@ std::optional<Time> unprotected_since(const SimulatedExchangeState& state, const
 }  // namespace
 
 void trigger_in_closed_bar(const VenueConfigured& settings, const VenueMarket& market, Time from, VenueOrder& stop) {
-  const BarObserved bar = bar_met_by(stop, settings, market, *market.bar, from);
+  const BarObserved bar = bar_on_stop_side(stop, settings, market, *market.bar, from);
   const std::optional<Reached> trigger = reached(stop.command, from, bar);
   if (!trigger) return;
   stop.stop_reached_at = trigger->at;
@@ -55,7 +56,7 @@ void trigger_in_closed_bar(const VenueConfigured& settings, const VenueMarket& m
 }
 
 void trigger_at_open(const VenueConfigured& settings, const VenueMarket& market, VenueOrder& stop) {
-  const BarObserved bar = bar_met_by(stop, settings, market, *market.open_bar, stop.arrives_at);
+  const BarObserved bar = bar_on_stop_side(stop, settings, market, *market.open_bar, stop.arrives_at);
   const std::optional<Reached> trigger = reached(stop.command, stop.arrives_at, bar);
   if (!trigger || trigger->at != bar.opened_at || stop.stop_reached_at != Time{}) return;
   stop.stop_reached_at = trigger->at;

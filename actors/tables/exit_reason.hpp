@@ -26,16 +26,16 @@ class ExitReasons {
     const std::string_view reason = exit_reason_of(intent);
     if (reason != "signal") {
       latest_[intent.intent.subscription] = {intent.intent.number, intent.signal, reason};
-    } else if (const auto known = latest_.find(intent.intent.subscription);
-               known != latest_.end() && known->second.cause == intent.signal) {
-      known->second.intent = intent.intent.number;  // a retry
+    } else if (const auto found = latest_.find(intent.intent.subscription);
+               found != latest_.end() && found->second.cause == intent.signal) {
+      found->second.intent = intent.intent.number;  // a retry
     }
   }
 
   std::string_view of(const BatchId& batch, const IntentId& intent) const {
     if (batch.kind == BatchKind::stop) return "stop";
-    const auto known = latest_.find(intent.subscription);
-    return known != latest_.end() && known->second.intent == intent.number ? known->second.reason : "signal";
+    const auto found = latest_.find(intent.subscription);
+    return found != latest_.end() && found->second.intent == intent.number ? found->second.reason : "signal";
   }
 
  private:

@@ -49,9 +49,9 @@ void AccountTables::take_ledger_changes(const Message& event) {
     if (follower == followers_.end()) return;
     const BookKey key{follower->second.source, change.product};
     if (is_table_trade(change)) return trade(key, change, segments);
-    Lots& known = before[{change.product, change.subscription}];
-    restate(key, known, change, booking_time(event, change));
-    known = ledger_.lots(change.product, change.subscription);
+    Lots& previous_lots = before[{change.product, change.subscription}];
+    restate(key, previous_lots, change, booking_time(event, change));
+    previous_lots = ledger_.lots(change.product, change.subscription);
   };
   ledger_.fold(event, std::cref(add_change));
   finish(last, order_filled_in(event), segments);

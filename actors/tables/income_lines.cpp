@@ -1,3 +1,4 @@
+// The line items of an investor's statement, and the line to which each kind of payment belongs.
 #include "actors/tables/income_lines.hpp"
 
 #include <iterator>
@@ -8,7 +9,8 @@
 namespace tally {
 namespace {
 
-// Indexed by LineKind. These labels are part of the sealed content of closed statements.
+// Indexed by LineKind. Columns: section, label, and account name in the ledger export. The labels are part of the sealed content
+// of closed statements.
 constexpr LineTitle line_titles[] = {
     {LineSection::flows, "Deposits", "Deposits"},
     {LineSection::flows, "Withdrawals", "Withdrawals"},

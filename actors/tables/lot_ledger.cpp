@@ -1,3 +1,4 @@
+// Maintains FIFO lots from an account's events, and adds the cost basis and the realized P&L to each ledger change.
 #include "actors/tables/lot_ledger.hpp"
 
 #include <utility>
@@ -53,6 +54,7 @@ std::optional<Message> summed_by_investor(const Message& event) {
 
 }  // namespace
 
+// Applies the event's ledger changes to the lots, and passes each change to `visit`.
 void LotLedger::fold(const Message& event, const Visit& visit) {
   if (const auto* product = std::get_if<ProductDefined>(&event)) multipliers_[product->product] = multiplier_of(*product);
   // A subscription name belongs to the first investor who used it.

@@ -1,3 +1,4 @@
+// Open deposits and withdrawals that may be part of the broker's cash balance although they are not in the books.
 #include "actors/transfers/in_transit.hpp"
 
 #include <algorithm>
@@ -15,6 +16,7 @@ Money sum_in_transit(const std::map<std::uint64_t, Money>& amounts) {
 
 }  // namespace
 
+// Records the transfer's current status.
 void TransfersInTransit::take(const Transfer& transfer) {
   deposits.erase(transfer.number);
   withdrawals.erase(transfer.number);
@@ -23,6 +25,8 @@ void TransfersInTransit::take(const Transfer& transfer) {
     withdrawals[transfer.number] = transfer.amount;
 }
 
+// Returns the part of `unbooked` (the broker's balance minus the books) that the transfers explain. A withdrawal counts in full
+// or not at all, and a deposit may count in part.
 Money TransfersInTransit::explained(Money unbooked) const {
   const Money announced = sum_in_transit(deposits);
   if (withdrawals.size() > combined_withdrawals_max)

@@ -1,4 +1,5 @@
-// The transfers entity's decisions on other entities' events: requests for approval, and the outcome of withdrawals.
+// The transfers entity's decisions on other entities' events: requests for approval, and the outcome of withdrawals. A withdrawal
+// is "collected" once it is debited from the investor, and "unattended" if no operator is waiting for its result.
 #include <algorithm>
 #include <charconv>
 
@@ -133,12 +134,12 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   const bool is_supplement = pays_leavers(moment.rules) && is_supplementary_payout(settled.key);
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
   const bool closes_investor = closes_its_investor(state, settled.investor, settled.key);
-  const bool was_left =
+  const bool was_left_unattended =
       requested && tracks_delayed_withdrawals(moment.rules) && is_left_unattended(*requested->command.withdrawal);
   // Closing an investor's account may finish days after the command.
-  const bool unattended =
-      tracks_unattended_withdrawals(moment.rules) && (requested ? was_left || is_own_withdrawal(*requested->command.withdrawal)
-                                                                : closes_investor || is_loss_limit_withdrawal(settled.key));
+  const bool unattended = tracks_unattended_withdrawals(moment.rules) &&
+                          (requested ? was_left_unattended || is_own_withdrawal(*requested->command.withdrawal)
+                                     : closes_investor || is_loss_limit_withdrawal(settled.key));
   const bool is_announced = requested || state.policy.enabled || unattended || is_supplement;
   if (!requested && (!(is_announced || (lists_all && state.has_balance)) || settled.paid == Money{})) return;
   TransferSteps steps(state, moment, out);
@@ -149,7 +150,7 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   transfer.amount = settled.paid;
   if (closes_investor) transfer.requested_by = state.closings.at(settled.investor).second;
   transfer.status = TransferStatus::collected;
-  if (!requested || was_left) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
+  if (!requested || was_left_unattended) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   if (is_supplement) transfer.reference = "supplement to the final payout";
   steps.record(transfer);
   if (!is_announced) return;
@@ -238,6 +239,7 @@ void Transfers::decide(const State& state, const BookingReversed& reversed, cons
   steps.close(*transfer, TransferStatus::reversed, reversed.reason);
 }
 
+// Sends the transfer policy to the investors that have not received it yet.
 void Transfers::conclude(const State& state, const Moment& moment, Out<Events>& out) {
   if (state.uninformed.empty()) return;
   out(TransferPolicyApplied{

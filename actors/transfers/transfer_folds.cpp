@@ -92,6 +92,7 @@ std::uint64_t transfer_key_fingerprint(InvestorId scope, const IdempotencyKey& k
   return fingerprint_of(std::string(scope.text()) + ' ' + std::string(key.text()));
 }
 
+// A copy of the state for display, without the fingerprints of old idempotency keys.
 Transfers::State Transfers::shown(State state) {
   state.answered = state.answered.counted();
   return state;

@@ -1,3 +1,5 @@
+// The steps that the transfers entity's decisions share: creating, submitting, approving and closing a transfer. A transfer is a
+// deposit, a withdrawal, or a change that may need a second operator's approval.
 #include "actors/transfers/transfer_steps.hpp"
 
 #include <algorithm>
@@ -28,13 +30,14 @@ std::string transfer_text(const Transfer& transfer) {
   return "a withdrawal of " + amount + (transfer.payee.empty() ? "" : " to " + transfer.payee);
 }
 
+// Starts handling a command. Returns false if it is a retry, or is denied for a reused key or a missing operator.
 bool TransferSteps::begin(InvestorId scope, const IdempotencyKey& key, OperatorId by, const std::string& content,
                           bool needs_operator) {
   key_ = key;
   by_ = by;
   digest_ = fingerprint_of(content);
-  if (const auto known = state_.answered.find(transfer_key_fingerprint(scope, key))) {
-    if (*known != static_cast<std::uint32_t>(digest_))
+  if (const auto stored_digest = state_.answered.find(transfer_key_fingerprint(scope, key))) {
+    if (*stored_digest != static_cast<std::uint32_t>(digest_))
       deny(Code::KEY_REUSED, "this idempotency key was already used for a different command");
     return false;
   }

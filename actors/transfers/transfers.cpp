@@ -1,4 +1,5 @@
-// The transfers entity's decisions on operators' commands.
+// The transfers entity's decisions on operators' commands for deposits, withdrawals and approvals. A withdrawal is "collected"
+// once it is debited from the investor, and is then sent and confirmed.
 #include "actors/transfers/transfers.hpp"
 
 #include <algorithm>
@@ -216,9 +217,9 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
   if (denies_duplicate_deposits(moment.rules) &&
       state.answered.find(transfer_key_fingerprint({}, another_payment_key(command.key))))
     return;  // a retry of a confirmation that was accepted as another payment
-  const Transfer* known = known_transfer(state, command.transfer, {}, steps);
-  if (!known) return;
-  Transfer transfer = *known;
+  const Transfer* existing = known_transfer(state, command.transfer, {}, steps);
+  if (!existing) return;
+  Transfer transfer = *existing;
   transfer.note = command.note;
   if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps, out);
   // Reconciliation may already have confirmed the transfer from the broker's balance. The operator's step is then only recorded.

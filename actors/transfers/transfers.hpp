@@ -38,8 +38,8 @@ struct TransfersState {
   std::map<InvestorId, TransferHistory> histories;
   std::map<std::uint64_t, Transfer> open;
   std::map<std::uint64_t, Transfer> closed;  // only the most recent are kept
-  std::uint64_t transfers = 0;
-  std::uint64_t steps = 0;
+  std::uint64_t transfers = 0;               // the count of transfers, without the automatic ones
+  std::uint64_t steps = 0;                   // the count of TransferUpdated events
   std::uint64_t policies_applied = 0;
   KeyFingerprints answered;  // deduplication index of idempotency keys
   // Each investor's latest account closure and its requester.
