@@ -1,3 +1,5 @@
+// Formatting of the texts that entities record in the journal. In a pattern, "{}" is the next value and "{0}" to "{9}" select a
+// value by index.
 #include "actors/wording.hpp"
 
 #include "messages/assert.hpp"

@@ -1,3 +1,5 @@
+// Books a fact (a corporate action or non-trade payment) by emitting the difference between its effect before and after a change.
+// Any amount that cannot be allocated to investors becomes a drift (reconciliation break).
 #include "actors/treasury/fact_booking.hpp"
 
 #include <algorithm>
@@ -14,7 +16,7 @@
 namespace tally {
 namespace {
 
-// Everything that a record has booked.
+// The cash and position changes that one fact record has booked.
 struct FactEffect {
   std::vector<CashRow> cash;
   accounting::PositionAllocation positions;
@@ -88,7 +90,8 @@ std::optional<FactRefusal> check_effect(const TreasuryState& state, const FactCh
   return std::nullopt;
 }
 
-// A dividend per old share precedes a split of the same instant, and everything else follows it.
+// The name of a fact's deadline. Simultaneous deadlines fire in name order, so the digit sets the priority: dividends per old
+// share, then splits, then other facts, and last those that end the product.
 std::string fact_deadline(const AccountFact& fact, std::uint64_t number) {
   const char order = fact.per_old_share ? '0' : fact.kind == FactKind::split ? '1' : ends_product(fact) ? '3' : '2';
   return std::string(treasury_deadline::fact) + order + ':' + std::to_string(number);
@@ -132,7 +135,7 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
                     ". The difference is a drift (see `tally drift list`).");
 }
 
-bool has_left(const TreasuryState& state, InvestorIndex investor) {
+bool has_withdrawn_everything(const TreasuryState& state, InvestorIndex investor) {
   const Money equity = equity_of(state, investor);
   return state.accounts[investor].positions.empty() && equity >= Money{} && equity < state.minimum_unit;
 }
@@ -178,7 +181,7 @@ void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFa
       draft.may_cause_shortfall = true;
     // Only informational for a closed investor: a credit is paid out automatically, and a debt has its own alert.
     const bool is_routine = pays_leavers(state.rules) && state.leavers.contains(investor);
-    if (number != 0 && amount != Money{} && has_left(state, index->second))
+    if (number != 0 && amount != Money{} && has_withdrawn_everything(state, index->second))
       draft.alert(Code::FORMER_INVESTOR, is_routine ? Severity::info : Severity::warning, investor.text(),
                   std::string(investor.text()) + " has withdrawn everything, and now " +
                       (amount > Money{} ? "receives " : "owes ") + abs(amount).text() + " from the " + fact_title(fact) + ".");

@@ -105,8 +105,8 @@ void take_period_holders(const TreasuryState& state, FactRecord& record) {
 bool jumped_by_ratio(const HeldMarket& market, const AccountFact& split) {
   if (!market.last_jump || market.last_jump->at + jump_age_max_ns < split.effective_at) return false;
   const Int128 expected = price_after_split(market.last_jump->from, split.new_shares, split.old_shares).units();
-  const Int128 seen = market.last_jump->to.units();
-  return 4 * std::max(expected, seen) <= 5 * std::min(expected, seen);
+  const Int128 observed = market.last_jump->to.units();
+  return 4 * std::max(expected, observed) <= 5 * std::min(expected, observed);
 }
 
 // A split dated after its price jump would adjust post-split prices again, so it is redated to just before the jump.
@@ -252,10 +252,10 @@ void decide_exercise(const TreasuryState& state, AccountFact& fact) {
   const HeldMarket& market = state.markets.at(fact.product);
   if (!market.terms.contract || market.terms.contract->kind == ContractKind::future || fact.quantity) return;
   const ContractTerms& contract = *market.terms.contract;
-  const bool is_open = fact.kind == FactKind::expiry ? !fact.price : fact.kind == FactKind::exercise;
+  const bool is_undecided = fact.kind == FactKind::expiry ? !fact.price : fact.kind == FactKind::exercise;
   const bool broker_exercised = fact.kind == FactKind::exercise && !fact.price && can_deliver(state, market);
   const std::optional<Price> underlying = fact.price ? fact.price : known_price(state, contract.underlying);
-  if (!is_open || broker_exercised || !underlying) return;
+  if (!is_undecided || broker_exercised || !underlying) return;
   const Price intrinsic = contract.kind == ContractKind::call ? *underlying - contract.strike : contract.strike - *underlying;
   const bool delivers = intrinsic >= exercise_threshold && can_deliver(state, market);
   fact.kind = delivers ? FactKind::exercise : FactKind::expiry;

@@ -1,3 +1,5 @@
+// Plausibility warnings ("questions") for a split or dividend that may be mistyped. Each check returns its warning, or an empty
+// string.
 #include "actors/treasury/fact_questions.hpp"
 
 #include <algorithm>
@@ -37,19 +39,19 @@ std::string split_against_price(const TreasuryState& state, const AccountFact& s
     return price + " went from " + move->from.text() + " to " + move->to.text() + ", but " + split_text(split) + " gives " +
            converted(move->from).text() + ". Check the date and the ratio, which is NEW:OLD";
   }
-  const bool would_have_seen = market.open > 0 && mark.at > split.effective_at && market.confirmed_at < split.effective_at;
-  if (!would_have_seen || !is_price_jump(mark.price, converted(mark.price), state.price_jump_factor)) return {};
+  const bool jump_expected = market.open > 0 && mark.at > split.effective_at && market.confirmed_at < split.effective_at;
+  if (!jump_expected || !is_price_jump(mark.price, converted(mark.price), state.price_jump_factor)) return {};
   return price + " has not jumped since that date, as it would in " + split_text(split) + ". Check the product and the date";
 }
 
 std::string split_against_broker(const TreasuryState& state, const AccountFact& split) {
-  const Quantity ours = accounting::net_position(present_holders(state, split.product));
-  const Quantity expected = Quantity::from_units(prorated_units(ours.units(), split.new_shares, split.old_shares));
+  const Quantity booked_position = accounting::net_position(present_holders(state, split.product));
+  const Quantity expected = Quantity::from_units(prorated_units(booked_position.units(), split.new_shares, split.old_shares));
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position && drift.product == split.product &&
-        abs(ours + drift.quantity - expected) >= Quantity::whole(1))
-      return "the broker holds " + (ours + drift.quantity).text() + ' ' + std::string(split.product.text()) + ", but " +
-             split_text(split) + " turns the account's " + ours.text() + " into " + expected.text();
+        abs(booked_position + drift.quantity - expected) >= Quantity::whole(1))
+      return "the broker holds " + (booked_position + drift.quantity).text() + ' ' + std::string(split.product.text()) +
+             ", but " + split_text(split) + " turns the account's " + booked_position.text() + " into " + expected.text();
   return {};
 }
 
@@ -66,11 +68,11 @@ std::string dividend_against_price(const TreasuryState& state, const AccountFact
 
 std::string repeated_dividend(const TreasuryState& state, const AccountFact& dividend) {
   const std::uint64_t number = find_fact(state.facts, dividend.product, [&](const FactRecord& record) {
-    const AccountFact& known = record.fact;
+    const AccountFact& recorded = record.fact;
     const bool same_amount =
-        dividend.per_unit ? known.per_unit == dividend.per_unit : known.broker_amount == dividend.broker_amount;
-    return known.kind == dividend.kind && same_amount &&
-           std::abs(known.effective_at - dividend.effective_at) <= repeated_dividend_window_ns;
+        dividend.per_unit ? recorded.per_unit == dividend.per_unit : recorded.broker_amount == dividend.broker_amount;
+    return recorded.kind == dividend.kind && same_amount &&
+           std::abs(recorded.effective_at - dividend.effective_at) <= repeated_dividend_window_ns;
   });
   if (number == 0) return {};
   return "fact " + std::to_string(number) + " is a " + fact_title(dividend) +

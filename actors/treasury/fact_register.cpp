@@ -1,3 +1,5 @@
+// The register of facts (corporate actions and non-trade payments). It records them, recognizes a repeated report of the same
+// fact, and drops old records.
 #include "actors/treasury/fact_register.hpp"
 
 #include <algorithm>
@@ -55,8 +57,8 @@ std::pair<std::uint64_t, std::optional<std::uint64_t>> look_up_report(const Fact
 }
 
 void remember_report(FactRegister& facts, std::uint64_t fingerprint, std::uint64_t number) {
-  if (const auto [free, known] = look_up_report(facts, fingerprint); !known)
-    facts.reports.add(free, static_cast<std::uint32_t>(number));
+  if (const auto [free_fingerprint, existing] = look_up_report(facts, fingerprint); !existing)
+    facts.reports.add(free_fingerprint, static_cast<std::uint32_t>(number));
 }
 
 bool is_posting_of(const FactRecord& record, const AccountFact& report) {
@@ -78,20 +80,21 @@ bool is_payment_of(const AccountFact& announced, const AccountFact& paid) {
 }
 
 bool is_same_fact(const FactRecord& record, const AccountFact& report) {
-  const AccountFact& known = record.fact;
-  if (ends_product(known) && ends_product(report)) return true;
-  if (known.kind != report.kind || known.currency != report.currency) return false;
-  const std::int64_t tolerance = time_tolerance_ns(known.kind), distance = std::abs(known.effective_at - report.effective_at);
+  const AccountFact& recorded = record.fact;
+  if (ends_product(recorded) && ends_product(report)) return true;
+  if (recorded.kind != report.kind || recorded.currency != report.currency) return false;
+  const std::int64_t tolerance = time_tolerance_ns(recorded.kind),
+                     distance = std::abs(recorded.effective_at - report.effective_at);
   if (record.accrued)
-    return is_posting_of(record, report) || (known.broker_amount == report.broker_amount && distance <= posting_delay_max_ns);
-  if (is_repeatable(known) || is_repeatable(report))
-    return distance <= tolerance && amounts_text(known) == amounts_text(report) && !references_differ(known, report);
+    return is_posting_of(record, report) || (recorded.broker_amount == report.broker_amount && distance <= posting_delay_max_ns);
+  if (is_repeatable(recorded) || is_repeatable(report))
+    return distance <= tolerance && amounts_text(recorded) == amounts_text(report) && !references_differ(recorded, report);
   // A report with different terms is a separate fact, such as a special dividend. The exceptions are a report with the same time,
   // and one that brings the broker's amount that is still awaited.
-  const bool contradicts = distance == 0 || (report.broker_amount && !known.broker_amount);
-  if (terms_differ(known, report) && (!contradicts || references_differ(known, report))) return false;
-  if (has_share_ratio(known.kind)) return known.into == report.into && distance <= split_dating_max_ns;
-  return distance <= tolerance || is_payment_of(known, report) || is_payment_of(report, known);
+  const bool contradicts = distance == 0 || (report.broker_amount && !recorded.broker_amount);
+  if (terms_differ(recorded, report) && (!contradicts || references_differ(recorded, report))) return false;
+  if (has_share_ratio(recorded.kind)) return recorded.into == report.into && distance <= split_dating_max_ns;
+  return distance <= tolerance || is_payment_of(recorded, report) || is_payment_of(report, recorded);
 }
 
 std::size_t holder_count_of(const FactRecord& record) { return record.holders ? record.holders->size() : 0; }
@@ -206,7 +209,7 @@ void record_accrual(FactRegister& facts, const CashAttributed& accrual) {
   const AccrualKey key{accrual.kind, accrual.product, accrual.currency};
   OpenAccrual& open = facts.accruals.try_emplace(key, OpenAccrual{accrual.effective_at + -ns_per_day, {}}).first->second;
   for (const CashRow& row : accrual.rows) open.amounts[{row.investor, row.subscription}] += row.amount();
-  const auto is_zero = [](const auto& own) { return own.second == Money{}; };
+  const auto is_zero = [](const auto& holder_amount) { return holder_amount.second == Money{}; };
   if (facts.accrued.began && std::ranges::all_of(open.amounts, is_zero)) facts.accruals.erase(key);
 }
 

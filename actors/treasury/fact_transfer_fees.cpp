@@ -1,3 +1,5 @@
+// Identifies the investor who pays the broker's fee for a deposit or withdrawal, by matching the fee with the booked transfers.
+// Broker adapters report such a fee as an account charge whose `symbol` holds the transferred amount.
 #include "actors/treasury/fact_transfer_fees.hpp"
 
 #include "actors/rule_changes.hpp"

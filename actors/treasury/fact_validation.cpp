@@ -78,20 +78,21 @@ bool may_have_other_currency(const TreasuryState& state, const AccountFact& fact
 }
 
 Refused check_currency(const TreasuryState& state, AccountFact& fact) {
-  const auto uses_it = [&](const auto& market) { return market.second.terms.currency == fact.currency; };
+  const auto uses_currency = [&](const auto& market) { return market.second.terms.currency == fact.currency; };
   if (const HeldMarket* market = defined_market(state, fact.product)) {
-    const std::string& own = market->terms.currency.empty() ? state.currency : market->terms.currency;
-    if (fact.currency.empty() || fact.currency == own || name_fee_asset(state, fact, own)) {
+    const std::string& product_currency = market->terms.currency.empty() ? state.currency : market->terms.currency;
+    if (fact.currency.empty() || fact.currency == product_currency || name_fee_asset(state, fact, product_currency)) {
       fact.currency = market->terms.currency;
       return std::nullopt;
     }
     if (!may_have_other_currency(state, fact))
       return FactRefusal{Code::CURRENCY_MISMATCH, "the " + fact_title(fact) + " is in " + fact.currency +
-                                                      ", but the product is in " + own + ". Give the amounts in " + own};
+                                                      ", but the product is in " + product_currency + ". Give the amounts in " +
+                                                      product_currency};
   } else if (fact.currency == state.currency) {
     fact.currency.clear();
   }
-  if (fact.currency.empty() || fact.currency == state.currency || std::ranges::any_of(state.markets, uses_it))
+  if (fact.currency.empty() || fact.currency == state.currency || std::ranges::any_of(state.markets, uses_currency))
     return std::nullopt;
   return FactRefusal{Code::CURRENCY_MISMATCH, "no product of the account is in " + fact.currency + ". Give the " +
                                                   fact_title(fact) + " in " + state.currency};

@@ -28,12 +28,12 @@ struct FactAmendment {
   AccountFact report;
 };
 
-FactRefusal fact_conflict(std::uint64_t number, const AccountFact& known, const std::string& what, std::uint16_t rules) {
-  const std::string remedy = is_cash_fact(known.kind) || reverses_any_booking(rules)
+FactRefusal fact_conflict(std::uint64_t number, const AccountFact& recorded, const std::string& difference, std::uint16_t rules) {
+  const std::string remedy = is_cash_fact(recorded.kind) || reverses_any_booking(rules)
                                  ? "Reverse it first with `tally fact reverse " + std::to_string(number) + "`"
                                  : "Positions cannot be converted back. Resolve any difference as a drift";
-  return {Code::FACT_CONFLICT,
-          "the " + fact_title(known) + " is already booked as fact " + std::to_string(number) + " with " + what + ". " + remedy};
+  return {Code::FACT_CONFLICT, "the " + fact_title(recorded) + " is already booked as fact " + std::to_string(number) + " with " +
+                                   difference + ". " + remedy};
 }
 
 // A statement lists the tax of a dividend on a line of its own. If the dividend was booked with a tax rate, that line is the
@@ -75,67 +75,68 @@ std::optional<FactAmendment> fraction_of_split(const TreasuryState& state, const
 }
 
 // Describes how a report contradicts the terms under which the fact was booked. Empty if it does not.
-std::string contradiction(const TreasuryState& state, const AccountFact& known, AccountFact& report) {
-  if (ends_product(known)) {
+std::string contradiction(const TreasuryState& state, const AccountFact& recorded, AccountFact& report) {
+  if (ends_product(recorded)) {
     const bool has_no_details = report.kind == FactKind::expiry && !report.price;
     if (report.price) decide_exercise(state, report);
-    const bool paid_in_cash = report.kind == FactKind::exercise && is_settlement(known.kind) && known.price != Price{};
+    const bool paid_in_cash = report.kind == FactKind::exercise && is_settlement(recorded.kind) && recorded.price != Price{};
     if (has_no_details || paid_in_cash)
       report.price.reset();
-    else if (report.kind != known.kind && !(is_settlement(report.kind) && is_settlement(known.kind)))
+    else if (report.kind != recorded.kind && !(is_settlement(report.kind) && is_settlement(recorded.kind)))
       return "another outcome";
   }
-  if (report.per_unit && known.per_unit && report.per_unit != known.per_unit) return "another amount per share";
-  if (known.kind == FactKind::funding && report.rate && known.rate && report.rate != known.rate) return "another rate";
-  if (Int128{known.new_shares} * report.old_shares != Int128{report.new_shares} * known.old_shares) return "another ratio";
-  if (known.kind == FactKind::ticker_change && known.symbol != report.symbol) return "another symbol";
+  if (report.per_unit && recorded.per_unit && report.per_unit != recorded.per_unit) return "another amount per share";
+  if (recorded.kind == FactKind::funding && report.rate && recorded.rate && report.rate != recorded.rate) return "another rate";
+  if (Int128{recorded.new_shares} * report.old_shares != Int128{report.new_shares} * recorded.old_shares) return "another ratio";
+  if (recorded.kind == FactKind::ticker_change && recorded.symbol != report.symbol) return "another symbol";
   // The delivered position cannot be corrected, because receiving subscriptions exist only for shares that were delivered.
-  const bool delivered = !known.into.empty() && has_share_ratio(known.kind);
-  if (delivered && report.broker_position && report.broker_position != known.broker_position) report.broker_position.reset();
+  const bool delivered = !recorded.into.empty() && has_share_ratio(recorded.kind);
+  if (delivered && report.broker_position && report.broker_position != recorded.broker_position) report.broker_position.reset();
   return {};
 }
 
-void add_broker_amounts(AccountFact& known, const AccountFact& report) {
-  const auto take = [&](auto field) { known.*field = report.*field ? report.*field : known.*field; };
-  if (!known.quantity || known.kind != FactKind::broker_fee) take(&AccountFact::broker_amount);
-  take(&AccountFact::broker_tax);
-  take(&AccountFact::broker_fee);
-  take(&AccountFact::broker_position);
-  if (is_settlement(known.kind) || (known.kind == FactKind::funding && known.rate)) take(&AccountFact::price);
-  if (known.kind == FactKind::dividend) take(&AccountFact::rate);
-  if (!known.per_unit && !(known.kind == FactKind::funding && known.rate)) take(&AccountFact::per_unit);
+void add_broker_amounts(AccountFact& recorded, const AccountFact& report) {
+  const auto copy_if_reported = [&](auto field) { recorded.*field = report.*field ? report.*field : recorded.*field; };
+  if (!recorded.quantity || recorded.kind != FactKind::broker_fee) copy_if_reported(&AccountFact::broker_amount);
+  copy_if_reported(&AccountFact::broker_tax);
+  copy_if_reported(&AccountFact::broker_fee);
+  copy_if_reported(&AccountFact::broker_position);
+  if (is_settlement(recorded.kind) || (recorded.kind == FactKind::funding && recorded.rate))
+    copy_if_reported(&AccountFact::price);
+  if (recorded.kind == FactKind::dividend) copy_if_reported(&AccountFact::rate);
+  if (!recorded.per_unit && !(recorded.kind == FactKind::funding && recorded.rate)) copy_if_reported(&AccountFact::per_unit);
 }
 
 // Until a scheduled fact takes effect, a later report replaces the earlier one.
 std::optional<FactRefusal> amend_scheduled(const TreasuryState& state, FactChange change, AccountFact report,
                                            TreasuryDraft& draft) {
-  const AccountFact& known = change.before->fact;
-  const auto keep = [&](auto field) { report.*field = report.*field ? report.*field : known.*field; };
-  if (report.kind == known.kind) {
+  const AccountFact& recorded = change.before->fact;
+  const auto keep_if_omitted = [&](auto field) { report.*field = report.*field ? report.*field : recorded.*field; };
+  if (report.kind == recorded.kind) {
     for (const auto field :
          {&AccountFact::per_unit, &AccountFact::broker_amount, &AccountFact::broker_tax, &AccountFact::broker_fee})
-      keep(field);
-    keep(&AccountFact::pay_at);
-    keep(&AccountFact::rate);
-    keep(&AccountFact::price);
+      keep_if_omitted(field);
+    keep_if_omitted(&AccountFact::pay_at);
+    keep_if_omitted(&AccountFact::rate);
+    keep_if_omitted(&AccountFact::price);
   }
-  if (report == known) return std::nullopt;
+  if (report == recorded) return std::nullopt;
   change.after.fact = report;
   return report.effective_at > draft.now() ? book_change(state, change, draft) : book_due_fact(state, change, draft);
 }
 
 std::optional<FactRefusal> amend_fact(const TreasuryState& state, FactChange change, AccountFact report, TreasuryDraft& draft) {
-  const AccountFact& known = change.before->fact;
+  const AccountFact& recorded = change.before->fact;
   if (change.before->status == FactStatus::scheduled) return amend_scheduled(state, change, report, draft);
-  if (const std::string what = contradiction(state, known, report); !what.empty()) {
-    if (change.denies_mismatch || !is_cash_fact(known.kind))
-      return fact_conflict(change.number, known, what, draft.moment().rules);
+  if (const std::string difference = contradiction(state, recorded, report); !difference.empty()) {
+    if (change.denies_mismatch || !is_cash_fact(recorded.kind))
+      return fact_conflict(change.number, recorded, difference, draft.moment().rules);
     report.rate.reset();  // the broker's amount will not match the booked terms, and becomes a drift
   }
   FactRecord& record = change.after;
   add_broker_amounts(record.fact, report);
   if (!record.paid && report.pay_at) record.fact.pay_at = report.pay_at;
-  if (record.fact == known) return std::nullopt;
+  if (record.fact == recorded) return std::nullopt;
   if (record.fact.reference.empty()) record.fact.reference = report.reference;
   record.status = FactStatus::confirmed;
   const bool has_arrived = report.broker_amount && (!change.denies_mismatch || !record.fact.pay_at);
@@ -164,14 +165,15 @@ void choose_funding_holders(const TreasuryState& state, const BookFact& command,
 // A dividend known only from its payment was allocated to the holders on the pay date. A later announcement supplies the ex-date
 // and the correct holders.
 std::optional<FactRefusal> take_ex_date(const TreasuryState& state, const BookFact& command, FactRecord& record) {
-  AccountFact& known = record.fact;
+  AccountFact& recorded = record.fact;
   const AccountFact& report = *command.fact;
   const bool is_announcement =
-      report.kind == known.kind && report.pay_at && report.effective_at + ns_per_day <= known.effective_at;
-  if (!is_announcement || !is_cash_fact(known.kind) || known.pay_at || !record.paid || !command.holders) return std::nullopt;
-  known.pay_at = std::exchange(known.effective_at, report.effective_at);
+      report.kind == recorded.kind && report.pay_at && report.effective_at + ns_per_day <= recorded.effective_at;
+  if (!is_announcement || !is_cash_fact(recorded.kind) || recorded.pay_at || !record.paid || !command.holders)
+    return std::nullopt;
+  recorded.pay_at = std::exchange(recorded.effective_at, report.effective_at);
   record.holders = command.holders;
-  return validate_holders(state, known, *record.holders);
+  return validate_holders(state, recorded, *record.holders);
 }
 
 // Denies a fact older than the fee history, because those fees can be neither restated nor reversed. The broker's own report is

@@ -1,3 +1,5 @@
+// Calculates each investor's fees (signal provider's share, management fee and performance fee), and builds the ledger rows that
+// accrue and pay them.
 #include "actors/treasury/fee_assessment.hpp"
 
 #include <algorithm>
@@ -25,7 +27,8 @@ struct FeeSource {
 
 Money at_least_zero(Money amount) { return std::max(amount, Money{}); }
 
-// One investor's assessment.
+// Assesses the fees of one investor. A line is the balance of one fee. If the valuation is in doubt at the end of a fee period,
+// the charge is delayed until a later assessment.
 class InvestorAssessment {
  public:
   InvestorAssessment(const TreasuryState& state, const FeeRequest& request, InvestorId investor, FeeAssessment::Rows& rows)
@@ -35,9 +38,10 @@ class InvestorAssessment {
         investor_(investor),
         rows_(rows),
         unit_(state.minimum_unit) {
-    if (const auto known = state.fees.balances.find(investor); known != state.fees.balances.end()) fees_ = known->second;
+    if (const auto existing = state.fees.balances.find(investor); existing != state.fees.balances.end()) fees_ = existing->second;
     if (&valued_ != &state) later_deposits_ = deposits_since(state.waiting, investor, request.effective_at);
-    if (const auto known = state.fees.delayed.find(investor); known != state.fees.delayed.end()) delayed_ = known->second;
+    if (const auto existing = state.fees.delayed.find(investor); existing != state.fees.delayed.end())
+      delayed_ = existing->second;
     before_ = fees_.lines;
     list_sources();
   }
@@ -63,7 +67,7 @@ class InvestorAssessment {
   Money whole(Money amount) const { return whole_units(amount, unit_).whole; }
   Money payable_of(const FeeBalance& balance) const { return balance.due + whole(balance.accrued); }
 
-  Money placed_on(SubscriptionId subscription) const {
+  Money payable_on(SubscriptionId subscription) const {
     Money sum;
     for (const FactKind kind : fee_order)
       if (const auto placed = fees_.payables.find({kind, subscription}); placed != fees_.payables.end()) sum += placed->second;
@@ -72,12 +76,12 @@ class InvestorAssessment {
 
   void list_sources() {
     const InvestorAccount& account = state_.accounts[state_.account_index.at(investor_)];
-    const Money unallotted = unallotted_cash(state_, account) + placed_on({});
+    const Money unallotted = unallotted_cash(state_, account) + payable_on({});
     sources_.push_back({{}, {}, unallotted, whole(at_least_zero(unallotted))});
     for (const SubscriptionId subscription : account.subscriptions) {
       const SubscriptionBook& book = state_.book_of(subscription);
       Stake stake = stake_of(state_, book);
-      stake.payable -= placed_on(subscription);
+      stake.payable -= payable_on(subscription);
       const Price mark = mark_of(state_, book);
       Money free = free_cash(stake, abs(stake.position), mark, book.leverage_max);
       if (!request_.may_borrow || !state_.allows_credit || book.leverage_max <= Ratio::whole(1)) free = std::min(free, book.cash);
@@ -304,7 +308,7 @@ class InvestorAssessment {
           kind != FactKind::provider_share || std::ranges::any_of(fees_.lines, [&](const FeeLine& line) {
             return line.balance.kind == kind && line.balance.source == source.source && payable_of(line.balance) > Money{};
           });
-      equities.push_back(carries ? at_least_zero(source.equity - placed_on(source.subscription)).units() : 0);
+      equities.push_back(carries ? at_least_zero(source.equity - payable_on(source.subscription)).units() : 0);
     }
     if (!accounting::has_weight(equities)) equities.front() = 1;
     const auto units = accounting::shares_of(change.units() / unit_.units(), change < Money{} ? placed : equities);
@@ -362,8 +366,8 @@ void FeeAssessment::add(InvestorId investor) {
   balances_.insert(balances_.end(), changed.begin(), changed.end());
   std::ranges::copy(assessment.bases(), std::back_inserter(bases_));
   for (const FeeBasisRecorded& restated : assessment.restated_bases())
-    if (const auto [known, is_new] = restated_.try_emplace(restated.assessment, restated); !is_new)
-      std::ranges::copy(restated.rows, std::back_inserter(known->second.rows));
+    if (const auto [existing, is_new] = restated_.try_emplace(restated.assessment, restated); !is_new)
+      std::ranges::copy(restated.rows, std::back_inserter(existing->second.rows));
 }
 
 FeeBasisRecorded FeeAssessment::basis(Time now) const {
@@ -407,8 +411,8 @@ Money FeeAssessment::unallotted_payable_change(InvestorId investor) const {
 
 // Several payouts may be assessed from one state, so only the draft knows the assessment's number.
 void FeeAssessment::emit_bases(TreasuryDraft& draft) const {
-  FeeBasisRecorded own = basis(draft.now());
-  const std::uint64_t number = draft.next_assessment(), assumed = std::exchange(own.assessment, number);
+  FeeBasisRecorded current = basis(draft.now());
+  const std::uint64_t number = draft.next_assessment(), assumed = std::exchange(current.assessment, number);
   const auto emit_numbered = [&](FeeBasisRecorded recorded) {
     recorded.at = draft.now();
     for (FeeBasis& row : recorded.rows)
@@ -416,7 +420,7 @@ void FeeAssessment::emit_bases(TreasuryDraft& draft) const {
     draft(std::move(recorded));
   };
   for (const auto& [earlier, restated] : restated_) emit_numbered(restated);
-  emit_numbered(std::move(own));
+  emit_numbered(std::move(current));
 }
 
 void FeeAssessment::emit(TreasuryDraft& draft, FeesAssessed assessed, bool always) const {

@@ -101,14 +101,14 @@ std::string dated_terms_title(const FeeTerms& terms) {
 
 void add_missing_fee_days(Time from, const std::map<Time, std::vector<PeriodMark>>& marks, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
-  std::set<Time> known = state.waiting.ends;
+  std::set<Time> covered_days = state.waiting.ends;
   for (const auto& [number, basis] : state.fees.history.kept)
-    if (basis.occasion == FeeOccasion::day_end) known.insert(basis.effective_at);
+    if (basis.occasion == FeeOccasion::day_end) covered_days.insert(basis.effective_at);
   Time first_terms{INT64_MAX};
   for (const auto& [scope, past] : state.fees.past_terms) first_terms = std::min(first_terms, past.front().since);
   auto later = state.bookings.kept.begin();
   for (Time end = from; end <= draft.now() && end < state.day_end; end = end_of_day(state, end)) {
-    if (known.contains(end) || end < first_terms) continue;
+    if (covered_days.contains(end) || end < first_terms) continue;
     while (later != state.bookings.kept.end() && later->second.at < end) ++later;
     const std::uint64_t bookings = later == state.bookings.kept.end() ? state.bookings.count : later->first - 1;
     draft(FeeBasisRecorded{draft.next_assessment(),

@@ -1,3 +1,4 @@
+// The formulas for the management fee, the performance fee (with high-water mark and hurdle) and the signal provider's share.
 #include "actors/treasury/fee_formula.hpp"
 
 #include <algorithm>
@@ -73,13 +74,15 @@ FeeResult compute_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit) {
   return {{}, accrued - charged, charged};
 }
 
+// A restated assessment lists each row twice: the original, then the restated one. Visits the extra cost of each pair.
 void RestatedFeeCosts::take(const FeeBasisRecorded& basis, Money unit, const Visit& visit) {
   const auto scope_of = [](const FeeBasis& row) { return std::tuple(row.investor, row.kind, row.source); };
   for (std::size_t i = 1; i < basis.rows.size() && scope_of(basis.rows[i - 1]) == scope_of(basis.rows[i]); i += 2) {
     const FeeBasis& row = basis.rows[i];
-    const FeeResult was = compute_fee(basis.rows[i - 1], basis.occasion, unit), is = compute_fee(row, basis.occasion, unit);
-    const Money payable = whole_units(is.accrued, unit).whole - whole_units(was.accrued, unit).whole;
-    const Money cost = is.charged - was.charged + payable - std::exchange(payables_[scope_of(row)], payable);
+    const FeeResult original = compute_fee(basis.rows[i - 1], basis.occasion, unit),
+                    restated = compute_fee(row, basis.occasion, unit);
+    const Money payable = whole_units(restated.accrued, unit).whole - whole_units(original.accrued, unit).whole;
+    const Money cost = restated.charged - original.charged + payable - std::exchange(payables_[scope_of(row)], payable);
     if (cost != Money{}) visit(row, cost);
   }
 }

@@ -1,3 +1,5 @@
+// The bounded history of the inputs (the basis) of each fee assessment, kept so that past fees can be recomputed. To save space,
+// old assessments that charged nothing are thinned: they lose their per-investor rows.
 #include "actors/treasury/fee_history.hpp"
 
 #include <algorithm>
@@ -25,19 +27,19 @@ void thin_next_assessment(FeeHistory& history) {
   history.size += fee_basis_size(basis);
 }
 
-void count_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
+void add_to_history_size(FeeHistory& history, const FeeBasisRecorded& basis) {
   if (basis.only_accrues && basis.assessment > history.thinned_through) history.accrual_size += fee_basis_size(basis);
   history.size += fee_basis_size(basis);
 }
 
-void discount_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
+void subtract_from_history_size(FeeHistory& history, const FeeBasisRecorded& basis) {
   if (basis.only_accrues && basis.assessment > history.thinned_through) history.accrual_size -= fee_basis_size(basis);
   history.size -= fee_basis_size(basis);
 }
 
 void drop_oldest_assessment(FeeHistory& history) {
   const FeeBasisRecorded& basis = history.kept.begin()->second;
-  discount_assessment(history, basis);
+  subtract_from_history_size(history, basis);
   history.dropped = std::max(history.dropped, std::optional(basis.effective_at));
   history.kept.erase(history.kept.begin());
 }
@@ -55,7 +57,7 @@ void keep_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
     drop_oldest_assessment(history);
   history.count = basis.assessment;
   history.kept.emplace(basis.assessment, basis);
-  count_assessment(history, basis);
+  add_to_history_size(history, basis);
   history.newest = std::max(history.newest, std::optional(basis.effective_at));
 }
 
@@ -90,7 +92,7 @@ void drop_future_fees(TreasuryState& state, Time now) {
     return kept.second.occasion == FeeOccasion::day_end && kept.second.effective_at > now;
   };
   for (const auto& kept : fees.history.kept)
-    if (is_future_day(kept)) discount_assessment(fees.history, kept.second);
+    if (is_future_day(kept)) subtract_from_history_size(fees.history, kept.second);
   std::erase_if(fees.history.kept, is_future_day);
   for (auto& [number, basis] : fees.history.kept) basis.effective_at = std::min(basis.effective_at, now);
   if (fees.history.newest > now) fees.history.newest = now;
@@ -114,17 +116,17 @@ PeriodMark present_mark(const TreasuryState& books, ProductId product) {
   return {product, market.priced_at, market.price.value_or(Price{}), rate_of(books, market.terms.currency)};
 }
 
-// The event shows which periods ended with a charge. The books may have changed since the end of the day, so the event's amounts
-// take precedence.
+// Reconstructs the inputs of an assessment from an older rules version, which did not record them. The books may have changed
+// since the end of the day, so the amounts in `assessed` take precedence.
 void derive_fee_basis(TreasuryState& state, const FeesAssessed& assessed) {
-  FeeAssessment again(state, {assessed.occasion, assessed.effective_at});
+  FeeAssessment reassessment(state, {assessed.occasion, assessed.effective_at});
   std::map<FeeScope, FeeBalance> results;
   for (const FeeBalance& row : assessed.rows) {
     const bool is_added = !results.empty() && results.rbegin()->first.investor == row.investor;
-    if (!is_added && state.account_index.contains(row.investor)) again.add(row.investor);
+    if (!is_added && state.account_index.contains(row.investor)) reassessment.add(row.investor);
     results[{row.investor, row.kind, row.source}] = row;
   }
-  FeeBasisRecorded basis = again.basis(assessed.at);
+  FeeBasisRecorded basis = reassessment.basis(assessed.at);
   for (FeeBasis& row : basis.rows) {
     const FeeBalance& result = results[{row.investor, row.kind, row.source}];
     if (result.charged <= Money{} || row.outflow > Money{}) continue;
@@ -145,22 +147,22 @@ void Treasury::evolve(State& state, const FeeBasisRecorded& basis) {
   const auto kept = history.kept.find(basis.assessment);
   if (kept == history.kept.end()) return;
   const auto charged = [&](const FeeBasis& row) { return compute_fee(row, basis.occasion, state.minimum_unit).charged; };
-  discount_assessment(history, kept->second);
+  subtract_from_history_size(history, kept->second);
   std::vector<FeeBasis>& rows = kept->second.rows;
   for (const FeeBasis& row : basis.rows) {
-    const auto own = std::ranges::equal_range(rows, row.investor, {}, &FeeBasis::investor);
-    const auto known = std::ranges::find_if(own, [&](const FeeBasis& one) {
-      return (one.kind == row.kind && one.source == row.source) || fee_rank(one.kind) > fee_rank(row.kind);
+    const auto investor_rows = std::ranges::equal_range(rows, row.investor, {}, &FeeBasis::investor);
+    const auto existing = std::ranges::find_if(investor_rows, [&](const FeeBasis& candidate) {
+      return (candidate.kind == row.kind && candidate.source == row.source) || fee_rank(candidate.kind) > fee_rank(row.kind);
     });
-    if (known == own.end() || known->kind != row.kind) {
-      rows.insert(known, row);
+    if (existing == investor_rows.end() || existing->kind != row.kind) {
+      rows.insert(existing, row);
       continue;
     }
-    note_restated_charge(state.bookings, std::max(row.charged_by, basis.assessment), row, charged(row) - charged(*known));
-    *known = row;
+    note_restated_charge(state.bookings, std::max(row.charged_by, basis.assessment), row, charged(row) - charged(*existing));
+    *existing = row;
   }
   kept->second.only_accrues = basis.only_accrues;
-  count_assessment(history, kept->second);
+  add_to_history_size(history, kept->second);
   for (const PeriodMark& mark : basis.marks) std::ranges::replace(kept->second.marks, mark.product, mark, &PeriodMark::product);
 }
 

@@ -1,3 +1,4 @@
+// Looks up and records an account's fee terms and each investor's fee balances.
 #include "actors/treasury/fee_register.hpp"
 
 #include <algorithm>
@@ -40,11 +41,11 @@ const FeeBalance* fee_balance_of(const FeeRegister& fees, const FeeScope& scope)
 
 std::uint32_t fee_terms_digest(const std::vector<FeeTerms>& terms) {
   std::string text = "terms";
-  for (const FeeTerms& one : terms) {
-    text += ' ' + std::to_string(static_cast<int>(one.kind)) + ' ' + one.rate.text() + ' ' + std::to_string(one.period_months);
-    for (const std::string_view name : {one.recipient.text(), one.investor.text(), one.source.text()})
+  for (const FeeTerms& fee : terms) {
+    text += ' ' + std::to_string(static_cast<int>(fee.kind)) + ' ' + fee.rate.text() + ' ' + std::to_string(fee.period_months);
+    for (const std::string_view name : {fee.recipient.text(), fee.investor.text(), fee.source.text()})
       text.append(" ").append(name);
-    if (one.hurdle) text += " hurdle " + one.hurdle->text();
+    if (fee.hurdle) text += " hurdle " + fee.hurdle->text();
   }
   return static_cast<std::uint32_t>(fingerprint_of(text));
 }

@@ -1,3 +1,5 @@
+// Recomputes past fee assessments as if late information (FeeNews: backdated bookings, corrected prices or terms) had been known
+// at the time. Each recorded row is shifted by the differences so far and computed again, which yields the corrections to book.
 #include "actors/treasury/fee_replay.hpp"
 
 #include <algorithm>
@@ -84,8 +86,8 @@ class FeeReplay {
         add_thinned_hurdle(basis.effective_at, investor, equities[investor].flows, payer);
         continue;
       }
-      const auto own = std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor);
-      std::vector<FeeBasis> rows(own.begin(), own.end());
+      const auto investor_rows = std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor);
+      std::vector<FeeBasis> rows(investor_rows.begin(), investor_rows.end());
       if (news_.revision.complete && news_.revision.payers.contains(investor)) news_.revision.complete(basis, investor, rows);
       for (const FeeBasis& row : rows) replay_row(basis, row, equities[investor], payer, changed);
     }
@@ -94,7 +96,7 @@ class FeeReplay {
 
   void replay_row(const FeeBasisRecorded& basis, const FeeBasis& row, EquityChange& equity, ReplayedPayer& payer,
                   FeeBasisRecorded& changed) {
-    FeeBasis replayed = shifted(row, equity, payer);
+    FeeBasis replayed = with_differences(row, equity, payer);
     change_charges(basis, replayed);
     if (news_.revision.payers.contains(row.investor)) {
       news_.revision.revise(basis, replayed);
@@ -191,7 +193,7 @@ class FeeReplay {
     return sum;
   }
 
-  static FeeBasis shifted(FeeBasis row, EquityChange& equity, ReplayedPayer& payer) {
+  static FeeBasis with_differences(FeeBasis row, EquityChange& equity, ReplayedPayer& payer) {
     const FeeCorrection& fee = payer.fees[{row.investor, row.kind, row.source}];
     row.equity += row.kind == FactKind::provider_share ? equity.by_source[row.source] : equity.total - deducted(payer, row.kind);
     if (row.kind != FactKind::management_fee) {
@@ -237,7 +239,7 @@ class FeeReplay {
     replayed.hurdle->carried -= Money::from_units(daily_hurdle(replayed.carried, row.hurdle->rate).units() * days);
   }
 
-  bool is_released(const FeeBasisRecorded& basis, const FeeBasis& row) const {
+  bool is_delayed_charge_released(const FeeBasisRecorded& basis, const FeeBasis& row) const {
     if (row.investor != news_.released || basis.occasion != FeeOccasion::day_end) return false;
     const auto is_same = [&](const DelayedFee& fee) { return fee.kind == row.kind && fee.source == row.source; };
     return std::ranges::any_of(state_.fees.delayed.at(row.investor), [&](const DelayedPeriod& period) {
@@ -246,7 +248,7 @@ class FeeReplay {
   }
 
   void change_charges(const FeeBasisRecorded& basis, FeeBasis& row) const {
-    if (is_released(basis, row)) row.charged_by = state_.fees.history.count + 1;
+    if (is_delayed_charge_released(basis, row)) row.charged_by = state_.fees.history.count + 1;
     const Booking* reversed = news_.reversed;
     if (!reversed || reversed->assessment == 0) return;
     if (row.charged_by == reversed->assessment && (reversed->id.kind == BookingKind::fee || basis.occasion == FeeOccasion::flow))
@@ -254,9 +256,9 @@ class FeeReplay {
     if (basis.assessment == reversed->assessment && row.kind == FactKind::performance_fee) {
       // The row's outflow may also include a backdated withdrawal, which must stay.
       const bool is_withdrawal = dates_flows_for_fees(state_.rules) && reversed->id.kind == BookingKind::withdrawal;
-      const Money own = is_withdrawal ? std::min(row.outflow, -reversed->rows.begin()->second.amount) : row.outflow;
-      row.carried -= own;
-      row.outflow -= own;
+      const Money reversed_outflow = is_withdrawal ? std::min(row.outflow, -reversed->rows.begin()->second.amount) : row.outflow;
+      row.carried -= reversed_outflow;
+      row.outflow -= reversed_outflow;
     }
     // A fee that was charged at a mistaken rate accrues again at the corrected one.
     if (basis.occasion == FeeOccasion::terms && basis.assessment > reversed->assessment && row.kind != FactKind::management_fee &&
@@ -269,15 +271,16 @@ class FeeReplay {
   // Returns the change of this assessment's cost.
   Money compare(const FeeBasis& row, const FeeBasis& replayed, FeeOccasion occasion, Money flows, ReplayedPayer& payer) const {
     const Money unit = state_.minimum_unit;
-    const FeeResult was = compute_fee(row, occasion, unit), is = compute_fee(replayed, occasion, unit);
+    const FeeResult original = compute_fee(row, occasion, unit), restated = compute_fee(replayed, occasion, unit);
     const FeeScope scope{row.investor, row.kind, row.source};
     FeeCorrection& fee = payer.fees[scope];
-    fee.high_water_mark = is.high_water_mark - was.high_water_mark - (row.kind == FactKind::performance_fee ? flows : Money{});
-    fee.accrued = is.accrued - was.accrued;
-    fee.hurdle = is.hurdle - was.hurdle;
-    fee.charged[replayed.recipient] += is.charged - was.charged;
-    const Money payable = whole_units(is.accrued, unit).whole - whole_units(was.accrued, unit).whole;
-    return is.charged - was.charged + payable - std::exchange(payer.payables[scope], payable);
+    fee.high_water_mark =
+        restated.high_water_mark - original.high_water_mark - (row.kind == FactKind::performance_fee ? flows : Money{});
+    fee.accrued = restated.accrued - original.accrued;
+    fee.hurdle = restated.hurdle - original.hurdle;
+    fee.charged[replayed.recipient] += restated.charged - original.charged;
+    const Money payable = whole_units(restated.accrued, unit).whole - whole_units(original.accrued, unit).whole;
+    return restated.charged - original.charged + payable - std::exchange(payer.payables[scope], payable);
   }
 
   const TreasuryState& state_;

@@ -28,6 +28,7 @@ struct FeeRevision {
   std::optional<Time> withdrawn_at{};  // the value date of a withdrawal, which moves the high-water mark only at the next row
 };
 
+// The late information that a replay takes into account.
 struct FeeNews {
   std::vector<accounting::DatedChange> changes{};
   Time booked_at{};  // when the changes, or the booking that they reverse, were booked

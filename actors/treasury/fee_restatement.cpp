@@ -1,3 +1,5 @@
+// Corrects fees and high-water marks after a backdated booking or a reversal. It collects the late information (FeeNews), replays
+// the past fee assessments with it, and books the differences.
 #include "actors/treasury/fee_restatement.hpp"
 
 #include <algorithm>
@@ -20,8 +22,8 @@ void add_converted_prices(const TreasuryState& state, const PositionsConverted& 
     if (basis.effective_at <= event.effective_at || mark.at > event.effective_at) return;
     if (event.kind == FactKind::split) mark.price = price_after_split(mark.price, event.new_shares, event.old_shares);
     if (event.kind != FactKind::spin_off) return;
-    const Price left = mark.price - price_after_split(event.price, event.old_shares, event.new_shares);
-    if (left > Price{}) mark.price = left;
+    const Price remaining_price = mark.price - price_after_split(event.price, event.old_shares, event.new_shares);
+    if (remaining_price > Price{}) mark.price = remaining_price;
   };
   news.prices.push_back({event.product, convert, *record->second.holders});
 }

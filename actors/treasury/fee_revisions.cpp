@@ -1,3 +1,6 @@
+// Builds the revisions that a fee replay applies to the inputs of past assessments, for backdated terms, deposits and
+// withdrawals, and for corrections. A row (FeeBasis) holds the inputs of one investor's fee. Its `carried` is the high-water
+// mark, or the accrued amount for a management fee.
 #include "actors/treasury/fee_revisions.hpp"
 
 #include <algorithm>
@@ -57,38 +60,38 @@ class PastTerms {
       const FeeScope scope{investor, kind, {}};
       const DatedTerms* dated = fee_terms_at(state_.fees, scope, basis.effective_at);
       if (!dated || std::ranges::count(rows, kind, &FeeBasis::kind) > 0 || !fee_balance_of(state_.fees, scope)) continue;
-      Chain& chain = chains_[scope];
+      PreviousRow& previous = previous_rows_[scope];
       const bool has_joined = *equity != Money{} || flows_before(flows_[investor], basis).deposits != Money{};
       // A backdated deposit supplies no equity to fill a gap between recorded rows.
-      if (chain.mark && !chain.was_added && !equities_) continue;
-      if (!chain.was_added && (!has_joined || rate_for(investor, dated) == Ratio{})) continue;
-      chain.is_added = true;
+      if (previous.mark && !previous.was_added && !equities_) continue;
+      if (!previous.was_added && (!has_joined || rate_for(investor, dated) == Ratio{})) continue;
+      previous.is_added = true;
       rows.insert(std::ranges::find(rows, FactKind::performance_fee, &FeeBasis::kind),
                   {investor, kind, {}, dated->terms.recipient, {}, *equity});
     }
   }
 
   void revise(const FeeBasisRecorded& basis, FeeBasis& row) {
-    Chain& chain = chains_[{row.investor, row.kind, row.source}];
+    PreviousRow& previous = previous_rows_[{row.investor, row.kind, row.source}];
     const FlowSums flows = flows_before(flows_[row.investor], basis);
-    if (basis.effective_at >= from_) take_terms(basis, chain, row);
-    if (chain.was_added && row.terms == FeeTermsChange::first) row.terms = FeeTermsChange::none;
-    if (row.kind == FactKind::performance_fee && (chain.is_added || chain.was_added)) {
-      row.carried = chain.mark.value_or(Money{}) + flows.deposits - chain.flows.deposits;
-      row.outflow = std::max(flows.withdrawals - chain.flows.withdrawals, Money{});
+    if (basis.effective_at >= from_) apply_terms(basis, previous, row);
+    if (previous.was_added && row.terms == FeeTermsChange::first) row.terms = FeeTermsChange::none;
+    if (row.kind == FactKind::performance_fee && (previous.is_added || previous.was_added)) {
+      row.carried = previous.mark.value_or(Money{}) + flows.deposits - previous.flows.deposits;
+      row.outflow = std::max(flows.withdrawals - previous.flows.withdrawals, Money{});
       // A fee's first terms set the high-water mark to the equity, unless the investor joined while they were in force.
-      if (!chain.mark &&
+      if (!previous.mark &&
           fee_terms_at(state_.fees, {row.investor, row.kind, {}}, basis.effective_at)->since >= basis.effective_at) {
         row.carried -= std::exchange(row.outflow, {});
         row.terms = flows.imports_loss ? FeeTermsChange::changed : FeeTermsChange::first;
       }
     }
-    chain = {compute_fee(row, basis.occasion, state_.minimum_unit).high_water_mark, flows, chain.is_added};
+    previous = {compute_fee(row, basis.occasion, state_.minimum_unit).high_water_mark, flows, previous.is_added};
   }
 
  private:
   // The state carried over from a fee's previous row.
-  struct Chain {
+  struct PreviousRow {
     std::optional<Money> mark{};  // the high-water mark; empty before the first row
     FlowSums flows{};
     bool was_added = false;
@@ -122,7 +125,7 @@ class PastTerms {
     return months > 0 && month_number(state_, day_end) / months > month_number(state_, day_end + -1) / months;
   }
 
-  void take_terms(const FeeBasisRecorded& basis, const Chain& chain, FeeBasis& row) const {
+  void apply_terms(const FeeBasisRecorded& basis, const PreviousRow& previous, FeeBasis& row) const {
     const FeeScope scope{row.investor, row.kind, row.source};
     const Time at = basis.effective_at;
     const bool is_day = basis.occasion == FeeOccasion::day_end;
@@ -137,8 +140,8 @@ class PastTerms {
       return;
     }
     const DatedTerms* dated = closes ? fee_terms_at(state_.fees, scope, at + -1) : next;
-    if (!dated || !(chain.is_added || (equities_ && dated->since == from_))) return;
-    if (is_day && (chain.is_added || changes_periods_ || row.recipient.empty()))
+    if (!dated || !(previous.is_added || (equities_ && dated->since == from_))) return;
+    if (is_day && (previous.is_added || changes_periods_ || row.recipient.empty()))
       row.charged_by = closes || ends_period(at, dated->terms.period_months) ? basis.assessment : 0;
     row.rate = rate_for(row.investor, dated);
     row.hurdle = hurdle_for(row, *dated);
@@ -152,7 +155,7 @@ class PastTerms {
   std::optional<PastEquities> equities_;  // empty if the terms are unchanged
   bool changes_periods_;
   std::map<InvestorId, FlowBookings> flows_;
-  std::map<FeeScope, Chain> chains_;
+  std::map<FeeScope, PreviousRow> previous_rows_;
 };
 
 FeeRevision past_terms_revision(std::set<InvestorId> payers, Time from, PastTerms terms) {

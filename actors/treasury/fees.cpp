@@ -21,7 +21,7 @@ FactRefusal unknown_fee_payer(InvestorId investor) {
   return {Code::UNKNOWN_INVESTOR, "the account has no investor '" + std::string(investor.text()) + "'. Book their deposit first"};
 }
 
-// `named` is a known investor, or empty for all.
+// Returns why the equity of `named` cannot be valued reliably now, if there is a reason. An empty `named` checks all investors.
 std::optional<FactRefusal> doubt_about_payer(const TreasuryState& state, InvestorId named, Time now) {
   if (!delays_fees_by_investor(state.rules)) return valuation_doubt(state, now);
   if (!named.empty()) return valuation_doubt(state, state.account_index.at(named), now);
@@ -75,19 +75,20 @@ bool raises_a_fee(const TreasuryState& state, const SetFeeTerms& command) {
 
 void add_investors(const TreasuryState& state, const std::vector<FeeTerms>& terms, FeeAssessment& assessment) {
   std::set<InvestorId> named;
-  for (const FeeTerms& one : terms) named.insert(one.investor);
+  for (const FeeTerms& fee : terms) named.insert(fee.investor);
   if (!named.contains({})) return void(std::ranges::for_each(named, [&](InvestorId investor) { assessment.add(investor); }));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
 }
 
 // The recipient cannot change while a fee is due: the fee stays owed to the recipient who earned it, and a balance has only one.
 std::optional<FactRefusal> check_recipients(const TreasuryState& state, const SetFeeTerms& command,
-                                            const FeeAssessment& closing) {
+                                            const FeeAssessment& under_old_terms) {
   std::map<FeeScope, FeeBalance> balances;
   for (const auto& [investor, fees] : state.fees.balances)
     for (const FeeLine& line : fees.lines)
       if (line.balance.due > Money{}) balances[{investor, line.balance.kind, line.balance.source}] = line.balance;
-  for (const FeeBalance& balance : closing.balances()) balances[{balance.investor, balance.kind, balance.source}] = balance;
+  for (const FeeBalance& balance : under_old_terms.balances())
+    balances[{balance.investor, balance.kind, balance.source}] = balance;
   for (const auto& [scope, balance] : balances) {
     const FeeTerms* next = replacement_for(state, command, balance);
     if (balance.due == Money{} || !next || next->recipient == balance.recipient) continue;
@@ -104,16 +105,16 @@ void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool 
   if (const auto refused = check_fee_command(state, command, draft.now()))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
   accrue_waiting_days(draft.now(), draft);
-  FeeAssessment closing(draft.state(), {FeeOccasion::terms, draft.now(), true, [&](const FeeBalance& balance) {
-                                          return replacement_for(state, command, balance) != nullptr;
-                                        }});
-  add_investors(state, command.terms, closing);
-  if (const auto refused = check_recipients(draft.state(), command, closing))
+  FeeAssessment under_old_terms(draft.state(), {FeeOccasion::terms, draft.now(), true, [&](const FeeBalance& balance) {
+                                                  return replacement_for(state, command, balance) != nullptr;
+                                                }});
+  add_investors(state, command.terms, under_old_terms);
+  if (const auto refused = check_recipients(draft.state(), command, under_old_terms))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
   if (state.second_approval && !approved && raises_a_fee(state, command))
     return draft(ApprovalRequested{command.key, command.by, {.fees = command}, draft.now()});
 
-  closing.emit(draft);
+  under_old_terms.emit(draft);
   begin_fee_terms({command.key, command.by, command.terms, draft.now()}, draft);
 }
 
@@ -164,9 +165,9 @@ void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft) {
   draft(set);
   start_daily_accruals(draft.base(), draft);
   const TreasuryState& with_terms = draft.state();
-  FeeAssessment opening(with_terms, {FeeOccasion::terms, draft.now()});
-  add_investors(with_terms, set.terms, opening);
-  opening.emit(draft);
+  FeeAssessment under_new_terms(with_terms, {FeeOccasion::terms, draft.now()});
+  add_investors(with_terms, set.terms, under_new_terms);
+  under_new_terms.emit(draft);
 }
 
 // The prices have not been validated, so the investor is marked as doubted and delayed periods stay uncharged.

@@ -51,6 +51,7 @@ TreasuryState without_second_approval(TreasuryState state) {
   return state;
 }
 
+// The result of a dry run of a charge.
 struct ChargeTrial {
   std::optional<CommandDenied> denied{};
   std::optional<AccountFact> recorded{};

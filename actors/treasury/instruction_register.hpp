@@ -19,10 +19,10 @@ BOOST_DESCRIBE_STRUCT(DoubtedPrice, (), (trusted, price, at, is_jump))
 
 struct InstructionRegister {
   StandingInstructions in_force;
-  std::uint64_t applied = 0;
+  std::uint64_t applied = 0;  // number of the last InstructionsApplied event
   std::uint64_t margin_updates = 0;
   bool live_clock = false;
-  std::map<InvestorId, MarginStatus> warned;
+  std::map<InvestorId, MarginStatus> warned;       // investors with an open margin warning
   std::set<SubscriptionId> closing;                // closed out, but not yet flat or reactivated
   std::map<SubscriptionId, Ratio> entry_leverage;  // the leverage limit at entry, if it changed while the position is open
   std::map<ProductId, DoubtedPrice> doubts;

@@ -1,3 +1,4 @@
+// Validates and applies changes to the account's standing instructions: protective stops and the margin close-out.
 #include "actors/treasury/instructions.hpp"
 
 #include "actors/denial.hpp"
@@ -106,8 +107,8 @@ std::string apply_instructions(const TreasuryState& state, const SetInstructions
 }
 
 void pass_instructions(const TreasuryState& state, ProductId product, Out<Treasury::Events>& out) {
-  const InstructionRegister& kept = state.instructions;
-  if (!kept.in_force.stops.empty()) out(InstructionsApplied{kept.applied + 1, kept.in_force, {product}});
+  const InstructionRegister& current = state.instructions;
+  if (!current.in_force.stops.empty()) out(InstructionsApplied{current.applied + 1, current.in_force, {product}});
 }
 
 void Treasury::decide(const State& state, const SetInstructions& command, const Moment& moment, Out<Events>& out) {

@@ -19,7 +19,7 @@ bool can_invest(const TreasuryState& state, const WaitingInvestment& waiting) {
   const auto includes_investor = [&](const auto& open) {
     return std::ranges::binary_search(open.second.investors, waiting.investor);
   };
-  // A recall cancels purchases, so it does not wait for a payout that is only held.
+  // A recall (of a reversed deposit) cancels purchases, so it need not wait for a payout that has finished raising cash.
   const auto payout = state.payouts.find(waiting.investor);
   if (payout != state.payouts.end() && !(waiting.step == InvestmentStep::recall && payout->second.due)) return false;
   return !is_unposted(state.plans, waiting) && std::ranges::none_of(state.plans.rebalances, includes_investor);

@@ -1,3 +1,5 @@
+// Final payouts of leavers: investors who are closed or being closed. Their fractional lots and cash remainders are pooled so
+// that they can be sold or paid. Money that becomes available after the closure is paid in a supplementary payout.
 #include "actors/treasury/leavers.hpp"
 
 #include <algorithm>
@@ -56,21 +58,21 @@ std::vector<ConvertedRow> pooled_rows(const TreasuryState& state, const HeldMark
 
 // Each leaver is left with less than one minimum unit of cash. The last investor receives these remainders if they add a whole
 // unit to the payout, which empties the account.
-void pool_cash_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
+void pool_cash_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
   if (state.payouts.size() > 1) return;
   std::vector<CashRow> rows;
   Money sum;
   for (const auto& [investor, index] : state.account_index) {
-    if (investor == closing) continue;
+    if (investor == departing) continue;
     const Money equity = equity_of(state, index);
     if (equity < Money{} || equity >= state.minimum_unit) return;
     if (!is_idle_leaver(state, investor) || unallotted_cash(state, state.accounts[index]) != equity) continue;
     rows.emplace_back(CashRow{investor, {}}).cash = -equity;
     sum += equity;
   }
-  if (whole_units(equity_of(state, state.account_index.at(closing)), state.minimum_unit).residual + sum < state.minimum_unit)
+  if (whole_units(equity_of(state, state.account_index.at(departing)), state.minimum_unit).residual + sum < state.minimum_unit)
     return;
-  rows.insert(std::ranges::lower_bound(rows, closing, {}, &CashRow::investor), CashRow{closing, {}})->cash = sum;
+  rows.insert(std::ranges::lower_bound(rows, departing, {}, &CashRow::investor), CashRow{departing, {}})->cash = sum;
   emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
 }
 
@@ -93,10 +95,10 @@ Money leavers_cash(const TreasuryState& state, const InvestorAccount& account) {
 
 }  // namespace
 
-bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
-  const auto leaver = state.leavers.find(closing);
+bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
+  const auto leaver = state.leavers.find(departing);
   if (!pays_fractions_at_closing(draft.moment().rules) || leaver == state.leavers.end() || leaver->second) return false;
-  for (const SubscriptionId subscription : state.accounts[state.account_index.at(closing)].subscriptions) {
+  for (const SubscriptionId subscription : state.accounts[state.account_index.at(departing)].subscriptions) {
     const SubscriptionBook& book = state.book_of(subscription);
     const Quantity position = stake_of(state, book).position;
     if (position == Quantity{}) continue;
@@ -104,7 +106,7 @@ bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraf
     if (!is_lot_fraction(market, position) || !market.price || market.ended || is_mark_stale(state, book.product, draft.now()))
       continue;
     PositionsConverted pooled;
-    pooled.rows = pooled_rows(state, market, {closing, subscription, position});
+    pooled.rows = pooled_rows(state, market, {departing, subscription, position});
     if (pooled.rows.empty()) continue;
     pooled.sequence = draft.next_sequence();
     pooled.kind = FactKind::cash_in_lieu;
@@ -115,7 +117,7 @@ bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraf
     draft(std::move(pooled));
     return true;
   }
-  pool_cash_fractions(state, closing, draft);
+  pool_cash_fractions(state, departing, draft);
   return false;
 }
 
@@ -141,21 +143,21 @@ bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money sho
 // A reserve shrinks daily, and an investor's share of a hold moves with prices. Neither may cause a stream of small payouts.
 void start_supplements(const TreasuryState& state, TreasuryDraft& draft) {
   if (!pays_leavers(draft.moment().rules) || draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
-  const Money least = small_balance_limit(state.minimum_unit);
+  const Money payout_min = small_balance_limit(state.minimum_unit);
   std::uint64_t count = state.supplements.count;
   Solvencies solvency;
   for (const auto& [investor, last] : state.supplements.awaited) {
     const InvestorIndex index = state.account_index.at(investor);
-    if (!state.leavers.contains(investor) || state.payouts.contains(investor) || payable_to_leaver(state, index, {}) < least ||
-        payout_hold(state, index, draft.now()))
+    if (!state.leavers.contains(investor) || state.payouts.contains(investor) ||
+        payable_to_leaver(state, index, {}) < payout_min || payout_hold(state, index, draft.now()))
       continue;
     if (solvency.empty()) solvency = solvency_of(state, draft.now());
-    const InvestorSolvency& own = solvency[index];
-    const Money amount = payable_to_leaver(state, index, own.held_back());
-    const bool has_income = leavers_cash(state, state.accounts[index]) - last.cash >= least;
+    const InvestorSolvency& funds = solvency[index];
+    const Money amount = payable_to_leaver(state, index, funds.held_back());
+    const bool has_income = leavers_cash(state, state.accounts[index]) - last.cash >= payout_min;
     const bool may_repeat = !last.paid_nothing || draft.now() - last.at >= ns_per_day;
-    const bool is_released = own.reserve == Money{} && (last.had_reserve || (may_repeat && amount > own.held_back()));
-    if (amount >= least && (has_income || is_released))
+    const bool is_released = funds.reserve == Money{} && (last.had_reserve || (may_repeat && amount > funds.held_back()));
+    if (amount >= payout_min && (has_income || is_released))
       draft(LeaverPayoutDue{IdempotencyKey(std::string(supplement_key_prefix) + std::to_string(++count)), investor,
                             state.minimum_unit});
   }

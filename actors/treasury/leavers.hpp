@@ -10,7 +10,7 @@
 namespace tally {
 
 // Pools the fractional lots of one product, and returns true if it did. The investor must then exit again before the payout.
-bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft);
+bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft);
 
 // Whether the investor is a leaver, or is flat and has only money that cannot be paid out yet.
 bool is_leaving(const TreasuryState& state, InvestorId investor, Time now);

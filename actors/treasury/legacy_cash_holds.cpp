@@ -1,3 +1,5 @@
+// Withdrawal holds under rules version 8 and earlier, kept so that old journals replay. They infer which deposits and withdrawals
+// (flows) are still in transit from the broker's balance. A drift is a reconciliation break.
 #include "actors/treasury/legacy_cash_holds.hpp"
 
 #include <algorithm>
@@ -51,7 +53,7 @@ std::vector<Money> flows_in_transit(const TreasuryState& state) {
 
 }  // namespace
 
-bool await_deposits_beside_drifts(TreasuryState& state, Money least, Money most) {
+bool await_deposits_beside_drifts(TreasuryState& state, Money deficit_min, Money deficit_max) {
   std::vector<DepositInTransit> deposits = state.cash_check.depositors;
   std::vector<Money> amounts;
   for (const Money flow : flows_in_transit(state))
@@ -64,7 +66,7 @@ bool await_deposits_beside_drifts(TreasuryState& state, Money least, Money most)
   }
   Money awaited;
   for (const Money sum : combined_flows(amounts))
-    if (sum >= least && sum <= most) awaited = std::max(awaited, sum);
+    if (sum >= deficit_min && sum <= deficit_max) awaited = std::max(awaited, sum);
   if (awaited == Money{}) return false;
   state.cash_check.awaited = state.cash_check.deposits = awaited;
   state.cash_check.depositors = std::move(deposits);
@@ -92,24 +94,24 @@ Money hidden_deficit(const TreasuryState& state) {
   return whole_units(std::max(expected - unexplained, Money{}), state.minimum_unit).whole;
 }
 
-Money hold_back_deposits(const TreasuryState& state, Solvencies& all) {
+Money hold_back_deposits(const TreasuryState& state, Solvencies& solvencies) {
   const Money awaited = awaited_deposits(state);
   Money uncovered = awaited;
   for (const DepositInTransit& deposit : state.cash_check.depositors)
     if (const auto index = state.account_index.find(deposit.investor); index != state.account_index.end())
-      uncovered -= std::min(uncovered, hold_back(all[index->second], std::min(deposit.amount, awaited)));
+      uncovered -= std::min(uncovered, hold_back(solvencies[index->second], std::min(deposit.amount, awaited)));
   return uncovered;
 }
 
 // Each investor may have to bear the whole deficit. The deficit includes the awaited deposits and the unconfirmed income, which
 // are already held back.
-void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& all) {
+void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& solvencies) {
   const Money hidden = hidden_deficit(state), awaited = awaited_deposits(state);
   if (hidden == Money{}) return;
   InvestorAmounts held;
   for (const DepositInTransit& deposit : state.cash_check.depositors) held[deposit.investor] += std::min(deposit.amount, awaited);
-  for (InvestorIndex i = 0; i < all.size(); ++i)
-    hold_back(all[i], std::max(hidden - held[state.accounts[i].investor] - all[i].unconfirmed, Money{}));
+  for (InvestorIndex i = 0; i < solvencies.size(); ++i)
+    hold_back(solvencies[i], std::max(hidden - held[state.accounts[i].investor] - solvencies[i].unconfirmed, Money{}));
 }
 
 }  // namespace tally

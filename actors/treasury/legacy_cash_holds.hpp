@@ -16,12 +16,12 @@ inline Money awaited_deposits(const TreasuryState& state) {
   return !proves_cash(state.rules) ? state.cash_check.awaited : std::min(state.cash_check.awaited, state.cash_check.deposits);
 }
 
-// If whole deposits explain a deficit between `least` and `most`, holds them back until the next exact reconciliation and returns
+// If whole deposits explain a deficit between the two bounds, holds them back until the next exact reconciliation and returns
 // true.
-bool await_deposits_beside_drifts(TreasuryState& state, Money least, Money most);
+bool await_deposits_beside_drifts(TreasuryState& state, Money deficit_min, Money deficit_max);
 
 // Returns the amount that the depositors cannot cover.
-Money hold_back_deposits(const TreasuryState& state, Solvencies& all);
-void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& all);
+Money hold_back_deposits(const TreasuryState& state, Solvencies& solvencies);
+void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& solvencies);
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// The weights for allocating securities lending income: each long holder's share of the market value of the account's net long
+// position. An empty `product` sums all products except contracts and margined ones, per investor.
 #include "actors/treasury/lending.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Validates and values a table of imported opening balances: the cash, lots and high-water marks that investors start with.
 #include "actors/treasury/opening_balances.hpp"
 
 #include <algorithm>
@@ -161,8 +162,8 @@ class OpeningPlanner {
       balance.equity += row.cash;
       return {};
     }
-    const auto quotes_it = [&](const auto& market) { return market.second.terms.currency == row.currency; };
-    const auto market = std::ranges::find_if(state_.markets, quotes_it);
+    const auto uses_currency = [&](const auto& market) { return market.second.terms.currency == row.currency; };
+    const auto market = std::ranges::find_if(state_.markets, uses_currency);
     if (market == state_.markets.end())
       return "no product is quoted in the currency of the cash. Check it, or add one to the profile";
     const auto held = std::ranges::find(balance.holdings, row.currency, &OpeningHolding::currency);
@@ -199,17 +200,18 @@ class OpeningPlanner {
   Money value(OpeningHolding& holding) const {
     std::ranges::stable_sort(holding.lots, {}, &OpeningLot::opened_at);
     const Price rate = holding.currency.empty() ? Price::whole(1) : rate_of(state_, holding.currency);
-    Money own = holding.foreign_value + holding.market_value;
+    Money holding_equity = holding.foreign_value + holding.market_value;
     if (const HeldMarket& market = state_.markets.at(holding.product); market.terms.margin) {
       const auto settled = prices_.find(holding.product);
-      own -= notional(settled == prices_.end() ? holding.price : settled->second, opening_position(holding), market.multiplier);
+      holding_equity -=
+          notional(settled == prices_.end() ? holding.price : settled->second, opening_position(holding), market.multiplier);
     }
-    if (!holding.currency.empty()) holding.foreign_value = own;
+    if (!holding.currency.empty()) holding.foreign_value = holding_equity;
     const bool exists = state_.subscription_index.contains(holding.subscription);
     const Ratio leverage = exists ? state_.book_of(holding.subscription).leverage_max : Ratio::whole(1);
     const Money required = scaled(abs(holding.market_value), Ratio::whole(1), leverage, Rounding::up);
-    holding.capital = in_account_currency(std::max(own, required), rate);
-    return in_account_currency(own, rate);
+    holding.capital = in_account_currency(std::max(holding_equity, required), rate);
+    return in_account_currency(holding_equity, rate);
   }
 
   std::string value(OpeningBalance& balance) const {

@@ -1,3 +1,5 @@
+// Handles facts (dividends and other non-trade payments) that the broker pays in a currency other than the product's. A third
+// currency is neither the product's nor the account's.
 #include "actors/treasury/payment_currency.hpp"
 
 #include <cstdlib>
@@ -41,18 +43,18 @@ SubscriptionId subscription_in_currency(const TreasuryState& state, InvestorId i
 
 std::optional<FactRefusal> check_payment_currency(const TreasuryState& state, const FactRecord& record) {
   const AccountFact& fact = record.fact;
-  const auto is_twin = [&](const FactRecord& other) {
+  const auto is_duplicate = [&](const FactRecord& other) {
     return other.status != FactStatus::scheduled && other.fact.kind == fact.kind && other.fact.currency != fact.currency &&
            have_a_common_date(other.fact, fact);
   };
-  if (const std::uint64_t twin = fact.kind == FactKind::dividend && books_other_currencies(state.rules)
-                                     ? find_fact(state.facts, fact.product, is_twin)
-                                     : 0;
-      twin != 0)
+  if (const std::uint64_t duplicate = fact.kind == FactKind::dividend && books_other_currencies(state.rules)
+                                          ? find_fact(state.facts, fact.product, is_duplicate)
+                                          : 0;
+      duplicate != 0)
     return FactRefusal{Code::FACT_CONFLICT,
                        "the " + fact_title(fact) +
                            " is already booked in another currency. If that is wrong, reverse it first with `tally undo fact " +
-                           std::to_string(twin) + "`"};
+                           std::to_string(duplicate) + "`"};
   if (!record.holders || !has_third_currency(state, fact)) return std::nullopt;
   for (const FactHolder& holder : *record.holders)
     if (subscription_in_currency(state, holder.investor, fact.currency).empty())

@@ -13,8 +13,8 @@ using InvestorAmounts = std::map<InvestorId, Money>;
 
 // The uncertainty about the account's cash after the last reconciliation. Used since rules version 9 (cash_doubt.hpp).
 struct CashDoubt {
-  CashRange range{};        // excludes transfers closed since; its suspense is from the last exact reconciliation
-  Money beside_drifts{};    // the suspense (possible loss) while positions differ from the broker's
+  CashRange range{};        // the still-open transfers, and the possible loss as of the last exact reconciliation
+  Money beside_drifts{};    // the possible loss while positions differ from the broker's
   Money income{};           // booked by operators since the broker's balance last matched
   InvestorAmounts flows{};  // deposits minus withdrawals since the pro-rata hold began
   bool stops_payouts = false;
@@ -25,11 +25,11 @@ BOOST_DESCRIBE_STRUCT(CashDoubt, (), (range, beside_drifts, income, flows, stops
 // How far the broker's balance has confirmed the books (cash_proof.hpp). The first four fields are reconciliation request
 // numbers.
 struct CashProof {
-  std::uint64_t requested = 0;
-  std::uint64_t answered = 0;
+  std::uint64_t requested = 0;       // the latest reconciliation that was requested
+  std::uint64_t answered = 0;        // the latest reconciliation that was completed
   std::uint64_t compared = 0;        // the latest reconciliation during which no cash moved
   std::uint64_t before_booking = 0;  // the latest reconciliation started before the last manual booking
-  std::uint64_t reported_fact = 0;   // the fact that is being booked, if it came from the broker
+  std::uint64_t reported_fact = 0;   // number of the payment or corporate action being booked, if the broker reported it
   InvestorAmounts new_income{};      // booked since `compared`
   InvestorAmounts doubted_income{};  // booked before `compared`, but not confirmed by it
   std::optional<CashDoubt> doubt{};

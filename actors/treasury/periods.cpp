@@ -1,3 +1,5 @@
+// The treasury's handlers for closing an accounting period and for setting an investor's display name. A period's seal holds the
+// hashes that commit to its statements.
 #include "actors/treasury/periods.hpp"
 
 #include <algorithm>
@@ -25,9 +27,9 @@ bool is_well_formed(const ClosePeriod& command) {
          is_digest_text(command.secret) && command.prices.size() <= valuation_prices_max;
 }
 
-std::uint32_t period_content(const PeriodSeal& seal) { return static_cast<std::uint32_t>(fingerprint_of(seal.root)); }
+std::uint32_t seal_content_digest(const PeriodSeal& seal) { return static_cast<std::uint32_t>(fingerprint_of(seal.root)); }
 
-std::uint32_t name_content(InvestorId investor, const std::string& name) {
+std::uint32_t display_name_digest(InvestorId investor, const std::string& name) {
   return static_cast<std::uint32_t>(fingerprint_of(std::string(investor.text()) + ' ' + name));
 }
 
@@ -43,7 +45,7 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
   const PeriodRegister& periods = state.periods;
   const PeriodSeal& seal = command.seal;
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(periods.keys, command.key, period_content(seal));
+  const KeyStanding standing = standing_in(periods.keys, command.key, seal_content_digest(seal));
   if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   const SealCheck check = command.check ? *command.check : SealCheck{};
   const std::string remark = seal_remark(state, check, seal.to);
@@ -87,7 +89,7 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
 
 void Treasury::decide(const State& state, const NameInvestor& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.periods.keys, command.key, name_content(command.investor, command.name));
+  const KeyStanding standing = standing_in(state.periods.keys, command.key, display_name_digest(command.investor, command.name));
   if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
   if (!state.account_index.contains(command.investor) && !is_manager(state, command.investor, moment))
     return deny(command.key, Code::UNKNOWN_INVESTOR,
@@ -101,11 +103,11 @@ void Treasury::decide(const State& state, const NameInvestor& command, const Mom
 void Treasury::evolve(State& state, const PeriodClosed& closed) {
   state.periods.last_period = closed.seal.period;
   state.periods.closed_until = closed.seal.to;
-  state.periods.keys.add(fingerprint_of(closed.key.text()), period_content(closed.seal));
+  state.periods.keys.add(fingerprint_of(closed.key.text()), seal_content_digest(closed.seal));
 }
 
 void Treasury::evolve(State& state, const InvestorNamed& named) {
-  state.periods.keys.add(fingerprint_of(named.key.text()), name_content(named.investor, named.name));
+  state.periods.keys.add(fingerprint_of(named.key.text()), display_name_digest(named.investor, named.name));
 }
 
 }  // namespace tally

@@ -1,4 +1,5 @@
-// The event handlers that maintain the register of investment plans (plan_register.hpp).
+// The event handlers that maintain the register of investment plans (model portfolios). An unposted deposit has not reached the
+// broker yet. A kept deposit stays in cash instead of being invested.
 #include <algorithm>
 
 #include "actors/transfer_keys.hpp"
@@ -92,10 +93,10 @@ bool has_overweight_part(const TreasuryState& state, InvestorIndex investor, con
   }
   const Money total = std::max(equity_of(state, investor), single_equity);
   for (std::size_t i = 0; i < equities.size(); ++i) {
-    const Ratio most = plan.parts[i].weight + joining_deviation_max;
-    if (equities[i] > scaled(total, most, Ratio::whole(1), Rounding::up)) return true;
-    if (plan.parts[i].slots == 0 && most < single_weight &&
-        equities[i] > scaled(single_equity, most, single_weight, Rounding::up))
+    const Ratio weight_max = plan.parts[i].weight + joining_deviation_max;
+    if (equities[i] > scaled(total, weight_max, Ratio::whole(1), Rounding::up)) return true;
+    if (plan.parts[i].slots == 0 && weight_max < single_weight &&
+        equities[i] > scaled(single_equity, weight_max, single_weight, Rounding::up))
       return true;
   }
   return false;
@@ -156,12 +157,12 @@ void note_in_plans(TreasuryState& state, const SubscriptionUpdated& moved) {
     for (PlanPart& part : rolled.parts)
       if (part.source == moved.source) std::ranges::replace(part.products, *moved.previous_product, moved.product);
     const auto follows = [&, own = &plan](InvestorId investor) { return plan_of(state, investor) == own; };
-    const auto stays = [&](const SubscriptionBook& book) {
+    const auto remains_in_old_contract = [&](const SubscriptionBook& book) {
       return book.source == moved.source && book.product == moved.previous_product &&
              (book.cash != Money{} || book.foreign.cash != Money{} || stake_of(state, book).position != Quantity{}) &&
              (!follows(moved.investor) || follows(state.accounts[book.investor].investor));
     };
-    if (rolled != plan && std::ranges::none_of(state.subscriptions, stays) && !check_plan(state, rolled))
+    if (rolled != plan && std::ranges::none_of(state.subscriptions, remains_in_old_contract) && !check_plan(state, rolled))
       plan = std::move(rolled);
   }
 }

@@ -54,8 +54,8 @@ struct PlanRegister {
   std::map<InvestorId, KeptDeposits> kept{};
   // All investors' deposits that the broker does not show yet; tracked only while the account has a plan.
   std::map<std::pair<InvestorId, IdempotencyKey>, Money> unposted{};
-  std::uint64_t steps = 0;
-  bool timer_set = false;
+  std::uint64_t steps = 0;  // number of the last InvestmentDue event
+  bool timer_set = false;   // the deadline for due investments is pending
 };
 BOOST_DESCRIBE_STRUCT(PlanRegister, (), (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set))
 

@@ -1,3 +1,6 @@
+// The treasury's commands for investment plans (model portfolios): set a plan, follow one, keep a deposit in cash, and rebalance.
+// Each part of a plan gives a weight to one signal source. A part with slots is a group, whose products share one pool of
+// capital.
 #include "actors/treasury/plans.hpp"
 
 #include <algorithm>
@@ -196,10 +199,10 @@ std::optional<FactRefusal> check_plan(const TreasuryState& state, const Investme
 }
 
 FactRefusal unknown_plan(const TreasuryState& state, PlanId plan) {
-  std::string known;
-  for (const auto& [name, offered] : state.plans.offered) known.append(known.empty() ? "" : ", ").append(name.text());
+  std::string plan_names;
+  for (const auto& [name, offered] : state.plans.offered) plan_names.append(plan_names.empty() ? "" : ", ").append(name.text());
   return {Code::UNKNOWN_PLAN, "there is no plan '" + std::string(plan.text()) + "'. " +
-                                  (known.empty() ? "Create it with `tally plan create`" : "The account has: " + known)};
+                                  (plan_names.empty() ? "Create it with `tally plan create`" : "The account has: " + plan_names)};
 }
 
 const InvestmentPlan* plan_of(const TreasuryState& state, InvestorId investor) {

@@ -1,4 +1,4 @@
-// Emits the events of corporate actions that change positions: splits, deliveries and settlements.
+// Emits the events of corporate actions (facts) that change positions: splits, deliveries and settlements.
 #include <algorithm>
 #include <tuple>
 
@@ -61,8 +61,9 @@ Price mark_afterwards(const HeldMarket& market, const AccountFact& fact) {
   if (market.priced_at > fact.effective_at) return mark;
   if (fact.kind == FactKind::split) return price_after_split(mark, fact.new_shares, fact.old_shares);
   if (fact.kind != FactKind::spin_off) return mark;
-  const Int128 left = mark.units() - prorated_units(fact.price.value_or(Price{}).units(), fact.new_shares, fact.old_shares);
-  return left > 0 ? Price::from_units(static_cast<std::int64_t>(left)) : mark;
+  const Int128 remaining_units =
+      mark.units() - prorated_units(fact.price.value_or(Price{}).units(), fact.new_shares, fact.old_shares);
+  return remaining_units > 0 ? Price::from_units(static_cast<std::int64_t>(remaining_units)) : mark;
 }
 
 // In a merger for cash and stock, the cost basis is divided by the value of the two parts.
@@ -119,9 +120,18 @@ void emit_other_rounding(const TreasuryState& state, std::uint64_t number, const
   event.mark = state.markets.at(event.product).price.value_or(event.price);
   std::vector<ConvertedRow> rows;
   for (std::size_t i = 0; i < after.rows.size(); ++i) {
-    const ConvertedRow &was = before.rows[i], &is = after.rows[i];
-    const WholeUnits cash = whole_units(is.cash + is.residual - was.cash - was.residual, allocation_terms(state, fact).unit);
-    rows.push_back({is.investor, is.subscription, was.after, is.after, {}, {}, cash.whole, cash.residual, is.fee - was.fee});
+    const ConvertedRow &booked = before.rows[i], &corrected = after.rows[i];
+    const WholeUnits cash =
+        whole_units(corrected.cash + corrected.residual - booked.cash - booked.residual, allocation_terms(state, fact).unit);
+    rows.push_back({corrected.investor,
+                    corrected.subscription,
+                    booked.after,
+                    corrected.after,
+                    {},
+                    {},
+                    cash.whole,
+                    cash.residual,
+                    corrected.fee - booked.fee});
   }
   event.rows = present_rows(state, fact, std::move(rows), false);
   draft(std::move(event));

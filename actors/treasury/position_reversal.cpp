@@ -1,3 +1,5 @@
+// Reverses the position changes of a booked corporate action (a fact). This is refused if a later trade or booking has changed
+// the same positions.
 #include "actors/treasury/position_reversal.hpp"
 
 #include <algorithm>
@@ -19,8 +21,9 @@ bool concerns_a_holder(const BookedRow& row) {
 bool builds_on(const Booking& later, const Booking& booking) {
   const auto same_product = [&](const auto& mark) { return later.marks.contains(mark.first); };
   const auto same_position = [&](const auto& row) {
-    const auto own = booking.rows.find(row.first);
-    return own != booking.rows.end() && concerns_a_holder(own->second) && own->second.product == row.second.product;
+    const auto earlier_row = booking.rows.find(row.first);
+    return earlier_row != booking.rows.end() && concerns_a_holder(earlier_row->second) &&
+           earlier_row->second.product == row.second.product;
   };
   return !later.reversed_by &&
          (std::ranges::any_of(booking.marks, same_product) || std::ranges::any_of(later.rows, same_position));

@@ -35,7 +35,8 @@ class PostingDates {
     if (last_ && last_->from == from && is_same_date(last_->dated, fact_.effective_at)) return {from, last_->to};
     if (next_month - fact_.effective_at <= (is_about_a_month(from, day_) ? posted_early_max_ns : 0)) return {from, next_month};
     if (from >= month_ || !follows_month_end()) return {from, day_};
-    const bool crosses_months = from != start_of_month(state_, from) && error(from, day_) < error(from, month_);
+    const bool crosses_months =
+        from != start_of_month(state_, from) && accrual_mismatch(from, day_) < accrual_mismatch(from, month_);
     return {from, crosses_months ? day_ : month_};
   }
 
@@ -49,7 +50,7 @@ class PostingDates {
       for (const FactHolder& holder : day->second) sum += holder.weight;
     return sum;
   }
-  Money error(Time from, Time to, Money posted = {}) const {
+  Money accrual_mismatch(Time from, Time to, Money posted = {}) const {
     return abs(posted + fact_.broker_amount.value_or(Money{}) - accrued(from, to));
   }
 
@@ -62,7 +63,7 @@ class PostingDates {
     for (const AccrualSpan& span : spans_of(state_, {fact_.kind, fact_.product, fact_.currency}))
       if (const auto record = state_.facts.records.find(span.fact); span.to == last_->to && record != state_.facts.records.end())
         posted += record->second.fact.broker_amount.value_or(Money{});
-    return error(last_->from, last_->to, posted) < error(last_->to, day_);
+    return accrual_mismatch(last_->from, last_->to, posted) < accrual_mismatch(last_->to, day_);
   }
 
   // A period that begins on the date of the previous posting continues it.
@@ -75,8 +76,9 @@ class PostingDates {
 
   // The previous month may seem to have no accruals only because a backdated change has not arrived yet.
   Time assumed_start() const {
-    const bool began_this_month = (days_.empty() || days_.begin()->first > month_) &&
-                                  (state_.facts.accrued.began >= month_ || error(month_, day_) < abs(accrued(month_, day_)));
+    const bool began_this_month =
+        (days_.empty() || days_.begin()->first > month_) &&
+        (state_.facts.accrued.began >= month_ || accrual_mismatch(month_, day_) < abs(accrued(month_, day_)));
     const bool has_older_estimate = state_.facts.accrued.from >= month_;
     const Time start = follows_month_end() && (!began_this_month || has_older_estimate) ? previous_month() : month_;
     return last_ && !is_about_a_month(last_->to, start) ? last_->to : start;
@@ -84,9 +86,9 @@ class PostingDates {
 
   const TreasuryState& state_;
   const AccountFact& fact_;
-  Time month_;
-  Time day_;
-  std::optional<AccrualSpan> last_;
+  Time month_;                       // start of the posting's month
+  Time day_;                         // start of the posting's day
+  std::optional<AccrualSpan> last_;  // the days covered by the previous posting
   AccrualsByDay days_;
 };
 
@@ -125,14 +127,14 @@ std::optional<AccrualSpan> span_of_posting(const TreasuryState& state, const Acc
 }
 
 std::uint64_t repeated_posting(const TreasuryState& state, const AccountFact& fact, const AccrualSpan& span) {
-  for (const AccrualSpan& known : spans_of(state, {fact.kind, fact.product, fact.currency})) {
-    const auto record = state.facts.records.find(known.fact);
-    if (!known.posted || record == state.facts.records.end()) continue;
+  for (const AccrualSpan& recorded : spans_of(state, {fact.kind, fact.product, fact.currency})) {
+    const auto record = state.facts.records.find(recorded.fact);
+    if (!recorded.posted || record == state.facts.records.end()) continue;
     if (record->second.fact.broker_amount != fact.broker_amount || references_differ(record->second.fact, fact)) continue;
-    const bool follows_its_month = !fact.period_from && is_about_a_month(known.from, known.to) &&
-                                   std::abs(fact.effective_at - known.to) <= posting_delay_max_ns;
-    const bool same_days = known.to == span.to && std::abs(known.from - span.from) <= posted_early_max_ns;
-    if (same_days || follows_its_month) return known.fact;
+    const bool follows_its_month = !fact.period_from && is_about_a_month(recorded.from, recorded.to) &&
+                                   std::abs(fact.effective_at - recorded.to) <= posting_delay_max_ns;
+    const bool same_days = recorded.to == span.to && std::abs(recorded.from - span.from) <= posted_early_max_ns;
+    if (same_days || follows_its_month) return recorded.fact;
   }
   return 0;
 }

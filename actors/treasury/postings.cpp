@@ -1,3 +1,6 @@
+// Matches daily accruals of interest and borrow fees with postings, which are the broker's actual charges and credits. A month
+// that ends without a posting is booked as an estimate. A span is the range of days that a posting or estimate covers, and its
+// side is debit or credit.
 #include "actors/treasury/postings.hpp"
 
 #include <algorithm>
@@ -41,13 +44,13 @@ class DayOwners {
   // Sets the record's holders. An additional posting for the same days owns no accruals, and is allocated in proportion to those
   // days' accruals. If nothing accrued on its side (debit or credit), it is allocated by the daily balances.
   void allocate(const AccrualSpan& span, FactRecord& record) const {
-    HolderWeights own, shared;
+    HolderWeights owned, shared;
     for (const auto& [end, day] : days_) {
       if (!covers_day(span, end)) continue;
-      if (owner_of(end) == (span.posted ? span.fact : 0)) add_weights(own, day);
+      if (owner_of(end) == (span.posted ? span.fact : 0)) add_weights(owned, day);
       if (is_on_side(span, day)) add_weights(shared, day, span.kind == FactKind::borrow_fee);
     }
-    record.holders = weighted_holders(own);
+    record.holders = weighted_holders(owned);
     record.accrued = !record.holders->empty() || !record.fact.broker_amount;
     if (record.accrued) return;
     if (!record.fact.rate) record.holders = weighted_holders(shared);
@@ -84,15 +87,16 @@ class DayOwners {
   // A separate posting for the other side is expected if the amount fits its own side's accruals better than the net of both
   // sides. The wait ends when the next month is posted.
   bool awaits_other_side(const AccrualSpan& span) const {
-    Money amount, own, other;
+    Money amount, same_side, other_side;
     for (const auto& [number, posting] : postings_) {
       if (posting.span.to - span.to > posting_delay_max_ns) return false;
       if (posting.span.to == span.to && posting.span.side == span.side) amount += posting.amount;
     }
     for (auto day = days_.upper_bound(span.from); day != days_.end() && day->first <= span.to; ++day)
-      (is_on_side(span, day->second) ? own : other) += sum_of_weights(day->second);
-    const Money error = abs(amount - own);
-    return error < abs(amount - own - other) && (error + error < abs(other) || sign(amount) == -sign(own + other));
+      (is_on_side(span, day->second) ? same_side : other_side) += sum_of_weights(day->second);
+    const Money error = abs(amount - same_side);
+    return error < abs(amount - same_side - other_side) &&
+           (error + error < abs(other_side) || sign(amount) == -sign(same_side + other_side));
   }
 
   const TreasuryState& state_;
@@ -108,7 +112,7 @@ void redate_accruals(const std::string& currency, Time end, const HolderWeights&
 }
 
 // Books a posting or an estimate. Its accruals affect equity on the days they accrued, not when they move between facts.
-std::optional<FactRefusal> book_carrier(const TreasuryState& state, const FactChange& change, TreasuryDraft& draft) {
+std::optional<FactRefusal> book_posting_or_estimate(const TreasuryState& state, const FactChange& change, TreasuryDraft& draft) {
   if (auto refused = book_change(state, change, draft)) return refused;
   HolderWeights moved;
   if (change.before->accrued) add_weights(moved, *change.before->holders);
@@ -131,7 +135,7 @@ void book_span_again(const TreasuryState& state, const DayOwners& owners, const 
   } else if (!span.posted && (change.after.holders->empty() || change.before->holders->empty())) {
     change.after.paid = change.after.holders->empty() || !state.awaits_postings;
   }
-  if (const auto refused = book_carrier(state, change, draft))
+  if (const auto refused = book_posting_or_estimate(state, change, draft))
     draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, "fact " + std::to_string(span.fact),
                 "Fact " + std::to_string(span.fact) + " could not be allocated again: " + refused->reason +
                     ". Reverse it and book it again.");
@@ -147,7 +151,7 @@ void book_estimate(const TreasuryState& state, const AccrualKey& key, Time month
                           std::move(holders),
                           true,
                           !state.awaits_postings};
-  book_carrier(state, {span.fact, FactRecord{}, record}, draft);
+  book_posting_or_estimate(state, {span.fact, FactRecord{}, record}, draft);
   draft(AccrualsRecorded{draft.now(), {}, {span}});
 }
 
@@ -195,7 +199,7 @@ std::optional<FactRefusal> book_posting(FactChange change, AccrualSpan span, Tre
   DayOwners owners(state, key, accrued_amounts(state, since)[key]);
   owners.add(span, fact.broker_amount);
   owners.allocate(span, record);
-  if (auto refused = book_carrier(state, change, draft)) return refused;
+  if (auto refused = book_posting_or_estimate(state, change, draft)) return refused;
   draft(AccrualsRecorded{draft.now(), {}, {span}});
   book_accruals_again(since, draft);
   return std::nullopt;
@@ -205,10 +209,10 @@ void book_accruals_again(Time since, TreasuryDraft& draft, std::optional<Time> o
   const TreasuryState& state = draft.state();
   const AccrualLedger& ledger = state.facts.accrued;
   since = start_of_recomputation(state, std::min(since, ledger.days.empty() ? since : ledger.days.rbegin()->first));
-  AccruedAmounts all = accrued_amounts(state, since);
-  for (const auto& [key, open] : state.facts.accruals) all.try_emplace(key);
-  for (const auto& [number, span] : ledger.spans) all.try_emplace({span.kind, span.product, span.currency});
-  for (auto& [key, days] : all) {
+  AccruedAmounts accruals = accrued_amounts(state, since);
+  for (const auto& [key, open] : state.facts.accruals) accruals.try_emplace(key);
+  for (const auto& [number, span] : ledger.spans) accruals.try_emplace({span.kind, span.product, span.currency});
+  for (auto& [key, days] : accruals) {
     const DayOwners owners(state, key, std::move(days));
     std::map<Time, HolderWeights> months = owners.unposted();
     for (const AccrualSpan& span : spans_of(state, key)) {

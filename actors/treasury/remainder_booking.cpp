@@ -87,10 +87,10 @@ void note_unheld_reward(TreasuryState& state, const Remainder& remainder) {
   if (remainder.product.empty()) return;
   HeldMarket& market = state.markets[remainder.product];
   if (std::exchange(market.rewards_booked, remainder.quantity != Quantity{})) market.rewards.clear();
-  Quantity known;
-  for (const auto& [subscription, share] : market.rewards) known += share;
-  if (remainder.unheld > known) add_coin_shares(market.rewards, remainder.unheld - known, last_holdings(market));
-  if (remainder.unheld < known) add_coin_shares(market.rewards, remainder.unheld, std::exchange(market.rewards, {}));
+  Quantity attributed;
+  for (const auto& [subscription, share] : market.rewards) attributed += share;
+  if (remainder.unheld > attributed) add_coin_shares(market.rewards, remainder.unheld - attributed, last_holdings(market));
+  if (remainder.unheld < attributed) add_coin_shares(market.rewards, remainder.unheld, std::exchange(market.rewards, {}));
 }
 
 void book_remainder(const Remainder& remainder, TreasuryDraft& draft) {

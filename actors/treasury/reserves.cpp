@@ -1,3 +1,6 @@
+// Reserves for borrow fees and debit interest that the broker has not posted (billed) yet. A reserve is 1.5 times the estimated
+// cost of an investor's unbilled days, less the amount already accrued, and is held back from withdrawals.
+// Days are UTC day numbers. A span is a run of days with the same borrowings.
 #include "actors/treasury/reserves.hpp"
 
 #include <algorithm>
@@ -61,7 +64,7 @@ struct LastPosting {
 
 LastPosting last_posting(const TreasuryState& state, const AccrualKey& key) {
   LastPosting last;
-  const auto take = [&](const FactRecord& record) {
+  const auto add_posting = [&](const FactRecord& record) {
     const AccountFact& fact = record.fact;
     const Money cost = -fact.broker_amount.value_or(Money{});
     if (!is_booked(record) || fact.kind != key.kind || fact.currency != key.currency || fact.investor || cost <= Money{})
@@ -72,8 +75,8 @@ LastPosting last_posting(const TreasuryState& state, const AccrualKey& key) {
     if (until == last.until) last = {std::min(from, last.from), until, last.cost + cost, !fact.product.empty()};
     return false;
   };
-  find_fact(state.facts, key.product, take);
-  if (!key.product.empty()) find_fact(state.facts, {}, take);
+  find_fact(state.facts, key.product, add_posting);
+  if (!key.product.empty()) find_fact(state.facts, {}, add_posting);
   return last;
 }
 
@@ -130,15 +133,15 @@ void add_reserves(const TreasuryState& state, const AccrualKey& key, const Borro
           {span->from, terms.posted_until, today - days_max, released == state.reserves.released.end() ? 0 : released->second});
       const Money share = terms.on_net ? prorated(amount, found->second.net, found->second.gross) : amount;
       if (from >= span->until || share == Money{}) continue;
-      UnpostedDays& own = unposted[investor];
-      if (own.lapses_on <= from) own.basis = {};
-      own.basis += Money::from_units(prorated_units(share.units(), span->until - from, reserve_days_per_year));
-      own.lapses_on = span->until + reserve_days;
+      UnpostedDays& unbilled = unposted[investor];
+      if (unbilled.lapses_on <= from) unbilled.basis = {};
+      unbilled.basis += Money::from_units(prorated_units(share.units(), span->until - from, reserve_days_per_year));
+      unbilled.lapses_on = span->until + reserve_days;
     }
   }
   const Ratio rate = std::max(Ratio::from_units(terms.rate.units() * 3 / 2) - accruing_rate(state, key), Ratio{});
-  for (const auto& [investor, own] : unposted) {
-    const Money reserve = own.lapses_on > today ? accounting::at_rate(own.basis, rate) : Money{};
+  for (const auto& [investor, unbilled] : unposted) {
+    const Money reserve = unbilled.lapses_on > today ? accounting::at_rate(unbilled.basis, rate) : Money{};
     reserves[investor] += key.currency.empty() ? reserve : in_account_currency(reserve, rate_of(state, key.currency));
   }
 }

@@ -1,3 +1,6 @@
+// Restatement: a ledger change that is booked late must give the same result as if it had been booked on time. Facts (dividends,
+// charges and similar payments) are reallocated first, then accruals, then fees. A posting is the broker's actual charge or
+// credit for accrued interest or borrow fees.
 #include "actors/treasury/restatement.hpp"
 
 #include <algorithm>
@@ -197,7 +200,7 @@ void restate_facts(DatedChanges& late, std::vector<PositionsConverted>& conversi
 }
 
 // Restates facts, then accruals, then fees. Each step's differences are late changes for the next step.
-void recompute(const Booking* reversed, bool sets_back, TreasuryDraft& draft) {
+void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draft) {
   FeeNews news{{}, reversed ? reversed->at : draft.now(), {}, reversed};
   std::optional<InvestorLedgerUpdated> flow;
   for (const Message& event : draft.late_events)
@@ -214,7 +217,7 @@ void recompute(const Booking* reversed, bool sets_back, TreasuryDraft& draft) {
     if (may_change_accruals(draft.base(), change.cause, change.at) && !carries_accrued_days(draft.state(), change))
       balances.push_back(change);
   AccrualsRecorded days = late_days(draft.state(), balances, news.prices, draft.now());
-  days.drops_future_days = sets_back && draft.base().facts.accrued.began;
+  days.drops_future_days = clock_set_back && draft.base().facts.accrued.began;
   restate_accrued_days(std::move(days), draft);
   take_late_changes(draft, late, conversions);  // adds no conversion, so the references in news.prices stay valid
 
@@ -226,7 +229,7 @@ void recompute(const Booking* reversed, bool sets_back, TreasuryDraft& draft) {
         carries_accrued_days(draft.base(), change) || carries_accrued_days(draft.state(), change))
       change.at = change.at + -1;
   std::ranges::copy(std::exchange(draft.redated, {}), std::back_inserter(late));
-  if (sets_back) news.revision = set_back_revision(draft.state(), draft.now());
+  if (clock_set_back) news.revision = set_back_revision(draft.state(), draft.now());
   restate_fees(std::move(news), flow, draft);
 }
 

@@ -1,3 +1,5 @@
+// Reverses a booking, such as a deposit, a fee or a fact (a corporate action or non-trade payment), and corrects the interest and
+// fees that accrued on it since.
 #include "actors/treasury/reversal.hpp"
 
 #include <algorithm>
@@ -128,13 +130,13 @@ std::string booking_title(const TreasuryState& state, BookingId id) {
 Money accrued_interest(const TreasuryState& state, InvestorId investor) {
   const auto accrual = state.facts.accruals.find({FactKind::interest, {}, {}});
   if (accrual == state.facts.accruals.end()) return {};
-  const auto own = accrual->second.amounts.find({investor, {}});
-  return own == accrual->second.amounts.end() ? Money{} : own->second;
+  const auto amount = accrual->second.amounts.find({investor, {}});
+  return amount == accrual->second.amounts.end() ? Money{} : amount->second;
 }
 
 void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft& draft) {
   const auto& kept = draft.state().bookings.kept;
-  const auto found = std::ranges::find_if(kept, [&](const auto& one) { return one.second.reversed_by == reversal.key; });
+  const auto found = std::ranges::find_if(kept, [&](const auto& entry) { return entry.second.reversed_by == reversal.key; });
   if (found == kept.end()) {
     restate_dependents(draft);
     return assess_fees_after_flow(reversal.investor, false, draft);
@@ -181,10 +183,10 @@ void Treasury::decide(const State& state, const ReverseBooking& command, const M
   if (!accepts_reversal(state, command, draft)) return;
   const Booking* booking = find_booking(state.bookings, {command.kind, command.number});
   const BookingId id = booking ? booking->id : BookingId{command.kind, command.number};
-  const bool waits = state.bookings.approval_above.has_value();
-  if (const auto refused = waits ? check_booking_reversal(state, id) : reverse_booking(command, draft))
+  const bool needs_approval = state.bookings.approval_above.has_value();
+  if (const auto refused = needs_approval ? check_booking_reversal(state, id) : reverse_booking(command, draft))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
-  if (!waits) return;
+  if (!needs_approval) return;
   const std::string title =
       "the reversal of " + booking_name(id) + " (" + booking_title(state, id) + "; reason: " + command.reason + ')';
   hold_booking(state, {command.key, command.by, title, {}, moment.now, id, command.reason}, draft);

@@ -1,3 +1,5 @@
+// The reconciliation check before a period's statements are sealed (made final): whether open breaks prevent the seal, and what
+// the statements must disclose.
 #include "actors/treasury/seal_check.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Calculates how much of each investor's equity may be withdrawn after holding back possible costs and other investors'
+// shortfalls (negative equity), and whether a payout must wait entirely.
 #include "actors/treasury/solvency.hpp"
 
 #include <algorithm>
@@ -55,14 +57,14 @@ std::optional<Money> expected_cost(const TreasuryState& state, const UnassignedD
 
 // An operator may assign the whole cost to one investor, so it is held back in full from each candidate. Returns the uncovered
 // rest.
-Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, Solvencies& all) {
+Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, Solvencies& solvencies) {
   const Money cost = expected_cost(state, drift).value_or(Money{});
   if (cost == Money{} && drift.payable.empty()) return {};
   Money uncovered = cost;
   for (const InvestorIndex bearer : possible_bearers(state, drift)) {
     const auto payable = drift.payable.find(bearer);
     const Money amount = payable == drift.payable.end() ? cost : std::max(cost, payable->second);
-    uncovered -= std::min(uncovered, hold_back(all[bearer], amount));
+    uncovered -= std::min(uncovered, hold_back(solvencies[bearer], amount));
   }
   return uncovered;
 }
@@ -74,51 +76,54 @@ Money bear_share(InvestorSolvency& investor, Money InvestorSolvency::*part, Mone
 }
 
 // Shares are rounded up. Returns the amount left over because some shares exceeded their investors' available equity.
-Money share_by_weights(Money amount, const std::vector<Money>& weights, Money InvestorSolvency::*part, Solvencies& all) {
+Money share_by_weights(Money amount, const std::vector<Money>& weights, Money InvestorSolvency::*part, Solvencies& solvencies) {
   const Money total = std::accumulate(weights.begin(), weights.end(), Money{});
   if (amount == Money{} || total == Money{}) return amount;
-  Money left = amount;
-  for (std::size_t i = 0; i < all.size(); ++i)
-    left -= std::min(left, bear_share(all[i], part, amount - proportion_of(amount, (total - weights[i]).units(), total.units())));
-  return left;
+  Money remaining = amount;
+  for (std::size_t i = 0; i < solvencies.size(); ++i)
+    remaining -= std::min(
+        remaining, bear_share(solvencies[i], part, amount - proportion_of(amount, (total - weights[i]).units(), total.units())));
+  return remaining;
 }
 
 // The weights exclude deposits and withdrawals since the shortfall began. Otherwise each withdrawal would shift part of the
 // investor's share to the others, and the last investor to leave would bear it all.
-void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool counts_flows, Solvencies& all) {
+void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool counts_flows, Solvencies& solvencies) {
   if (shortfall == Money{}) return;
   const auto guarantor = state.guarantor ? state.account_index.find(*state.guarantor) : state.account_index.end();
   if (guarantor != state.account_index.end())
-    shortfall -= bear_share(all[guarantor->second], &InvestorSolvency::shortfall_share, shortfall);
+    shortfall -= bear_share(solvencies[guarantor->second], &InvestorSolvency::shortfall_share, shortfall);
 
-  std::vector<Money> weights(all.size());
-  std::ranges::transform(all, weights.begin(), &InvestorSolvency::available);
+  std::vector<Money> weights(solvencies.size());
+  std::ranges::transform(solvencies, weights.begin(), &InvestorSolvency::available);
   if (counts_flows)
     for (const auto& [investor, flow] : state.flows) weights[investor] = std::max(weights[investor] - flow, Money{});
-  hold_back_pro_rata(shortfall, std::move(weights), &InvestorSolvency::shortfall_share, all);
+  hold_back_pro_rata(shortfall, std::move(weights), &InvestorSolvency::shortfall_share, solvencies);
 }
 
 // The broker's posting will turn the amount into a shortfall. Until then it is kept out of `shortfall_share`, because a write-off
 // books that field.
-void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, Solvencies& all) {
+void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, Solvencies& solvencies) {
   if (uncovered == Money{}) return;
-  Solvencies after = all;
+  Solvencies after = solvencies;
   hold_back_shortfall(state, uncovered, /*counts_flows=*/true, after);
-  for (std::size_t i = 0; i < all.size(); ++i) all[i].available = after[i].available;
+  for (std::size_t i = 0; i < solvencies.size(); ++i) solvencies[i].available = after[i].available;
 }
 
 // These holds are applied after the shortfall, so that they do not change the investor's share of it.
-void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& all) {
-  const auto of = [&](InvestorId investor) -> InvestorSolvency& { return all[state.account_index.at(investor)]; };
+void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& solvencies) {
+  const auto solvency_for = [&](InvestorId investor) -> InvestorSolvency& {
+    return solvencies[state.account_index.at(investor)];
+  };
   for (const auto& [investor, amount] : state.proof.doubted_income)
-    of(investor).unconfirmed = hold_back(of(investor), unconfirmed_income(state.proof, investor));
+    solvency_for(investor).unconfirmed = hold_back(solvency_for(investor), unconfirmed_income(state.proof, investor));
   Money uncovered;
   for (const auto& [investor, amount] : reserves_of(state, now)) {
-    of(investor).reserve = hold_back(of(investor), amount);
-    uncovered += whole_units(amount - of(investor).reserve, state.minimum_unit).whole;
+    solvency_for(investor).reserve = hold_back(solvency_for(investor), amount);
+    uncovered += whole_units(amount - solvency_for(investor).reserve, state.minimum_unit).whole;
   }
-  for (const auto& [investor, amount] : state.shortfalls.recoverable) hold_back(of(investor), amount);
-  hold_back_uncovered_reserves(state, uncovered, all);
+  for (const auto& [investor, amount] : state.shortfalls.recoverable) hold_back(solvency_for(investor), amount);
+  hold_back_uncovered_reserves(state, uncovered, solvencies);
 }
 
 std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorIndex investor) {
@@ -189,38 +194,40 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
                     "resolve them first (see `tally drift list`)"};
 }
 
-void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*part, Solvencies& all) {
-  amount = share_by_weights(amount, weights, part, all);
-  std::ranges::transform(all, weights.begin(), &InvestorSolvency::available);
-  amount = share_by_weights(amount, weights, part, all);
-  TALLY_ASSERT(amount == Money{} || std::ranges::all_of(all, [](const auto& own) { return own.available == Money{}; }));
+void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*part, Solvencies& solvencies) {
+  amount = share_by_weights(amount, weights, part, solvencies);
+  std::ranges::transform(solvencies, weights.begin(), &InvestorSolvency::available);
+  amount = share_by_weights(amount, weights, part, solvencies);
+  TALLY_ASSERT(amount == Money{} ||
+               std::ranges::all_of(solvencies, [](const auto& solvency) { return solvency.available == Money{}; }));
 }
 
 Solvencies solvency_of(const TreasuryState& state, Time now) {
-  Solvencies all(state.accounts.size());
-  for (InvestorIndex i = 0; i < all.size(); ++i) {
-    all[i].equity = equity_of(state, i);
-    all[i].available = std::max(all[i].equity, Money{});
+  Solvencies solvencies(state.accounts.size());
+  for (InvestorIndex i = 0; i < solvencies.size(); ++i) {
+    solvencies[i].equity = equity_of(state, i);
+    solvencies[i].available = std::max(solvencies[i].equity, Money{});
   }
-  const Money uncovered_deposits = state.proof.doubt ? hold_back_pending_deposits(state, all) : Money{};
-  Money uncovered = state.proof.doubt ? Money{} : hold_back_deposits(state, all);
-  for (const auto& [number, drift] : state.drifts) uncovered += hold_back_cost(state, drift, all);
-  for (InvestorSolvency& investor : all) hold_back(investor, uncovered);
+  const Money uncovered_deposits = state.proof.doubt ? hold_back_pending_deposits(state, solvencies) : Money{};
+  Money uncovered = state.proof.doubt ? Money{} : hold_back_deposits(state, solvencies);
+  for (const auto& [number, drift] : state.drifts) uncovered += hold_back_cost(state, drift, solvencies);
+  for (InvestorSolvency& investor : solvencies) hold_back(investor, uncovered);
   Money shortfall;
-  for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
+  for (const InvestorSolvency& investor : solvencies) shortfall += investor.shortfall();
   // Without a shortfall, the flows apply only to an uncovered reserve.
-  hold_back_shortfall(state, shortfall, !state.insolvent.empty(), all);
-  if (reserves_accrued_costs(state.rules)) hold_back_own_amounts(state, now, all);
+  hold_back_shortfall(state, shortfall, !state.insolvent.empty(), solvencies);
+  if (reserves_accrued_costs(state.rules)) hold_back_own_amounts(state, now, solvencies);
   if (state.proof.doubt) {
-    hold_back_accrued_fees(state, all);
-    hold_back_suspense(state, uncovered_deposits, all);
+    hold_back_accrued_fees(state, solvencies);
+    hold_back_suspense(state, uncovered_deposits, solvencies);
   } else {
-    hold_back_hidden_deficit(state, all);
+    hold_back_hidden_deficit(state, solvencies);
   }
-  for (const InvestorSolvency& own : all)
-    TALLY_ASSERT(own.available >= Money{} &&
-                 own.shortfall_share + own.reserve + own.unconfirmed + own.pending_deposits + own.suspense <= own.held_back());
-  return all;
+  for (const InvestorSolvency& solvency : solvencies)
+    TALLY_ASSERT(solvency.available >= Money{} && solvency.shortfall_share + solvency.reserve + solvency.unconfirmed +
+                                                          solvency.pending_deposits + solvency.suspense <=
+                                                      solvency.held_back());
+  return solvencies;
 }
 
 }  // namespace tally

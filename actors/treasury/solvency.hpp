@@ -56,6 +56,6 @@ inline Money hold_back(InvestorSolvency& investor, Money amount) {
 }
 
 // Adds each investor's share to `part`. If a share exceeds its investor's equity, the others bear the rest.
-void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*part, Solvencies& all);
+void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*part, Solvencies& solvencies);
 
 }  // namespace tally

@@ -88,7 +88,7 @@ struct HeldMarket {
   std::optional<Time> expiry_deadline{};
   bool ended = false;  // it has expired, or was delisted or taken over
   MarketClosure closure{};
-  std::map<SubscriptionId, Quantity> rewards{};  // the owners of Remainder::unheld
+  std::map<SubscriptionId, Quantity> rewards{};  // who is owed the crypto rewards that arrived while nobody held the coin
   bool rewards_booked = false;
 };
 BOOST_DESCRIBE_STRUCT(HeldMarket, (),
@@ -102,6 +102,7 @@ struct BrokerDoubt {
 };
 BOOST_DESCRIBE_STRUCT(BrokerDoubt, (), (at, request))
 
+// A reconciliation break that an operator has not yet assigned to investors.
 struct UnassignedDrift {
   DriftKind kind = DriftKind::position;
   ProductId product;
@@ -133,14 +134,14 @@ struct TreasuryState {
   std::uint16_t rules = 1;  // the rules version at the last start
   std::string currency;
   Money minimum_unit = one_cent;
-  std::optional<InvestorId> guarantor;
+  std::optional<InvestorId> guarantor;  // the first to bear another investor's negative equity
   Ratio price_jump_factor = default_price_jump_factor;
   std::int64_t rate_age_ms_max = default_rate_age_ms_max;
   std::int64_t mark_age_ms_max = default_mark_age_ms_max;
   std::string time_zone;
   std::vector<InterestTerms> interest;
-  bool awaits_postings = false;
-  std::optional<InvestorId> charges_to;
+  bool awaits_postings = false;          // accrued interest and borrow fees stay unpaid until the broker bills them
+  std::optional<InvestorId> charges_to;  // bears the account charges that name no investor
 
   std::vector<InvestorAccount> accounts;
   std::map<InvestorId, InvestorIndex> account_index;
@@ -169,16 +170,16 @@ struct TreasuryState {
   std::uint64_t permissions_applied = 0;
   KeyFingerprints confirmed;  // idempotency keys of ConfirmPrice and ReleaseReserve, with content digests
 
-  FactRegister facts;
+  FactRegister facts;  // corporate actions and non-trade payments
   FeeRegister fees;
   PeriodRegister periods;
   std::uint64_t sequence = 0;    // sequence number of the last ledger event
   std::optional<Time> day_end;   // the next end of day; empty if nothing accrues daily
   bool second_approval = false;  // sensitive changes, such as a higher fee, need a second operator
-  WaitingDays waiting{};
+  WaitingDays waiting{};         // ended days that await their closing prices
   BookingRegister bookings{};
   InstructionRegister instructions{};
-  CashProof proof{};
+  CashProof proof{};  // how far the broker's balance confirms the books
   ReserveRegister reserves{};
   ShortfallRegister shortfalls{};
   std::map<InvestorId, bool> leavers{};  // investors who are closed or being closed; true once the payout has ended

@@ -96,8 +96,8 @@ void clear_payout(const TreasuryState& state, const OpenPayout& payout, const In
                   TreasuryDraft& out) {
   const PayoutRequested& request = payout.request;
   const Money available = whole_units(solvency.available, request.minimum_unit).whole;
-  const Money least = request.immediate ? request.minimum_unit : request.amount;
-  if (request.deniable && solvency.held_back() > Money{} && available < least)
+  const Money required = request.immediate ? request.minimum_unit : request.amount;
+  if (request.deniable && solvency.held_back() > Money{} && available < required)
     return out(PayoutHeld{request.key, request.investor, payout_rule::funds_held_back,
                           recorded_money_text(request.amount) + " was requested, but at most " + recorded_money_text(available) +
                               " can be withdrawn. The rest is held back for " + held_back_cause(solvency) +
@@ -207,6 +207,7 @@ void TreasuryDraft::review() {
     start_supplements(state(), *this);
 }
 
+// Returns the state for display, without its histories and key fingerprints.
 Treasury::State Treasury::shown(State state) {
   for (KeyFingerprints* keys :
        {&state.confirmed, &state.facts.keys, &state.facts.reports, &state.facts.reversed, &state.fees.keys, &state.periods.keys})
@@ -219,6 +220,8 @@ Treasury::State Treasury::shown(State state) {
   return state;
 }
 
+// Specifies the price moves that must wake the treasury. To wake on any change, it watches a synthetic portfolio whose upper and
+// lower bounds both equal its current value.
 void Treasury::watches(const State& state, PriceWatch& out) {
   const MarginWatch margins = margin_watch(state);
   if (state.payouts.empty() && !margins.room) return;

@@ -1,3 +1,5 @@
+// Values investors' equity and positions at the treasury's newest prices and exchange rates, and reports when that valuation is
+// unreliable: a stale price or rate, a possible stock split, or a reconciliation break (drift).
 #include "actors/treasury/valuation.hpp"
 
 #include <algorithm>
@@ -40,8 +42,10 @@ Money value_in_balance(const HeldMarket& market, Quantity position) {
   return is_short_stock || (market.terms.margin && !is_option) ? market_value(market, position) : Money{};
 }
 
-std::optional<FactRefusal> doubt_about(const TreasuryState& state, std::optional<InvestorIndex> only, Time now) {
-  const auto concerns = [&](ProductId product, Time since) { return !only || has_held_since(state, *only, product, since); };
+std::optional<FactRefusal> doubt_about(const TreasuryState& state, std::optional<InvestorIndex> only_investor, Time now) {
+  const auto concerns = [&](ProductId product, Time since) {
+    return !only_investor || has_held_since(state, *only_investor, product, since);
+  };
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position && concerns(drift.product, drift.origin.first_at))
       return FactRefusal{Code::DRIFT_OPEN, "the broker's position in " + std::string(drift.product.text()) +
@@ -58,7 +62,8 @@ std::optional<FactRefusal> doubt_about(const TreasuryState& state, std::optional
                                                " jumped as it would in a stock split. Book the split, or confirm the price with "
                                                "`tally price confirm`"};
   }
-  for (InvestorIndex investor = only.value_or(0); investor < (only ? *only + 1 : state.accounts.size()); ++investor)
+  for (InvestorIndex investor = only_investor.value_or(0);
+       investor < (only_investor ? *only_investor + 1 : state.accounts.size()); ++investor)
     if (const auto currency = stale_currency(state, investor, now))
       return FactRefusal{Code::RATE_STALE, "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
   return std::nullopt;

@@ -5,6 +5,7 @@
 
 namespace tally {
 
+// Why the treasury denies a command or a booking.
 struct FactRefusal {
   RuleId rule;
   std::string reason;

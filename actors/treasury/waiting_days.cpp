@@ -1,3 +1,5 @@
+// Reconstructs the books at the end of a waiting day: one that has ended, but whose interest and fees await its closing prices.
+// Trading continues meanwhile, so the later changes are undone on a copy of the books.
 #include "actors/treasury/waiting_days.hpp"
 
 #include "actors/treasury/cost_shares.hpp"
@@ -25,7 +27,7 @@ void take_closing_mark(TreasuryState& books, const ClosingMark& mark, Time day_e
   const auto found = books.markets.find(mark.product);
   if (found == books.markets.end()) return;
   HeldMarket& market = found->second;
-  const auto is_closer = [day_end](Time known, Time closing) { return closing < known && known <= day_end; };
+  const auto is_closer = [day_end](Time current, Time closing) { return closing < current && current <= day_end; };
   if (mark.rate && !market.terms.currency.empty())
     if (ExchangeRate& rate = books.rates[market.terms.currency]; !is_closer(rate.at, mark.rate->at)) rate = *mark.rate;
   if (is_closer(market.priced_at, mark.at)) return;

@@ -1,3 +1,5 @@
+// Writes off an investor's shortfall (negative equity) against the other investors, or undoes that. Each bears the share that was
+// held back from their withdrawals, and the guarantor pays first.
 #include "actors/treasury/write_off.hpp"
 
 #include <algorithm>
