@@ -1,3 +1,4 @@
+// Copies an existing account's setup into a backtest configuration: its profile, risk limits, broker terms, investors and fees.
 #include "app/backtest/account_copy.hpp"
 
 #include "actors/broker_session/broker_session.hpp"
@@ -39,10 +40,11 @@ void copy_profile(const DataDirectory& data, const OpenedJournal& opened, Config
   if (!config.profile.incomplete_products.empty())
     throw ProfileError("a new product has no lot or tick yet. Run `tally config apply`, which requests them from the broker");
   for_each_named_file(config.profile, [&](std::string& path, BundleFileKind) {
-    const std::filesystem::path own = local_file(data, path), in_force = unpacked_file(current, path);
-    const bool takes_own = !std::filesystem::exists(in_force) ||
-                           (!opened.running && (is_later_edit(own, in_force) || read_if_there(own) == read_file(in_force)));
-    path = (takes_own ? own : in_force).string();
+    const std::filesystem::path editable = local_file(data, path), in_force = unpacked_file(current, path);
+    const bool uses_editable =
+        !std::filesystem::exists(in_force) ||
+        (!opened.running && (is_later_edit(editable, in_force) || read_if_there(editable) == read_file(in_force)));
+    path = (uses_editable ? editable : in_force).string();
   });
 }
 
@@ -66,7 +68,8 @@ void copy_limits(const RiskState& risk, const Profile& applied, Profile& profile
   for (const auto& [provider, weight] : risk.budgets) profile.budgets->sources.push_back({provider, weight});
 }
 
-// Each position entry records the broker's quote and fee rate that capped its size. Apply them in time order, so the newest wins.
+// A subscription records the broker's quote and fee rate when it opens a position. They are applied in time order, so the newest
+// wins.
 void take_recorded_quotes(ShardReading& reading, BrokerSection& broker) {
   std::multimap<Time, std::pair<ProductId, BrokerQuote>> quotes;
   reading.for_each<Subscription>([&](Symbol, const Subscription::State& state) {

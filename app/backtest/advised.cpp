@@ -1,3 +1,5 @@
+// `tally backtest --model`: precomputes the predictions of trained models that filter a strategy's entry signals (its `damper`),
+// and compares the backtest with and without them.
 #include "app/backtest/advised.hpp"
 
 #include <algorithm>
@@ -39,13 +41,13 @@ ModelOfRun model_of(const std::string& text, const std::filesystem::path& direct
   }
 }
 
-bool damped_by(const StrategyChoice& choice, const std::string& model) {
+bool is_filtered_by(const StrategyChoice& choice, const std::string& model) {
   return choice.program->damper && choice.program->damper->model == model;
 }
 
 // One model's state on one bar series. It exists if a strategy that uses the model trades the series.
 struct AdviceRequest {
-  const ModelOfRun* of;
+  const ModelOfRun* named_model;
   ProductId product;
   advice::Adviser adviser;
   std::optional<Ratio> last_prediction{};
@@ -55,17 +57,17 @@ struct AdviceRequest {
 std::vector<std::vector<AdviceRequest>> advice_requests_by_series(const Config& config) {
   std::vector<std::vector<AdviceRequest>> all(config.bars.size());
   for (const ModelOfRun& model : config.advised_by) {
-    bool damps = false;
+    bool is_used = false;
     for (const StrategyChoice& choice : config.strategies)
       for (const StrategyBinding& bound : choice.bind)
         for (std::size_t series = 0; series < config.bars.size(); ++series) {
-          if (!damped_by(choice, model.name) || config.bars[series].product != bound.product) continue;
-          damps = true;
-          const auto same = [&](const AdviceRequest& request) { return request.of == &model; };
+          if (!is_filtered_by(choice, model.name) || config.bars[series].product != bound.product) continue;
+          is_used = true;
+          const auto same = [&](const AdviceRequest& request) { return request.named_model == &model; };
           if (std::ranges::none_of(all[series], same))
             all[series].push_back({&model, bound.product, advice::Adviser(model.model)});
         }
-    if (!damps)
+    if (!is_used)
       throw CommandFailed(exit_usage, "--model: no strategy uses model '" + model.name +
                                           "'. Add to the strategy file: damper: {model: " + model.name + ", least: 0.45}");
     if (model.model->features()->anchor_ns() != config.timeframe_ns)
@@ -76,10 +78,10 @@ std::vector<std::vector<AdviceRequest>> advice_requests_by_series(const Config& 
   return all;
 }
 
-void require_out_of_sample(const ModelOfRun& of, const BarObserved& bar) {
-  const advice::ModelFacts& facts = of.model->facts();
+void require_out_of_sample(const ModelOfRun& named_model, const BarObserved& bar) {
+  const advice::ModelFacts& facts = named_model.model->facts();
   if (bar.closed_at > facts.seen_until) return;
-  throw CommandFailed(exit_denied, "MODEL_HAS_SEEN: " + of.name + " was trained on bars up to " + iso_time(facts.until) +
+  throw CommandFailed(exit_denied, "MODEL_HAS_SEEN: " + named_model.name + " was trained on bars up to " + iso_time(facts.until) +
                                        ". Including its label horizon and embargo, it has seen data up to " +
                                        iso_time(facts.seen_until) + ". Pass --from " + iso_time(facts.seen_until));
 }
@@ -88,8 +90,9 @@ std::string in_cents(Money money) { return grouped(number_of(money), 2); }
 
 }  // namespace
 
+// Loads the models and their predictions into `config`. Returns the points (StepBack) at which a live model would be suspended.
 std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>& models, const std::filesystem::path& directory) {
-  std::vector<StepBack> steps_back;
+  std::vector<StepBack> suspensions;
   for (const std::string& text : models) config.advised_by.push_back(model_of(text, directory));
   std::vector<std::vector<AdviceRequest>> requests = advice_requests_by_series(config);
   const auto book = std::make_shared<strategy::AdviceBook>();
@@ -101,26 +104,26 @@ std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>&
       for (AdviceRequest& request : requests[chunk.series[i]]) {
         const BarObserved& bar = chunk.bars[i];
         const bool in_run = !config.from || bar.opened_at >= *config.from;
-        if (in_run) require_out_of_sample(*request.of, bar);
+        if (in_run) require_out_of_sample(*request.named_model, bar);
         const auto prediction =
             request.adviser.take(bar.closed_at.ns, strategy::anchor_bar_of(bar, 0).bar, in_run && !request.would_be_suspended);
         if (const auto doubt = request.would_be_suspended ? std::nullopt : request.adviser.doubt()) {
           request.would_be_suspended = true;
-          steps_back.push_back({request.of->name, request.product, bar.closed_at, *doubt});
+          suspensions.push_back({request.named_model->name, request.product, bar.closed_at, *doubt});
         }
         if (prediction == request.last_prediction) continue;
         request.last_prediction = prediction;
-        const advice::Model& model = *request.of->model;
-        book->write(request.of->name, request.product,
+        const advice::Model& model = *request.named_model->model;
+        book->write(request.named_model->name, request.product,
                     {bar.closed_at.ns, prediction, true, model.label().has_sides(), strategy::short_name(model.hash())});
       }
   config.advice = book;
-  return steps_back;
+  return suspensions;
 }
 
-Comparison::Comparison(const Config& config, std::vector<StepBack> steps_back, const std::string& run_id, std::size_t chunk_size,
+Comparison::Comparison(const Config& config, std::vector<StepBack> suspensions, const std::string& run_id, std::size_t chunk_size,
                        const std::function<bool()>& stop)
-    : config_(config), steps_back_(std::move(steps_back)) {
+    : config_(config), suspensions_(std::move(suspensions)) {
   Config plain = config;
   plain.advice = nullptr;
   Run::Listeners listeners;
@@ -163,13 +166,13 @@ json::object Comparison::json() const {
   for (const ModelOfRun& model : config_.advised_by)
     models.push_back(json::object{
         {"model", model.name}, {"hash", model.model->hash().text()}, {"seen_until", iso_time(model.model->facts().seen_until)}});
-  json::array steps_back;
-  for (const StepBack& step : steps_back_)
-    steps_back.push_back(
+  json::array suspensions;
+  for (const StepBack& step : suspensions_)
+    suspensions.push_back(
         json::object{{"model", step.model}, {"product", step.product.text()}, {"at", iso_time(step.at)}, {"why", step.why}});
   return {
       {"models", std::move(models)},
-      {"steps_back", std::move(steps_back)},
+      {"steps_back", std::move(suspensions)},
       {"without", outcome_json(without_)},
       {"with", outcome_json(with_)},
       {"withheld",
@@ -198,7 +201,7 @@ std::string Comparison::text() const {
     if (facts.verdict != advice::Verdict::edge) out << ' ' << facts.why;
     out << '\n';
   }
-  for (const StepBack& step : steps_back_)
+  for (const StepBack& step : suspensions_)
     out << "In live trading, " << step.model << " would have been suspended automatically at " << iso_time(step.at) << ": "
         << step.why << " (" << step.product.text() << ").\n";
   return out.str();

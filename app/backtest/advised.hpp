@@ -32,7 +32,7 @@ std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>&
 class Comparison {
  public:
   // Runs the whole backtest without the models. `chunk` is the number of bars processed per batch.
-  Comparison(const Config& config, std::vector<StepBack> steps_back, const std::string& run_id, std::size_t chunk,
+  Comparison(const Config& config, std::vector<StepBack> suspensions, const std::string& run_id, std::size_t chunk,
              const std::function<bool()>& stop);
 
   // Collects the results of the run with the models. Call it after the last bar.
@@ -50,7 +50,7 @@ class Comparison {
   void count_blocked_entries(const strategy::Damping& damping, const std::string& strategy);
 
   const Config& config_;
-  std::vector<StepBack> steps_back_;
+  std::vector<StepBack> suspensions_;
   std::vector<RoundTrip> trips_;  // the trades of the run without models
   RunOutcome without_, with_;
   BlockedEntries blocked_;

@@ -1,3 +1,4 @@
+// Prints and saves the default configuration that a backtest generates (Config::made_up) if --config is not given.
 #include "app/backtest/assumptions.hpp"
 
 #include "app/noun_count.hpp"

@@ -1,3 +1,4 @@
+// Parses one --bars argument of a backtest, and infers the timeframe, tick and lot from its prices.
 #include "app/backtest/bars_argument.hpp"
 
 #include <algorithm>

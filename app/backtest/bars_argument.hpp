@@ -15,9 +15,9 @@ inline constexpr std::int64_t default_deposit = 100'000;
 
 struct BarsArgument {
   std::string product;
-  std::string file;  // empty for synthetic bars
-  std::string count = "4800", seed;
-  std::int64_t distance_ns = 0;  // the shortest interval between two bars
+  std::string file;                  // empty for synthetic bars
+  std::string count = "4800", seed;  // for synthetic bars
+  std::int64_t distance_ns = 0;      // the shortest interval between two bars
   int price_decimals = 0, volume_decimals = 0;
   bool tape = false;               // `file` is a tape, which is a directory of recorded market data
   std::vector<std::int32_t> days;  // UTC days since 1970-01-01 on which a recorded bar begins

@@ -1,3 +1,4 @@
+// Reads all --bars arguments of a command together, so that one error lists the problems of every price file.
 #include "app/backtest/bars_argument_list.hpp"
 
 #include <set>

@@ -1,3 +1,4 @@
+// The buy-and-hold benchmark of a backtest: an equally weighted portfolio of its products, bought at their first opens.
 #include "app/backtest/benchmark.hpp"
 
 #include <algorithm>
@@ -52,6 +53,7 @@ Benchmark::Benchmark(const Config& config)
   }
 }
 
+// Applies a corporate action. `close` is the product's price just before it.
 void Benchmark::take(const AccountFact& fact, Price close) {
   const auto holding =
       std::ranges::find(holdings_, fact.product, [&](const Holding& one) { return config_.bars[one.series].product; });
@@ -130,6 +132,7 @@ bool Benchmark::add_sample(const Sample& sample, FirstPrices first, EquityRecord
   return defined;
 }
 
+// Advances through the chunk's bars up to `until`, and values the queued samples on the way.
 void Benchmark::pass(const MarketChunk& chunk, Time until, FirstPrices first) {
   auto next = chunk.bars.begin();
   const auto pass_to = [&](Time to) {

@@ -1,3 +1,5 @@
+// Reads and validates the `investors`, `subscriptions` and `groups` sections of a backtest configuration. A group trades several
+// products from one pool of capital, which is divided into slots.
 #include "app/backtest/config_accounts.hpp"
 
 #include <algorithm>

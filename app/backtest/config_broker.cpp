@@ -1,3 +1,5 @@
+// Reads and writes a broker's trading terms: the `broker` section of a backtest configuration, and the copy in the data
+// directory.
 #include "app/backtest/config_broker.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Reads the configuration of a strategy role (a placeholder for a product) that trades futures or options, and loads the bars of
+// all its contracts.
 #include "app/backtest/config_contracts.hpp"
 
 #include <algorithm>
@@ -90,12 +92,12 @@ BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& b
                         "'timeframe'.");
   const Time now = wall_time();
   BarsByName all;
-  std::map<std::string, ContractBars*> known;  // keyed by the identifying cells, so that each name is built only once
+  std::map<std::string, ContractBars*> by_cells;  // keyed by the identifying cells, so that each name is built only once
   try {
     const ContractNames names(binding, holidays, rows);
     for (BarRow row; rows.next(row);) {
       if (!row.priced) continue;
-      ContractBars*& series = known[row.contract];
+      ContractBars*& series = by_cells[row.contract];
       BarObserved bar;
       if (!series) series = &all[names.of(row.contract)];
       set_bar(bar, row, rows.middles(), false, length);
@@ -134,7 +136,7 @@ void add_series(Config& config, ProductId product, BarsOf of, ContractBars serie
 }
 
 // Builds the continuous series. Each bar comes from the contract that the rule selected at the bar's open.
-Bars read_by_role(const BarsByName& contracts, const instruments::ContractRule& rule) {
+Bars continuous_series_of(const BarsByName& contracts, const instruments::ContractRule& rule) {
   Bars all;
   for (const auto& [name, series] : contracts)
     for (const BarObserved& bar : series.bars)
@@ -191,15 +193,16 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
     section.refuse("underlying", "'" + name + "' is also listed under 'bars'. Set 'reads: underlying', or remove it there.");
   if (series != config.bars.end() && series->of == BarsOf::role)
     for (const StrategyChoice& other : config.strategies)
-      for (const ContractRoleChoice& theirs : other.contracts)
-        if (theirs.binding.underlying == underlying && theirs.rule->text() != chosen.rule->text())
+      for (const ContractRoleChoice& other_role : other.contracts)
+        if (other_role.binding.underlying == underlying && other_role.rule->text() != chosen.rule->text())
           section.refuse("underlying", "'" + name + "' already uses another contract rule. List its own bars under 'bars'.");
 
   const BarsByName contracts = read_contract_bars(file, binding, holidays, config.timeframe_ns);
   if (contracts.empty()) section.refuse("underlying", "no contract has a bar in " + file.path.string());
   if (!is_known(config.profile.products, underlying))
     config.profile.products.emplace_back(product_of(binding, underlying)).contract.reset();
-  if (series == config.bars.end()) add_series(config, underlying, BarsOf::role, {read_by_role(contracts, *chosen.rule), {}});
+  if (series == config.bars.end())
+    add_series(config, underlying, BarsOf::role, {continuous_series_of(contracts, *chosen.rule), {}});
   for (const auto& [contract, bars] : contracts) {
     const ProductId id(contract);
     if (config.product(id)) continue;

@@ -1,3 +1,5 @@
+// Reads and writes the `entry` section of a subscription in a backtest configuration: the type, prices and timeout of the orders
+// that open its positions.
 #include "app/backtest/config_entry.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Reads and writes the risk limits of a backtest configuration. They are divided between the sections `limits` and `tradepicker`,
+// as in a profile.
 #include "app/backtest/config_limits.hpp"
 
 #include <algorithm>
@@ -12,9 +14,9 @@ namespace {
 constexpr std::array<const char*, 2> limit_sections{"limits", "tradepicker"};
 
 std::string_view section_of_limit(std::string_view field) {
-  constexpr std::array<std::string_view, 5> of_picker{"open_positions_max", "sell_requires_long", "allow_short",
-                                                      "reserve_on_open", "reservation_ttl_ms"};
-  return limit_sections[std::ranges::count(of_picker, field) == 0 ? 0 : 1];
+  constexpr std::array<std::string_view, 5> picker_fields{"open_positions_max", "sell_requires_long", "allow_short",
+                                                          "reserve_on_open", "reservation_ttl_ms"};
+  return limit_sections[std::ranges::count(picker_fields, field) == 0 ? 0 : 1];
 }
 
 std::string key_of_limit(std::string_view field) {

@@ -1,3 +1,6 @@
+// Generates the YAML configuration of a backtest that is run without --config. Each *_text function returns a part of it.
+// A role is a strategy's placeholder for a product, and the anchor is its main timeframe. A tape is a market data recording, and
+// facts are corporate actions and non-trade payments.
 #include "app/backtest/default_config.hpp"
 
 #include <algorithm>
@@ -36,9 +39,9 @@ std::string quoted(const std::string& text) {
 }
 
 std::string quoted_path_from(const fs::path& folder, const fs::path& file) {
-  const fs::path whole = fs::absolute(file).lexically_normal();
-  const fs::path near = whole.lexically_relative(fs::absolute(folder.empty() ? "." : folder).lexically_normal());
-  return quoted(near.empty() || *near.begin() == ".." ? whole.string() : near.string());
+  const fs::path absolute_path = fs::absolute(file).lexically_normal();
+  const fs::path relative_path = absolute_path.lexically_relative(fs::absolute(folder.empty() ? "." : folder).lexically_normal());
+  return quoted(relative_path.empty() || *relative_path.begin() == ".." ? absolute_path.string() : relative_path.string());
 }
 
 // A Python file gets the products as its roles, and the timeframe of their bars.
@@ -80,12 +83,12 @@ std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSe
 // The options for reading the files, as keys of the configuration.
 std::string table_options_text(const TableOptions& table_options) {
   std::string text;
-  for (const auto& [key, word] : {std::pair{"columns", &table_options.columns},
-                                  {"time", &table_options.time},
-                                  {"fileZone", &table_options.file_zone},
-                                  {"symbol", &table_options.symbol},
-                                  {"badBars", &table_options.bad_bars}})
-    if (!word->empty()) text += std::string(", ") + key + ": " + quoted(*word);
+  for (const auto& [key, value] : {std::pair{"columns", &table_options.columns},
+                                   {"time", &table_options.time},
+                                   {"fileZone", &table_options.file_zone},
+                                   {"symbol", &table_options.symbol},
+                                   {"badBars", &table_options.bad_bars}})
+    if (!value->empty()) text += std::string(", ") + key + ": " + quoted(*value);
   return text;
 }
 
@@ -279,6 +282,7 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
 
 }  // namespace
 
+// Returns the whole generated configuration.
 std::string made_up_config(const std::vector<std::string>& arguments, const std::string& strategy,
                            const TableOptions& table_options, const std::optional<EntryTerms>& entry, const fs::path& folder,
                            const DefaultSettings& settings, PriceFiles* files) {

@@ -19,7 +19,7 @@ namespace tally::backtest {
 class PriceFiles;
 
 // Each of `bars` is PRODUCT=FILE, PRODUCT=TAPE, PRODUCT=generate[:COUNT[:SEED]], or FILE, which names the product after the file.
-// A directory that is not a tape selects the CSV files in it.
+// A directory that is not a tape (a market data recording) selects the CSV files in it.
 // `strategy` is a file or the name of a bundled example. `table_options` holds the options for reading the files. Paths in the
 // result are relative to `folder`. Throws CommandFailed for invalid arguments and TextFileError for an unreadable file. If
 // `files` is given, it keeps the bars for the run.

@@ -1,3 +1,4 @@
+// Validates the options of `tally backtest` that go into its generated default configuration.
 #include "app/backtest/default_settings.hpp"
 
 #include <charconv>
@@ -7,6 +8,7 @@
 
 namespace tally::backtest {
 
+// Returns the first given option that applies only to a generated configuration, or null.
 const char* DefaultSettings::first_option_of_defaults() const {
   for (const auto& [option, value] : {std::pair{"--signals", &signals},
                                       {"--slots", &slots},

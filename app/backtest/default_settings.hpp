@@ -10,16 +10,16 @@ namespace tally::backtest {
 
 // Values are as the user wrote them. An empty value means that the option was not given.
 struct DefaultSettings {
-  std::vector<std::string> facts;
-  std::string adjusted;
-  std::string signals;  // a file that replaces the strategy
-  std::string slots;    // one group over all products, instead of a subscription for each
+  std::vector<std::string> facts;  // files of corporate actions
+  std::string adjusted;            // which corporate actions the prices are already adjusted for
+  std::string signals;             // a file that replaces the strategy
+  std::string slots;               // one group over all products, instead of a subscription for each
   std::string fee_rate, commission, commission_min, commission_max;
   std::string management_fee, performance_fee;
   std::string tick, multiplier, margin;
   bool same_open = false;  // applies to the group of `slots`
   std::string capital{}, risk{}, slippage{};
-  std::string signal_stamp{};
+  std::string signal_stamp{};                       // "open" or "end": which end of its bar a signal's timestamp marks
   std::string lookback{};                           // only for a Python strategy
   std::map<std::string, std::string> parameters{};  // only for a Python strategy, which declares no parameters
   bool program_has_stops = false;                   // see entries_have_stops()

@@ -1,3 +1,5 @@
+// Delta encoding of the rows in a backtest's journal file. From each number, the encoder subtracts the row's preceding number of
+// the same kind (its reference). It stores the change of that distance since the previous row as a zigzag varint.
 #include "app/backtest/entry_rows.hpp"
 
 namespace tally::backtest {
@@ -25,13 +27,13 @@ std::uint8_t* EntryRows::write(const Row& row, std::uint8_t* to) {
     }
     auto distance = static_cast<Number>(row.number(i));
     if (column.reference != i++) distance -= static_cast<Number>(row.number(column.reference));
-    const auto growth = static_cast<Int128>(distance - column.distance);
+    const auto delta = static_cast<Int128>(distance - column.distance);
     column.distance = distance;
-    const auto narrow = static_cast<std::int64_t>(growth);
-    if (growth == 0)
+    const auto narrow = static_cast<std::int64_t>(delta);
+    if (delta == 0)
       *to++ = 0;
     else
-      to = narrow == growth ? fast_path::put_varint(zigzag(narrow), to) : fast_path::put_wide(zigzag(growth), to);
+      to = narrow == delta ? fast_path::put_varint(zigzag(narrow), to) : fast_path::put_wide(zigzag(delta), to);
   }
   return to;
 }

@@ -1,3 +1,5 @@
+// Timing of signals that are finer than their bars, such as daily signals on weekly bars. Their fills depend on when each bar
+// really starts, which is inferred from the timestamps (stamps) alone.
 #include "app/backtest/finer_signals.hpp"
 
 #include <algorithm>
@@ -129,6 +131,7 @@ bool FinerSignals::precede_the_bars() const {
   return early_sessions >= 3 || begin_early || (end_early && times_.front() != starts_.front());
 }
 
+// How likely it is that the bars' timestamps mark their ends, so that the signals would look ahead.
 FinerSignals::Doubt FinerSignals::doubt() const {
   if (!has_signal_between_stamps() || (step_ns_ <= ns_per_day && !are_intraday_)) return Doubt::none;
   const StampedBar& usual = bars_[bars_.size() / 2];
@@ -136,11 +139,11 @@ FinerSignals::Doubt FinerSignals::doubt() const {
   const bool have_no_calendar = (step_ns_ >= 7 * ns_per_day && span_length_of(usual) <= ns_per_day) ||
                                 std::ranges::count_if(bars_, is_stamped_within_month) * 4 > std::ssize(bars_) + 4;
   if (have_no_calendar || (are_weeks && first_weekday_of(usual) != std::chrono::Monday)) return Doubt::serious;
-  const Doubt of_weeks = are_series_ ? Doubt::serious : Doubt::slight;
+  const Doubt weekly_doubt = are_series_ ? Doubt::serious : Doubt::slight;
   if (std::ranges::count_if(bars_, is_stamped_with_last_day) * 2 > std::ssize(bars_))
-    return has_signal_after_last_day() ? of_weeks : Doubt::none;
+    return has_signal_after_last_day() ? weekly_doubt : Doubt::none;
   if (span_the_bars()) return Doubt::none;
-  if (are_weeks) return of_weeks;
+  if (are_weeks) return weekly_doubt;
   if (!are_series_) return Doubt::none;
   return precede_the_bars() ? Doubt::serious : Doubt::slight;
 }
@@ -149,9 +152,9 @@ Time FinerSignals::moved_time_of(const SignalFileRow& row) const {
   // A bar's date may be in UTC or in the signals' zone. Assume the later signal time, which cannot cause look-ahead.
   const std::int64_t known_ns = row.at.ns + (bars_are_dates_ ? std::max<std::int64_t>(row.east_ns, 0) : 0) + delay_ns_;
   const auto next = static_cast<std::size_t>(std::ranges::lower_bound(starts_, known_ns) - starts_.begin());
-  const std::size_t own = next == 0 ? 0 : next - 1;
-  std::int64_t at_ns = known_ns + (bars_[own].span.start - starts_[own]);
-  if (next > 0) at_ns = std::max(at_ns, bars_[own].span.end);
+  const std::size_t containing_bar = next == 0 ? 0 : next - 1;
+  std::int64_t at_ns = known_ns + (bars_[containing_bar].span.start - starts_[containing_bar]);
+  if (next > 0) at_ns = std::max(at_ns, bars_[containing_bar].span.end);
   if (next < bars_.size()) at_ns = std::min(at_ns, bars_[next].span.start);
   return {has_sessions_ ? std::max(at_ns, row.at.ns + delay_ns_) : at_ns};  // a session may open on the evening before its date
 }

@@ -1,3 +1,5 @@
+// Computes a file's SHA-256 while it is read. For a large file, a background thread loads and hashes a few windows ahead of the
+// reader.
 #include "app/backtest/hashed_bytes.hpp"
 
 #include "messages/hex.hpp"

@@ -1,3 +1,5 @@
+// Holds the bars of a price file in memory in packed columns, with its quotes, its corporate actions and the parser's notes for
+// the user. A plain row has only OHLCV values. A quote row is a presence flag, four bids and four asks.
 #include "app/backtest/held_bars.hpp"
 
 #include <bit>

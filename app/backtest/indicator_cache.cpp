@@ -1,3 +1,5 @@
+// Shares indicator values between the runs of a parameter sweep. The first run that needs an indicator records it, and later runs
+// replay it. A Lease is one run's access to the cache.
 #include "app/backtest/indicator_cache.hpp"
 
 #include <algorithm>

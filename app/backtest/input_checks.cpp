@@ -1,3 +1,5 @@
+// Warnings about backtest inputs that are valid but probably unintended: a wide default spread, a large lot, missing stop ratios,
+// and signal timestamps that may look ahead.
 #include "app/backtest/input_checks.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Packs a column of integers. Each is stored as its number of steps above the lowest, in as few bytes as possible. The step is
+// the greatest common divisor of those differences.
 #include "app/backtest/packed_rows.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Splits the implicit cost of a simulated fill into spread and slippage.
 #include "app/backtest/price_costs.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Reads and caches a backtest's price files. One pass measures a file's timeframe, tick and lot, hashes it, and holds its bars in
+// memory if they fit the budget.
 #include "app/backtest/price_files.hpp"
 
 #include "app/backtest/config.hpp"
@@ -7,6 +9,7 @@
 
 namespace tally::backtest {
 
+// A parsed file whose timestamps are reused for other files with the same dates.
 struct KnownCalendar {
   PriceTemplate text;
   PriceFile file;
@@ -61,7 +64,7 @@ class PriceRowMeter {
   const BarRows& rows_;
   std::int64_t calendar_ns_, shortest_ns_ = INT64_MAX;
   Time last_;
-  bool was_cut_ = false;
+  bool was_cut_ = false;  // the previous row had its own period, so the interval after it is not measured
   BarMeter meter_;
 };
 
@@ -79,16 +82,17 @@ PriceFile read_price_rows(BarRows& rows, std::size_t bytes_max, bool measures) {
   return file;
 }
 
-std::optional<PriceFile> read_with_calendar(KnownCalendar& known, std::string_view text, std::size_t bytes_max, bool measures) {
-  const std::span<const PlainBar> numbers = known.text.numbers_of(text);
+std::optional<PriceFile> read_with_calendar(KnownCalendar& calendar, std::string_view text, std::size_t bytes_max,
+                                            bool measures) {
+  const std::span<const PlainBar> numbers = calendar.text.numbers_of(text);
   if (numbers.empty()) return std::nullopt;
-  PriceFile file{{.days = known.file.meter.days}, known.file.distance_ns};
+  PriceFile file{{.days = calendar.file.meter.days}, calendar.file.distance_ns};
   if (measures)
     for (const PlainBar& bar : numbers) {
       measure_plain_prices(file.meter, bar);
       file.meter.volumes.see(bar.volume.units());
     }
-  file.bars = std::make_shared<HeldBars>(known.file.bars->with_numbers(numbers));
+  file.bars = std::make_shared<HeldBars>(calendar.file.bars->with_numbers(numbers));
   if (file.bars->bytes() > bytes_max) file.bars.reset();
   return file;
 }
@@ -102,19 +106,19 @@ std::shared_ptr<HashedBytes> hashed_bytes_of(const std::string& file) try {
 
 PriceFile read_price_file(const std::string& file, const std::shared_ptr<HashedBytes>& bytes, std::optional<QuoteSide> side,
                           const TableOptions& options, std::size_t bytes_max, bool measures,
-                          std::shared_ptr<KnownCalendar>& known) {
+                          std::shared_ptr<KnownCalendar>& calendar) {
   if (!bytes) {
     BarRows rows(file, side, options);
     return read_price_rows(rows, 0, measures);
   }
-  std::optional<PriceFile> read = known ? read_with_calendar(*known, bytes->whole(), bytes_max, measures) : std::nullopt;
+  std::optional<PriceFile> read = calendar ? read_with_calendar(*calendar, bytes->whole(), bytes_max, measures) : std::nullopt;
   try {
     if (!read) {
       BarRows rows(file, side, options, BarRows::Late::unexpected, bytes);
       read = read_price_rows(rows, bytes_max, measures);
       if (read->bars && read->bars->is_plain())
         if (auto text = PriceTemplate::of(bytes->whole(), rows.table(), read->bars->size()))
-          known = std::make_shared<KnownCalendar>(KnownCalendar{std::move(*text), *read});
+          calendar = std::make_shared<KnownCalendar>(KnownCalendar{std::move(*text), *read});
     }
   } catch (const std::exception&) {  // retry with sorting, which fixes OrderNotIncreasing and may change other errors
     BarRows rows(file, side, options, BarRows::Late::refused, bytes);
@@ -151,8 +155,8 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   const Key key{{std::filesystem::absolute(file).lexically_normal().string(), options.product, options.columns, options.time,
                  options.file_zone, options.symbol, options.bad_bars},
                 side};
-  if (const auto known = files_.find(key); known != files_.end() && (!measures || known->second.distance_ns != 0))
-    return known->second;
+  if (const auto cached = files_.find(key); cached != files_.end() && (!measures || cached->second.distance_ns != 0))
+    return cached->second;
   options.say = {};  // the run prints the notes
   std::size_t bytes_max = std::max(bytes_left_, small_bytes_);
   if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > bytes_max)

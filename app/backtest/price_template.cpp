@@ -1,3 +1,5 @@
+// Fast parsing of a price file that has the same header and timestamps as an earlier file (the template). Only its prices and
+// volumes are parsed.
 #include "app/backtest/price_template.hpp"
 
 #include "files/tables/table_file.hpp"
@@ -30,20 +32,20 @@ std::optional<PriceTemplate> PriceTemplate::of(std::string_view text, const Tabl
   if (table.time_column() != 0 || !std::ranges::equal(std::span(table.header()).subspan(1), names) ||
       !table.options().columns.empty() || !text.ends_with('\n') || text.find('"') != std::string_view::npos)
     return std::nullopt;
-  PriceTemplate made;
-  for (const std::string& name : table.written()) made.header_ += name + ',';
-  made.header_.pop_back();
-  made.header_ += text.ends_with("\r\n") ? "\r\n" : "\n";
-  if (!text.starts_with(made.header_)) return std::nullopt;
-  text.remove_prefix(made.header_.size());
+  PriceTemplate result;
+  for (const std::string& name : table.written()) result.header_ += name + ',';
+  result.header_.pop_back();
+  result.header_ += text.ends_with("\r\n") ? "\r\n" : "\n";
+  if (!text.starts_with(result.header_)) return std::nullopt;
+  text.remove_prefix(result.header_.size());
   const std::size_t comma = text.find(',');
-  made.stamp_size_ = comma + 1;
+  result.stamp_size_ = comma + 1;
   for (; !text.empty(); text.remove_prefix(text.find('\n') + 1)) {
     if (text.find(',') != comma) return std::nullopt;
-    made.stamps_ += text.substr(0, made.stamp_size_);
+    result.stamps_ += text.substr(0, result.stamp_size_);
   }
-  if (bars == 0 || made.stamps_.size() != bars * made.stamp_size_) return std::nullopt;
-  return made;
+  if (bars == 0 || result.stamps_.size() != bars * result.stamp_size_) return std::nullopt;
+  return result;
 }
 
 [[gnu::flatten]] std::span<const PlainBar> PriceTemplate::numbers_of(std::string_view text) {

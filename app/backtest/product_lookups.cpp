@@ -8,8 +8,8 @@ namespace tally::backtest {
 
 const ProductDefined* Config::product(ProductId id) const {
   for (const auto* products : {&profile.products, &contracts})
-    for (const ProductDefined& known : *products)
-      if (known.product == id) return &known;
+    for (const ProductDefined& defined : *products)
+      if (defined.product == id) return &defined;
   return nullptr;
 }
 

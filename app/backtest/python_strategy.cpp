@@ -1,3 +1,5 @@
+// Backtests a Python file directly, by generating the strategy definition that runs it. Roles are the strategy's placeholders for
+// products, and `anchor` is its timeframe.
 #include "app/backtest/python_strategy.hpp"
 
 #include <boost/json.hpp>
@@ -28,6 +30,7 @@ strategy::ProgramPtr python_strategy(const std::filesystem::path& file, const st
   return load_strategy(boost::json::serialize(definition), file.string());
 }
 
+// Runs the strategies until their first entry signals, and returns whether those have stop ratios.
 bool entries_have_stops(const Config& config) {
   constexpr std::size_t chunk_bars = 4'096;
   StrategySet strategies;
