@@ -1,3 +1,4 @@
+// Reads a backtest's bars on a background thread, a few chunks ahead of the run.
 #include "app/backtest/read_ahead.hpp"
 
 #include <algorithm>
@@ -24,7 +25,7 @@ void ReadAhead::read(const Config& config, std::size_t chunk_bars) {
       if (!parses) chunk.find_closes();  // if this thread parses files, it is the bottleneck and leaves this to the run
       if (!hand_over(chunk)) break;
     }
-    left_out_ = feed.left_out();
+    unpriced_rows_ = feed.left_out();
   } catch (...) {
     error = std::current_exception();
   }
@@ -70,7 +71,7 @@ std::uint64_t ReadAhead::finish() {
     changed_.notify_all();
   }
   if (thread_.joinable()) thread_.join();
-  return left_out_;
+  return unpriced_rows_;
 }
 
 }  // namespace tally::backtest

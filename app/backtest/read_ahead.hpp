@@ -42,7 +42,7 @@ class ReadAhead {
   std::size_t bars_ready_ = 0;
   MarketChunk spare_;  // a consumed chunk whose memory is reused
   std::exception_ptr error_;
-  std::uint64_t left_out_ = 0;
+  std::uint64_t unpriced_rows_ = 0;
   bool ended_ = false, stopped_ = false;
   std::thread thread_;
 };

@@ -1,4 +1,4 @@
-// The recorder's part that values the account and samples its equity.
+// The part of the backtest's Recorder that values the account and samples its equity.
 #include <algorithm>
 
 #include "actors/capital.hpp"
@@ -9,6 +9,7 @@
 
 namespace tally::backtest {
 
+// Summarizes the run's return, benchmark, exposure and costs.
 Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
   Conduct conduct;
   if (initial_ > Money{}) conduct.earned = statistics::ratio_of(equity(mark) - initial_, initial_);
@@ -27,17 +28,20 @@ Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
 
 [[gnu::flatten]] void Recorder::add_to_price_curves(const strategy::Closes& closes, Time until) {
   for (std::uint32_t series = 0; series < prices_.size(); ++series) {
-    const strategy::Closes::Series* const its = closes.of(series);
-    const auto is_due = [&](std::size_t i) { return its && i < its->size() && its->closed_at[i] <= until.ns; };
+    const strategy::Closes::Series* const series_closes = closes.of(series);
+    const auto is_due = [&](std::size_t i) {
+      return series_closes && i < series_closes->size() && series_closes->closed_at[i] <= until.ns;
+    };
     const auto number = [](std::int64_t units) { return number_of(Price::from_units(units)); };
     for (std::size_t i = 0; is_due(i);) {
       const std::size_t first = i, end = i + prices_[series].room();
-      std::int64_t low = its->units[i], high = low;
+      std::int64_t low = series_closes->units[i], high = low;
       while (++i < end && is_due(i)) {
-        low = std::min(low, its->units[i]);
-        high = std::max(high, its->units[i]);
+        low = std::min(low, series_closes->units[i]);
+        high = std::max(high, series_closes->units[i]);
       }
-      prices_[series].add({its->closed_at[i - 1], number(low), number(high), number(its->units[i - 1])}, i - first);
+      prices_[series].add({series_closes->closed_at[i - 1], number(low), number(high), number(series_closes->units[i - 1])},
+                          i - first);
     }
   }
 }
@@ -56,6 +60,7 @@ Money Recorder::value_of(Money cash, const OtherBalances& other, std::map<std::s
   return cash;
 }
 
+// Returns the investor's equity.
 Money Recorder::worth(const InvestorResult& investor, const Mark& mark) const {
   std::map<std::string, Money> positions;
   for (const auto& [id, quantity] : investor.position)
@@ -113,14 +118,14 @@ void Recorder::add_to_curves(Time at, Money equity) {
 
 void Recorder::sample(Time at, const Mark& mark) {
   advance_sample_day();
-  const Money now = equity(mark);
+  const Money current_equity = equity(mark);
   if (listeners_.detail >= Detail::statistics) {
-    exposure_.add(gross_exposure(mark), now);
+    exposure_.add(gross_exposure(mark), current_equity);
     benchmark_.sample(at, sample_day_);
   }
-  if (listeners_.detail == Detail::report) add_to_curves(at, now);
+  if (listeners_.detail == Detail::report) add_to_curves(at, current_equity);
   if (listeners_.equity)
-    listeners_.equity(at, now, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), sample_day_);
+    listeners_.equity(at, current_equity, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), sample_day_);
   if (!equity_) {
     EquityTerms terms = config_.statistics;
     terms.midnight_ends_day = true;
@@ -128,9 +133,9 @@ void Recorder::sample(Time at, const Mark& mark) {
     equity_.emplace(terms, initial_);
     no_statistics_.clear();
   }
-  if (now <= Money{} && no_statistics_.empty())
+  if (current_equity <= Money{} && no_statistics_.empty())
     no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
-  equity_->add(at, {now, 0}, sample_day_);
+  equity_->add(at, {current_equity, 0}, sample_day_);
 }
 
 std::optional<EquityReport> Recorder::drawdown_report() const {

@@ -1,4 +1,5 @@
-// The effects of dividends, fees, splits, deliveries and settlements on the lots and round trips of each strategy.
+// The part of the backtest's Recorder that applies facts (dividends, fees, splits, deliveries and settlements) to the lots and
+// round trips of each strategy. A Book is one strategy's position in one product.
 #include <algorithm>
 
 #include "app/backtest/record.hpp"
@@ -7,7 +8,7 @@
 namespace tally::backtest {
 namespace {
 
-// The sum of the rows of one signal source, in the order of their first rows.
+// Returns the running total for a signal source, and appends an empty one if the source is new.
 template <class Row>
 Row& row_of_source(std::vector<std::pair<SignalSourceId, Row>>& sums, SignalSourceId source) {
   const auto found = std::ranges::find(sums, source, &std::pair<SignalSourceId, Row>::first);
@@ -94,9 +95,9 @@ void Recorder::take(const PositionsSettled& fact) {
   }
   for (const auto& [source, sum] : sums) {
     if (sum.quantity == Quantity{}) continue;
-    Book& its = traded(source, fact.product, settlement_fill(fact, sum), "settlement");
-    its.trade.fee.value = sum.fee;
-    book(its);
+    Book& settled_book = traded(source, fact.product, settlement_fill(fact, sum), "settlement");
+    settled_book.trade.fee.value = sum.fee;
+    book(settled_book);
   }
 }
 

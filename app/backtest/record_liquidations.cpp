@@ -11,21 +11,23 @@ namespace {
 // Divides a fee by quantity. The last part gets the rounding remainder.
 class FeeParts {
  public:
-  FeeParts(Money fee, const std::vector<Quantity>& parts) : left_(fee) {
-    for (const Quantity part : parts) whole_ += abs(part);
+  FeeParts(Money fee, const std::vector<Quantity>& parts) : remaining_fee_(fee) {
+    for (const Quantity part : parts) remaining_quantity_ += abs(part);
   }
   Money next(Quantity part) {
-    if (whole_ == Quantity{}) return {};
-    const Money share = part == Quantity{} ? Money{} : Money::from_units(left_.units() / whole_.units() * abs(part).units());
-    const Money taken = abs(part) == whole_ ? left_ : share;
-    left_ -= taken;
-    whole_ -= abs(part);
+    if (remaining_quantity_ == Quantity{}) return {};
+    const Money share = part == Quantity{}
+                            ? Money{}
+                            : Money::from_units(remaining_fee_.units() / remaining_quantity_.units() * abs(part).units());
+    const Money taken = abs(part) == remaining_quantity_ ? remaining_fee_ : share;
+    remaining_fee_ -= taken;
+    remaining_quantity_ -= abs(part);
     return taken;
   }
 
  private:
-  Money left_;
-  Quantity whole_;
+  Money remaining_fee_;
+  Quantity remaining_quantity_;
 };
 
 }  // namespace
@@ -52,11 +54,11 @@ void Recorder::take(const VenueFactReported& closed) {
   std::vector<Quantity> parts;
   for (const auto& [name, investor] : investors_)
     if (const auto held = investor.position.find(closed.product); held != investor.position.end()) parts.push_back(held->second);
-  FeeParts of_investors(fee, parts);
+  FeeParts investor_fees(fee, parts);
   for (auto& [name, investor] : investors_) {
     const auto held = investor.position.find(closed.product);
     if (held == investor.position.end()) continue;
-    const Money part = of_investors.next(held->second);
+    const Money part = investor_fees.next(held->second);
     const Money proceeds = notional(closed.price, held->second, multiplier) - part;
     post_to_investor({.investor = name,
                       .product = closed.product,
@@ -71,14 +73,14 @@ void Recorder::take(const VenueFactReported& closed) {
     if (book.trade.key.symbol == closed.product.text() && book.lots.total().position.value != Quantity{})
       open.emplace(book.trade.key.strategy, &book);
   parts.clear();
-  for (const auto& [strategy, its] : open) parts.push_back(its->lots.total().position.value);
-  FeeParts of_strategies(fee, parts);
-  for (const auto& [strategy, its] : open) {
-    const Quantity position = its->lots.total().position.value;
+  for (const auto& [strategy, strategy_book] : open) parts.push_back(strategy_book->lots.total().position.value);
+  FeeParts strategy_fees(fee, parts);
+  for (const auto& [strategy, strategy_book] : open) {
+    const Quantity position = strategy_book->lots.total().position.value;
     traded(SignalSourceId(strategy), closed.product, {-position, closed.price, multiplier, closed.execution, closed.at},
            "liquidation");
-    its->trade.fee.value = of_strategies.next(position);
-    book(*its);
+    strategy_book->trade.fee.value = strategy_fees.next(position);
+    book(*strategy_book);
   }
 }
 

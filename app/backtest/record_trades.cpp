@@ -1,4 +1,5 @@
-// The recorder's part that keeps each strategy's lots, round trips and chart markers.
+// The part of the backtest's Recorder that keeps each strategy's lots, round trips and chart markers. A Book is one strategy's
+// position in one product.
 #include <algorithm>
 
 #include "app/backtest/record.hpp"
@@ -36,6 +37,7 @@ Recorder::Book& Recorder::book_of(SignalSourceId source, ProductId product, Mult
   return book;
 }
 
+// Fills in the book's current trade, without booking it yet.
 Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view exit_reason,
                                  std::string_view order) {
   Book& book = book_of(source, product, part.multiplier);
@@ -110,10 +112,12 @@ std::vector<OpenLot> Recorder::open_lots() const {
   return all;
 }
 
+// Processes the chunk's bars up to `until`, and records the round trips that have closed.
 void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Time until) {
   for (std::uint32_t series = 0; series < first_.size(); ++series)
-    if (const strategy::Closes::Series* its = first_[series] ? nullptr : closes.of(series); its && its->closed_at[0] <= until.ns)
-      first_[series] = chunk.bars[its->place(0)].open;
+    if (const strategy::Closes::Series* unseen = first_[series] ? nullptr : closes.of(series);
+        unseen && unseen->closed_at[0] <= until.ns)
+      first_[series] = chunk.bars[unseen->place(0)].open;
   trips_.pass(chunk.bars, closes, until, [this](const RoundTrip& trip) {
     books_with_trips_[trip.book]->meter.add(trip);
     trades_.add(trip);
@@ -123,6 +127,7 @@ void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Ti
   });
 }
 
+// Keeps the round trips with the largest absolute P&L (the heaviest) for the report.
 void Recorder::weigh(const RoundTrip& trip) {
   const auto heavier = [](const RoundTrip& a, const RoundTrip& b) {
     if (a.rate == b.rate) return abs(a.net()) > abs(b.net());

@@ -1,3 +1,5 @@
+// Tracks a backtest's contract rolls and their costs. A roll begins with a flat signal on the old contract, and continues with an
+// entry into the new one. Roll::left and Roll::entered are the quantities traded in the two.
 #include "app/backtest/rolls.hpp"
 
 #include <algorithm>
@@ -10,13 +12,13 @@ namespace tally::backtest {
 void Rolls::take(const StrategyIntent& intent) {
   Roll* in_progress = nullptr;
   for (Roll& roll : rolls_)
-    if (!roll.over && roll.strategy == intent.strategy && roll.role == intent.role) in_progress = &roll;
+    if (!roll.finished && roll.strategy == intent.strategy && roll.role == intent.role) in_progress = &roll;
   const bool rolls = intent.rule == "roll";
   if (in_progress && rolls && intent.direction.value != 0 && in_progress->to.empty()) {
     in_progress->to = intent.product;
     return;
   }
-  if (in_progress) in_progress->over = true;
+  if (in_progress) in_progress->finished = true;
   if (!rolls || intent.direction.value != 0) return;
   Roll roll;
   roll.strategy = intent.strategy;
@@ -28,17 +30,18 @@ void Rolls::take(const StrategyIntent& intent) {
 
 void Rolls::take(const InstrumentRejected& rejected) {
   const auto same = [&](const NoContract& one) { return one.underlying == rejected.underlying && one.rule == rejected.rule_id; };
-  auto known = std::ranges::find_if(not_found_, same);
-  if (known == not_found_.end()) known = not_found_.insert(known, NoContract{rejected.underlying, rejected.rule_id, 0, {}, {}});
-  ++known->times;
-  known->at = rejected.at;
-  known->reason = rejected.reason;
+  auto failure = std::ranges::find_if(not_found_, same);
+  if (failure == not_found_.end())
+    failure = not_found_.insert(failure, NoContract{rejected.underlying, rejected.rule_id, 0, {}, {}});
+  ++failure->times;
+  failure->at = rejected.at;
+  failure->reason = rejected.reason;
 }
 
 void Rolls::take(SignalSourceId strategy, ProductId contract, Time at, Quantity quantity, Money fee,
                  const std::optional<PriceCosts>& costs) {
   for (Roll& roll : rolls_) {
-    if (roll.over || roll.strategy != strategy || (contract != roll.from && contract != roll.to)) continue;
+    if (roll.finished || roll.strategy != strategy || (contract != roll.from && contract != roll.to)) continue;
     (contract == roll.from ? roll.left : roll.entered) += quantity;
     (contract == roll.from ? roll.left_at : roll.entered_at) = at;
     roll.fees += fee;
@@ -55,10 +58,10 @@ std::string text_of(const Roll& roll, const std::string& currency) {
          money_text(roll.cost()) + ' ' + currency;
 }
 
-std::string text_of(const NoContract& none) {
-  return "no contract found for " + std::string(none.underlying.text()) + ", " +
-         (none.times == 1 ? "once" : std::to_string(none.times) + " times") + " (" + std::string(none.rule.text()) +
-         "): " + iso_time(none.at) + ", " + none.reason;
+std::string text_of(const NoContract& failure) {
+  return "no contract found for " + std::string(failure.underlying.text()) + ", " +
+         (failure.times == 1 ? "once" : std::to_string(failure.times) + " times") + " (" + std::string(failure.rule.text()) +
+         "): " + iso_time(failure.at) + ", " + failure.reason;
 }
 
 }  // namespace tally::backtest

@@ -21,7 +21,7 @@ struct Roll {
   std::optional<Time> left_at, entered_at;  // the times of the last fill in each contract
   Money fees;
   Money spread_and_slippage;
-  bool over = false;  // the strategy has sent another signal, so later fills are not part of this roll
+  bool finished = false;  // the strategy has sent another signal, so later fills are not part of this roll
 
   Money cost() const { return fees + spread_and_slippage; }
 };
@@ -55,6 +55,6 @@ class Rolls {
 // "main of crossing from ES-2013-12-20 to ES-2014-03-21, 2013-12-20T05:00:00Z, cost 12.50 USD"
 std::string text_of(const Roll& roll, const std::string& currency);
 // "no contract found for TWX, once (CHAIN_INCOMPLETE): 2014-06-05T12:44:00Z, ..."
-std::string text_of(const NoContract& none);
+std::string text_of(const NoContract& failure);
 
 }  // namespace tally::backtest

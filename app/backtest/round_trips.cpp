@@ -1,3 +1,6 @@
+// Builds round trips (a strategy's trades in one product, from flat to flat) and their maximum favourable and adverse excursions.
+// Trades are queued, and pass() merges them with the bars. `Held` is one position, and its `flow` is the net proceeds of its
+// trades.
 #include "app/backtest/round_trips.hpp"
 
 #include <algorithm>
@@ -39,10 +42,10 @@ void RoundTrips::adjust(Held& held, const TripAdjustment& adjustment, double rat
 // A trade at a bar's close time is processed after that bar, so the bar applies to the previous position.
 void RoundTrips::pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& closed) {
   std::ranges::fill(seen_, 0);
-  Time past{INT64_MIN};
+  Time latest{INT64_MIN};
   for (const Pending& trade : pending_) {
-    past = std::max(past, trade.at);
-    update_extremes(bars, closes, trade.held->series, std::min(past, until));
+    latest = std::max(latest, trade.at);
+    update_extremes(bars, closes, trade.held->series, std::min(latest, until));
     if (trade.adjustment < 0)
       book(trade, closed);
     else

@@ -1,3 +1,4 @@
+// The main figures of a backtest run, and a table that compares a run with a variant of it.
 #include "app/backtest/run_outcome.hpp"
 
 #include <algorithm>

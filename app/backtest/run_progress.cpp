@@ -1,3 +1,4 @@
+// The progress display of a backtest or a sweep. It appears only after a delay, unless the user requested it.
 #include "app/backtest/run_progress.hpp"
 
 #include <algorithm>

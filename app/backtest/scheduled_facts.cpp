@@ -1,3 +1,5 @@
+// Loads a backtest's facts (corporate actions and non-trade payments) from its facts files and price files, adjusts them to the
+// prices, and sorts them by the time at which they are booked.
 #include "app/backtest/scheduled_facts.hpp"
 
 #include <algorithm>
@@ -110,21 +112,22 @@ void price_spin_off(const Config& config, AccountFact& fact) {
 // be.
 bool convert_to_price_unit(const Config& config, const BarSource& bars, std::vector<SourcedFact>& facts) {
   const ProductDefined* const product = config.product(bars.product);
-  const std::string own = product && !product->currency.empty() ? product->currency : config.profile.account.currency;
+  const std::string product_currency =
+      product && !product->currency.empty() ? product->currency : config.profile.account.currency;
   const ColumnMapping mapping(bars.words.columns);
   const bool unknown = !config.made_up.empty() || mapping.of("prices") || mapping.of("dividends");
-  std::string quoted = unknown && !has_minor_quotes(major_currency_of(own)) ? "" : own;
+  std::string quoted = unknown && !has_minor_quotes(major_currency_of(product_currency)) ? "" : product_currency;
   bool assumed = false;
-  for (SourcedFact& one : facts) {
-    if (one.fact.currency.empty() || one.fact.kind == FactKind::broker_fee) continue;
+  for (SourcedFact& listed_fact : facts) {
+    if (listed_fact.fact.currency.empty() || listed_fact.fact.kind == FactKind::broker_fee) continue;
     if (quoted.empty()) {
-      quoted = major_currency_of(one.fact.currency);
-      if (quoted != own && bars.words.say)
-        bars.words.say(one.origin + ": the prices are taken to be in " + quoted + ", like this row");
+      quoted = major_currency_of(listed_fact.fact.currency);
+      if (quoted != product_currency && bars.words.say)
+        bars.words.say(listed_fact.origin + ": the prices are taken to be in " + quoted + ", like this row");
     }
-    convert_minor_units(one.fact, quoted);
-    if (one.fact.currency != quoted) continue;  // the account will deny a fact in another currency
-    one.fact.currency = own;
+    convert_minor_units(listed_fact.fact, quoted);
+    if (listed_fact.fact.currency != quoted) continue;  // the account will deny a fact in another currency
+    listed_fact.fact.currency = product_currency;
     assumed = has_minor_quotes(quoted) && !mapping.of("prices");
   }
   return assumed;
@@ -134,12 +137,14 @@ bool convert_to_price_unit(const Config& config, const BarSource& bars, std::vec
 void require_prices_in_pounds(const std::vector<SourcedFact>& facts, const PriceHistory& history) {
   constexpr double yield_min = 0.0015;
   std::string problem;
-  for (const SourcedFact& one : facts) {
-    const std::size_t row = ex_row_of(history, one.fact.effective_at);
-    if (one.fact.kind != FactKind::dividend || !one.fact.per_unit || row == 0 || row == history.rows().size()) continue;
+  for (const SourcedFact& listed_fact : facts) {
+    const std::size_t row = ex_row_of(history, listed_fact.fact.effective_at);
+    if (listed_fact.fact.kind != FactKind::dividend || !listed_fact.fact.per_unit || row == 0 || row == history.rows().size())
+      continue;
     const double close = history.rows()[row - 1].close;
-    if (approximate_value(*one.fact.per_unit) >= yield_min * close) return;
-    problem = one.origin + ": a dividend of " + one.fact.per_unit->text() + " on a price of " + approximate_text(close);
+    if (approximate_value(*listed_fact.fact.per_unit) >= yield_min * close) return;
+    problem =
+        listed_fact.origin + ": a dividend of " + listed_fact.fact.per_unit->text() + " on a price of " + approximate_text(close);
   }
   if (!problem.empty())
     throw ActionMismatch(problem +
@@ -148,12 +153,12 @@ void require_prices_in_pounds(const std::vector<SourcedFact>& facts, const Price
 
 std::vector<SourcedFact> facts_to_book(const Config& config, const BarSource& bars, std::vector<SourcedFact> facts) {
   const bool pounds_assumed = convert_to_price_unit(config, bars, facts);
-  const auto needs_bars = [&](const SourcedFact& one) {
-    return one.fact.kind == FactKind::split || config.timeframe_ns >= ns_per_day || pounds_assumed;
+  const auto needs_bars = [&](const SourcedFact& listed_fact) {
+    return listed_fact.fact.kind == FactKind::split || config.timeframe_ns >= ns_per_day || pounds_assumed;
   };
   const std::optional<PriceHistory> history = price_history_of(config, bars, std::ranges::any_of(facts, needs_bars));
   if (config.timeframe_ns >= ns_per_day) align_with_daily_bars(facts, history ? &*history : nullptr);
-  for (SourcedFact& one : facts) price_spin_off(config, one.fact);
+  for (SourcedFact& listed_fact : facts) price_spin_off(config, listed_fact.fact);
   const AdjustmentSettings settings{std::filesystem::path(bars.file).filename().string(), bars.adjusted, bars.words.say,
                                     config.from.value_or(Time{INT64_MIN}), config.until.value_or(Time{INT64_MAX})};
   facts = adjust_to_prices(bars.product, std::move(facts), history ? &*history : nullptr, settings);
@@ -190,14 +195,14 @@ void load_facts(Config& config) try {
   }
   if (!problems.empty()) throw CommandFailed(code, problems);
   for (auto& [product, facts] : by_product)
-    for (SourcedFact& one : std::exchange(facts, {})) {
-      const Time due = due_time_of(one.fact, config.timeframe_ns);
-      config.facts.push_back({std::move(one.fact), std::move(one.origin), one.from_prices, due});
+    for (SourcedFact& listed_fact : std::exchange(facts, {})) {
+      const Time due = due_time_of(listed_fact.fact, config.timeframe_ns);
+      config.facts.push_back({std::move(listed_fact.fact), std::move(listed_fact.origin), listed_fact.from_prices, due});
     }
   // On one ex-date, a dividend per old share is booked before the split, and any other after it.
-  std::ranges::stable_sort(config.facts, {}, [](const ScheduledFact& one) {
-    const int rank = one.fact.per_old_share ? 0 : one.fact.kind == FactKind::split ? 1 : 2;
-    return std::tuple(one.due.ns, one.fact.effective_at.ns, rank, one.fact.product.text());
+  std::ranges::stable_sort(config.facts, {}, [](const ScheduledFact& listed_fact) {
+    const int rank = listed_fact.fact.per_old_share ? 0 : listed_fact.fact.kind == FactKind::split ? 1 : 2;
+    return std::tuple(listed_fact.due.ns, listed_fact.fact.effective_at.ns, rank, listed_fact.fact.product.text());
   });
 } catch (const ActionMismatch& mismatch) {
   throw CommandFailed(exit_usage, mismatch.what());
@@ -226,10 +231,10 @@ std::string shared_columns_of(const std::string& columns) {
 }
 
 void share_table_options(Config& config, const TableOptions& options) {
-  const auto share = [&](TableOptions& own) {
-    own.say = options.say;
-    if (own.time.empty()) own.time = options.time;
-    if (own.columns.empty()) own.columns = shared_columns_of(options.columns);
+  const auto share = [&](TableOptions& file_options) {
+    file_options.say = options.say;
+    if (file_options.time.empty()) file_options.time = options.time;
+    if (file_options.columns.empty()) file_options.columns = shared_columns_of(options.columns);
   };
   for (FactFileSource& facts : config.fact_files) share(facts.options);
   for (SignalFileSource& signals : config.signal_files) share(signals.options);

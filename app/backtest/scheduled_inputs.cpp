@@ -1,3 +1,5 @@
+// Reads the `facts` (corporate actions and non-trade payments) and `signals` sections of a backtest configuration, and loads
+// their files in time order.
 #include "app/backtest/scheduled_inputs.hpp"
 
 #include <algorithm>

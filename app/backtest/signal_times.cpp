@@ -1,3 +1,6 @@
+// Decides when each row of a signal file takes effect, and detects timestamps that would cause look-ahead bias.
+// The file's `stamp` setting is "open" if a row has the timestamp of the bar that it was computed from, and "end" if the signal
+// was known at its timestamp. A grid is the regular interval between rows.
 #include "app/backtest/signal_times.hpp"
 
 #include <algorithm>
@@ -96,7 +99,7 @@ std::int64_t sparse_signal_grid_ns(SignalRows rows, std::int64_t bar_ns) {
 
 // If the rows seem to be stamped with the starts of periods longer than a bar, returns the periods' name ("weeks"). Otherwise
 // returns null.
-const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_the_bars, bool label_bars) {
+const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool start_before_bars, bool label_bars) {
   namespace chrono = std::chrono;
   const auto date = [](const SignalFileRow& row) { return chrono::sys_days(chrono::days(latest_day_of(row))); };
   const auto day_of_month = [&](const SignalFileRow& row) {
@@ -106,7 +109,7 @@ const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_th
   const bool months_apart = date(rows.back()) - date(rows.front()) >= chrono::days(25 * (std::ssize(rows) - 1));
   if (months_apart) {
     if (holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) >= 26; }))
-      return lead_the_bars && rows.size() > 2 ? "months" : nullptr;
+      return start_before_bars && rows.size() > 2 ? "months" : nullptr;
     const unsigned last_start = rows.size() > 2 ? 5 : 1;  // a month's first trading day may follow a weekend and holidays
     if (holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) <= last_start; })) return "months";
   }
@@ -121,7 +124,7 @@ const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_th
     return holds_for_most_signals(rows, [](const auto& row) { return stated_day_of(row).has_value(); }) ? nullptr : "days";
   if (grid_ns % (7 * ns_per_day) != 0) return "periods of several bars";
   const auto ends_week = [&](const SignalFileRow& row) { return chrono::weekday(date(row)).iso_encoding() >= 5; };
-  return !lead_the_bars && holds_for_most_signals(rows, ends_week) ? nullptr : "weeks";
+  return !start_before_bars && holds_for_most_signals(rows, ends_week) ? nullptr : "weeks";
 }
 
 class SignalTimes {
@@ -153,22 +156,22 @@ class SignalTimes {
     else if (day && (source_.options.file_zone.empty() || daily_))
       at = Time{zone_.start_of(*day + 1)};
     if (daily_) at = after_daily_bar(row, at);
-    if (const StampedBar* bar = daily_ || day ? nullptr : bar_by(row.at.ns); bar && row.at.ns >= bar->span.end)
+    if (const StampedBar* bar = daily_ || day ? nullptr : bar_at_or_before(row.at.ns); bar && row.at.ns >= bar->span.end)
       at = row.at + bar_ns_;  // its interval may reach into the next bar
     return {at, source_.source, row.product, row.direction, row.stop_loss_ratio, !day && source_.stamp.empty()};
   }
 
   // True if only the first row is before the bars, and the last is before their end, as with labels on the left of each period.
-  bool lead_the_bars(SignalRows rows) const {
+  bool start_before_bars(SignalRows rows) const {
     return rows.size() > 1 && !bars_.empty() && stamp_ns_of(rows[0]) < bars_.front().stamp_ns &&
            stamp_ns_of(rows[1]) >= bars_.front().stamp_ns && stamp_ns_of(rows.back()) < bars_.back().stamp_ns;
   }
 
   // True if each row has the timestamp of a session's last intraday bar. Such a timestamp cannot be the start of a period.
-  bool end_sessions(SignalRows rows) const {
+  bool are_at_session_ends(SignalRows rows) const {
     return !daily_ && !midnights_are_dates_ && std::ranges::all_of(rows, [&](const SignalFileRow& row) {
-      const StampedBar* bar = row.day ? nullptr : bar_by(row.at.ns);
-      return bar && bar->stamp_ns == row.at.ns && bar == bar_by(bar->span.end + night_ns_min - 1);
+      const StampedBar* bar = row.day ? nullptr : bar_at_or_before(row.at.ns);
+      return bar && bar->stamp_ns == row.at.ns && bar == bar_at_or_before(bar->span.end + night_ns_min - 1);
     });
   }
 
@@ -195,14 +198,14 @@ class SignalTimes {
 
  private:
   // Returns the last bar stamped at or before `stamp_ns`, or null if there is none.
-  const StampedBar* bar_by(std::int64_t stamp_ns) const {
+  const StampedBar* bar_at_or_before(std::int64_t stamp_ns) const {
     const auto later = std::ranges::upper_bound(bars_, stamp_ns, {}, &StampedBar::stamp_ns);
     return later == bars_.begin() ? nullptr : &*std::prev(later);
   }
 
   Time after_daily_bar(const SignalFileRow& row, Time at) const {
     const std::int64_t stamp_ns = stamp_ns_of(row);
-    const StampedBar* bar = bar_by(stamp_ns);
+    const StampedBar* bar = bar_at_or_before(stamp_ns);
     if (!bar) return at;
     if (bar->stamp_ns == stamp_ns)
       return at.ns <= bar->span.start || (at_open_ && at.ns > bar->span.end) ? Time{bar->span.start + ns_per_day} : at;
@@ -291,8 +294,8 @@ std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource s
   check_bar_stamps(config, source, finer.doubt());
   const SignalTimes times(config, source, rows, bars.rows());
   std::string doubt;
-  const char* periods = longer_periods_of(rows, config.timeframe_ns, times.lead_the_bars(rows), source.stamp == "open");
-  if (periods && !times.end_sessions(rows) && !bars.have_rows_of(rows))
+  const char* periods = longer_periods_of(rows, config.timeframe_ns, times.start_before_bars(rows), source.stamp == "open");
+  if (periods && !times.are_at_session_ends(rows) && !bars.have_rows_of(rows))
     doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
             ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
             "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used. " +

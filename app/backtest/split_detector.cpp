@@ -1,3 +1,4 @@
+// Warns of a price jump between two bars that no corporate action (fact) explains, because it may be an unlisted split.
 #include "app/backtest/split_detector.hpp"
 
 #include <algorithm>

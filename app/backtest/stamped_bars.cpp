@@ -1,3 +1,5 @@
+// The bars of a price file with their original timestamps (stamps). Signals are compared with them to infer what their own
+// timestamps mean, and to detect look-ahead bias.
 #include "app/backtest/stamped_bars.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Statistics of the positions whose price moved against them by more than their stop ratio.
 #include "app/backtest/stop_breaches.hpp"
 
 #include "app/backtest/summary_text.hpp"

@@ -1,3 +1,4 @@
+// Resolves the --strategy option to a file, and assigns products to the strategy's roles (its placeholders for products).
 #include "app/backtest/strategy_argument.hpp"
 
 #include <boost/algorithm/string/join.hpp>
@@ -33,8 +34,8 @@ std::filesystem::path strategy_file(const std::string& named) {
   if (std::error_code unreadable; std::filesystem::exists(named, unreadable) && !std::filesystem::is_directory(named))
     return named;
   const std::filesystem::path folder = profile_file({}, {}).parent_path() / "strategies";
-  std::filesystem::path ours = folder / (named + ".yaml");
-  if (named.find('/') == std::string::npos && std::filesystem::exists(ours)) return ours;
+  std::filesystem::path bundled = folder / (named + ".yaml");
+  if (named.find('/') == std::string::npos && std::filesystem::exists(bundled)) return bundled;
   std::string names;
   if (std::filesystem::exists(folder))
     for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator(folder))

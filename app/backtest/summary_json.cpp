@@ -76,12 +76,12 @@ json::array rolls_json(const std::vector<Roll>& rolls) {
 
 json::array no_contracts_json(const std::vector<NoContract>& all) {
   json::array rows;
-  for (const NoContract& none : all)
-    rows.push_back(json::object{{"underlying", none.underlying.text()},
-                                {"rule_id", none.rule.text()},
-                                {"times", none.times},
-                                {"last_at", exact_iso_time(none.at)},
-                                {"reason", none.reason}});
+  for (const NoContract& failure : all)
+    rows.push_back(json::object{{"underlying", failure.underlying.text()},
+                                {"rule_id", failure.rule.text()},
+                                {"times", failure.times},
+                                {"last_at", exact_iso_time(failure.at)},
+                                {"reason", failure.reason}});
   return rows;
 }
 

@@ -1,3 +1,4 @@
+// Formats and prints the summary of a backtest: statistics, monthly returns, drawdowns and warnings.
 #include "app/backtest/summary_text.hpp"
 
 #include <unistd.h>
@@ -28,7 +29,7 @@ void print(const Rows& rows) {
 }
 
 struct StatisticStyle {
-  enum Kind { share, small_share, ratio, amount, count, seconds };
+  enum Kind { share, small_share, ratio, amount, count, seconds };  // shares are percentages with two or four decimals
   const char* key;
   const char* label;
   Kind kind;
@@ -201,11 +202,12 @@ Rows month_rows(const Summary& summary) {
   return rows;
 }
 
+// The table of the deepest drawdowns.
 Rows fall_rows(const Summary& summary) {
   Rows rows{{"DRAWDOWN", "PEAK", "TROUGH", "RECOVERED", in_period_words("TRADING DAYS", summary.period)}};
-  for (const statistics::Fall& fall : summary.falls)
-    rows.push_back({percent(fall.depth), fall.peak ? date_text(*fall.peak) : "start", date_text(fall.trough),
-                    fall.recovered ? date_text(*fall.recovered) : "not yet", std::to_string(fall.days)});
+  for (const statistics::Fall& drawdown : summary.falls)
+    rows.push_back({percent(drawdown.depth), drawdown.peak ? date_text(*drawdown.peak) : "start", date_text(drawdown.trough),
+                    drawdown.recovered ? date_text(*drawdown.recovered) : "not yet", std::to_string(drawdown.days)});
   return rows;
 }
 
@@ -237,15 +239,16 @@ std::vector<RunNotice> notices_of(const Summary& summary) {
   if (const auto days = std::ranges::count(summary.stops, pause, &TradingStop::rule); days > 0)
     all.push_back(
         {warning, "Halt", "the daily loss limit paused entries until the end of the day on " + noun_count(days, "day")});
-  for (const NoContract& none : summary.no_contracts) all.push_back({blocked, "Contracts", text_of(none)});
+  for (const NoContract& failure : summary.no_contracts) all.push_back({blocked, "Contracts", text_of(failure)});
   for (const std::string& text : summary.warnings) all.push_back({warning, "Inputs", "warning: " + text});
   for (const DataGaps& gaps : summary.gaps) all.push_back({warning, "Gaps", "gaps in the data: " + text_of(gaps)});
   if (summary.stop_breaches.breached > 0) all.push_back({warning, "Stops", "warning: " + text_of(summary.stop_breaches)});
   const auto figure = [&](const char* name) { return figure_named(summary.figures, name); };
-  if (const double most = figure("largest_exposure"); most > 0 && most < 0.5 && !std::isnan(figure("buy_and_hold_return")))
+  if (const double max_exposure = figure("largest_exposure");
+      max_exposure > 0 && max_exposure < 0.5 && !std::isnan(figure("buy_and_hold_return")))
     all.push_back({warning, "Size",
                    "position size: the run invested " + percent(figure("mean_exposure")) + " of its capital on average and " +
-                       percent(most) + " at most, but buy-and-hold invests all of it. To invest more, raise --risk " +
+                       percent(max_exposure) + " at most, but buy-and-hold invests all of it. To invest more, raise --risk " +
                        "(riskFraction in a configuration), up to 1."});
   if (!summary.no_statistics.empty()) all.push_back({warning, "Statistics", "no equity statistics: " + summary.no_statistics});
   return all;

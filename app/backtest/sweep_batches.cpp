@@ -1,3 +1,5 @@
+// Runs of a parameter sweep (trials) can be divided into batches for other processes. This file serializes a batch's results as
+// one line of JSON, and merges such lines.
 #include "app/backtest/sweep_batches.hpp"
 
 #include <boost/json.hpp>

@@ -1,3 +1,4 @@
+// Determines the calendar day (in days since 1970-01-01) that a bar's P&L belongs to.
 #include "app/backtest/trading_day.hpp"
 
 namespace tally::backtest {

@@ -1,3 +1,5 @@
+// The trading sessions of a universe file (daily snapshots of an option chain). The rows of one `file_date` hold the prices of
+// the session before that date.
 #include "app/backtest/universe_sessions.hpp"
 
 #include <utility>
@@ -12,6 +14,7 @@ constexpr instruments::Day session_gap_days_max = 5;  // from Thursday to Tuesda
 
 bool falls_on_weekend(instruments::Day day) { return ((day + 3) % 7 + 7) % 7 >= 5; }  // day 0 was a Thursday
 
+// While the market is closed, selects from the option chain of the last session. meant() returns the selected contract.
 class RuleBetweenSessions final : public instruments::ContractRule {
  public:
   RuleBetweenSessions(std::shared_ptr<const ContractRule> rule, std::string underlying, UniverseSessions sessions)

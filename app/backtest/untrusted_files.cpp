@@ -1,3 +1,4 @@
+// Restricts the files that an untrusted backtest configuration (from the console, or with --files-below) may use.
 #include "app/backtest/untrusted_files.hpp"
 
 #include <spdlog/spdlog.h>

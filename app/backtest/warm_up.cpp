@@ -1,3 +1,5 @@
+// Warms up a backtest's strategies on the bars before the run, and warns if there were too few. A role is a strategy's
+// placeholder for a product, and the anchor is its base timeframe.
 #include "app/backtest/warm_up.hpp"
 
 #include <utility>
@@ -76,12 +78,12 @@ void WarmUpCheck::take(const MarketChunk& chunk, bool in_run) {
 // Evaluates every rule, because a crossing has a value only after it has seen two bars.
 bool WarmUpCheck::evaluate_rules() {
   if (!memory_) return bars_before_ + cold_bars_ + 1 >= program_->extensions.program->lookback;
-  bool known = true;
+  bool all_have_values = true;
   for (const strategy::RoleProgram& role : program_->roles)
     for (const strategy::Routine* rule :
          {&role.long_when, &role.short_when, &role.exit_when, &role.flat_when, &role.stop_loss_ratio})
-      if (*rule && !memory_->evaluate(*rule).known) known = false;
-  return known;
+      if (*rule && !memory_->evaluate(*rule).known) all_have_values = false;
+  return all_have_values;
 }
 
 std::optional<std::string> WarmUpCheck::warning(bool expects_history) const {

@@ -11,7 +11,7 @@
 
 namespace tally::backtest {
 
-// The series of each role, in the order of the strategy's universe.
+// The bar series of each role (a strategy's placeholder for a product), in the order of the strategy's universe.
 std::vector<std::uint32_t> series_of_roles(const Config& config, const StrategyChoice& choice);
 
 // Builds a strategy's weekly or monthly bars as live trading does. Empty if the run's bars already have the strategy's base
