@@ -1,3 +1,4 @@
+// The registry of broker adapters, with a factory for each kind.
 #include "app/broker/adapters.hpp"
 
 #include "venues/fix/fix_adapter.hpp"

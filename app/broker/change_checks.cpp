@@ -1,3 +1,4 @@
+// Runs the checks of `tally broker check` on a configuration change, and denies the change only if it adds a failure.
 #include "app/broker/change_checks.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,5 @@
+// A CSV file of bars that `tally data download` appends to. Opening it locks it, reads its first and last bar, and removes a row
+// that a crash cut short.
 #include "app/broker/downloaded_file.hpp"
 
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+// Lists the files that `tally broker go-live` copies from a paper account into the new live account's data directory.
 #include "app/broker/live_files.hpp"
 
 #include "files/yaml_document.hpp"
@@ -9,7 +10,7 @@ namespace tally {
 namespace {
 
 namespace fs = std::filesystem;
-using LiveFiles = std::map<fs::path, fs::path>;
+using LiveFiles = std::map<fs::path, fs::path>;  // the source of each file, by its relative path
 
 bool add_live_file(LiveFiles& files, const fs::path& name, const fs::path& source) {
   const fs::path inside = name.lexically_normal();

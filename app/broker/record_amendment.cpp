@@ -1,3 +1,6 @@
+// Applies an operator's correction to the records of a stopped broker process: ending an order of unknown state, entering a
+// missed fill, or repairing FIX sequence numbers. `desk` is the interface through which an adapter reads and writes those
+// records.
 #include "app/broker/record_amendment.hpp"
 
 #include <boost/json.hpp>
@@ -14,9 +17,10 @@ boost::json::object amend_record(const boost::json::object& request, const Broke
                                  BrokerDesk& desk) {
   const auto text = [&](const char* key) { return text_at(request, key); };
   if (text("action") == "resolve") {
-    const ExecutionReported end = resolve_order(desk, text("order"), text("by"), text("reason"));
-    return {
-        {"resolved", end.order.text()}, {"status", shape::enumerator_name(end.type)}, {"filled", end.cumulative_quantity.text()}};
+    const ExecutionReported final_report = resolve_order(desk, text("order"), text("by"), text("reason"));
+    return {{"resolved", final_report.order.text()},
+            {"status", shape::enumerator_name(final_report.type)},
+            {"filled", final_report.cumulative_quantity.text()}};
   }
   if (text("action") == "trade") {
     const MissedTrade trade{text("order"),

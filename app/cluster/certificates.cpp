@@ -1,3 +1,5 @@
+// Generates cluster certificates automatically. The first node creates the certificate authority, and nodes on the same machine
+// find it in a sibling data directory (a neighbour).
 #include "app/cluster/certificates.hpp"
 
 #include <sys/stat.h>
@@ -81,6 +83,7 @@ std::optional<fs::path> common_authority(const std::vector<Neighbour>& nodes) {
 
 }  // namespace
 
+// Creates the cluster's certificate authority unless it exists, and issues this node's certificate.
 void found_authority(ClusterSettings& settings, const DataDirectory& data) {
   with_certificates([&] {
     const fs::path authority = data.authority();
@@ -95,6 +98,7 @@ void certify(ClusterSettings& settings, const DataDirectory& data, const fs::pat
   with_certificates([&] { make_certificate(settings, data, authority); });
 }
 
+// Issues a joining node's certificate from a neighbour's authority. Returns false if the cluster uses no certificates.
 bool certify_as_others(ClusterSettings& settings, const DataDirectory& data) {
   std::vector<Neighbour> nodes = neighbours(settings, data);
   const auto contact = std::find_if(nodes.begin(), nodes.end(), [&](const Neighbour& node) {
@@ -142,6 +146,7 @@ void admit_through_neighbour(const ClusterSettings& settings, const DataDirector
   }
 }
 
+// Issues a certificate in a cluster that was created without certificates.
 void certify_late(ClusterSettings& settings, const DataDirectory& data) {
   const auto authority = common_authority(neighbours(settings, data));
   if (!authority) return found_authority(settings, data);

@@ -1,3 +1,4 @@
+// Converts a running single node into the first node of a new cluster.
 #include "app/cluster/conversion.hpp"
 
 #include <spdlog/spdlog.h>

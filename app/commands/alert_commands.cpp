@@ -36,7 +36,7 @@ struct AlertArguments {
 
 AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   AlertGroups alerts;
-  const auto fold = [&](const Entry& entry) {
+  const auto add_alerts_of = [&](const Entry& entry) {
     for (const Event& event : entry.events) {
       if (!all) fold_open_alerts(alerts, event.body, entry.offset);
       if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && all) alerts.add(*alert, entry.offset);
@@ -44,8 +44,8 @@ AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   };
   using Groups = std::map<AlertGroups::Key, AlertGroup>;
   fold_on<Groups>(
-      journal, account, all ? "all-alerts/1" : "open-alerts/1", [&](Groups cached) { alerts.groups() = std::move(cached); }, fold,
-      [&] { return alerts.groups(); });
+      journal, account, all ? "all-alerts/1" : "open-alerts/1", [&](Groups cached) { alerts.groups() = std::move(cached); },
+      add_alerts_of, [&] { return alerts.groups(); });
   return alerts;
 }
 

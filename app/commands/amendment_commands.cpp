@@ -1,3 +1,4 @@
+// Backdated bookings and corrections: the --date option of booking commands, and `tally investor correct`.
 #include "app/commands/amendment_commands.hpp"
 
 #include "market/calendar/zone.hpp"

@@ -1,3 +1,5 @@
+// Parses the source part of a --bars argument (a file, a tape of recorded market data, or synthetic bars), and adds its bars to a
+// strategy's feed. `role` is the index of the strategy's product, and `anchor` is its base timeframe.
 #include "app/commands/bar_source.hpp"
 
 #include <charconv>

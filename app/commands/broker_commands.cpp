@@ -1,3 +1,4 @@
+// `tally broker`: commands that run, check and repair the process that connects an account to a broker.
 #include "app/commands/broker_commands.hpp"
 
 #include <poll.h>
@@ -64,11 +65,11 @@ DataDirectory broker_directory(const CommandLine& line, const std::filesystem::p
   return {configured};
 }
 
-void print_dry_run_order(const CommandLine& line, const OrderCommanded& order, const std::string& words) {
+void print_dry_run_order(const CommandLine& line, const OrderCommanded& order, const std::string& description) {
   if (line.json)
-    print_json(json::object{{"dry_run", order.order.text()}, {"would_send", words}});
+    print_json(json::object{{"dry_run", order.order.text()}, {"would_send", description}});
   else
-    std::cout << "would send " << order.order.text() << ": " << words << '\n';
+    std::cout << "would send " << order.order.text() << ": " << description << '\n';
   std::cout.flush();
 }
 
@@ -85,7 +86,9 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
   if (const auto warning = outdated_adapter_warning(config)) spdlog::warn("{}", *warning);
   const StopSignal stop;
   BrokerProcess::Options options{arguments.listen, arguments.live, arguments.by, arguments.reason, {}};
-  options.would_send = [&](const OrderCommanded& order, const std::string& words) { print_dry_run_order(line, order, words); };
+  options.would_send = [&](const OrderCommanded& order, const std::string& description) {
+    print_dry_run_order(line, order, description);
+  };
   enable_clock_check();
   const BrokerProcess process(data, config, adapter_of(config, data), options);
   if (line.json)
@@ -143,15 +146,15 @@ void check_broker(CommandLine line, const BrokerOptions& arguments) {
   }
   if (const auto warning = outdated_adapter_warning(config))
     checks.push_back({"adapter version", BrokerCheck::Verdict::warning, *warning});
-  static constexpr const char* words[] = {"good", "warning", "MISSING"};
+  static constexpr const char* verdict_labels[] = {"good", "warning", "MISSING"};
   Table table({{"CHECK"}, {"RESULT"}, {"DETAILS"}});
   json::array rows;
   std::size_t missing = 0;
   for (const auto& [what, verdict, text] : checks) {
-    const char* word = words[static_cast<std::size_t>(verdict)];
-    table.row({what, word, text});
+    const char* label = verdict_labels[static_cast<std::size_t>(verdict)];
+    table.row({what, label, text});
     rows.push_back(
-        json::object{{"what", what}, {"verdict", verdict == BrokerCheck::Verdict::missing ? "missing" : word}, {"text", text}});
+        json::object{{"what", what}, {"verdict", verdict == BrokerCheck::Verdict::missing ? "missing" : label}, {"text", text}});
     missing += verdict == BrokerCheck::Verdict::missing;
   }
   print(line, rows, table);
@@ -209,10 +212,10 @@ void enter_trade(const CommandLine& line, const BrokerOptions& arguments, const 
 }
 
 void resolve_unknown_order(const CommandLine& line, const BrokerOptions& options, const std::string& order) {
-  const json::object end = amend_broker_record(line, options, {{"action", "resolve"}, {"order", order}});
-  print_amendment(line, options, end,
-                  "Order " + text_at(end, "resolved") + " recorded as " + text_at(end, "status") + " with " +
-                      text_at(end, "filled") + " filled. The account will receive this");
+  const json::object result = amend_broker_record(line, options, {{"action", "resolve"}, {"order", order}});
+  print_amendment(line, options, result,
+                  "Order " + text_at(result, "resolved") + " recorded as " + text_at(result, "status") + " with " +
+                      text_at(result, "filled") + " filled. The account will receive this");
 }
 
 // --data is either a node's directory or that of a separately started process.
@@ -315,7 +318,7 @@ void add_broker_commands(Command app, CommandLine& line) {
   checked.example("tally broker check").example("tally broker check --config fix.yaml --data data");
   checked.add_option("--config", arguments->config, "Broker configuration file (default: service.broker in the profile)");
   checked.callback([arguments, &line] { check_broker(line, *arguments); });
-  const std::string own_process =
+  const std::string config_help =
       "Configuration file of a broker process that you started yourself, and have stopped (default: the one that tallyd runs)";
   Command repaired =
       add_account_command(group, "repair",
@@ -323,7 +326,7 @@ void add_broker_commands(Command app, CommandLine& line) {
                           "because of a sequence mismatch.",
                           line);
   repaired.example("tally broker repair --next-in 1 --next-out 1 --by ada --reason 'broker reset the session'");
-  repaired.add_option("--config", arguments->config, own_process);
+  repaired.add_option("--config", arguments->config, config_help);
   repaired.add_option("--next-in", arguments->next_in, "Next sequence number expected from the broker (default: unchanged)")
       .within(1, 2'000'000'000);
   repaired.add_option("--next-out", arguments->next_out, "Next sequence number to send (default: unchanged)")
@@ -345,7 +348,7 @@ void add_broker_commands(Command app, CommandLine& line) {
   traded.add_option("PRICE", trade_options->price, "Fill price").required();
   traded.add_option("--at", trade_options->at, "Time of the fill, e.g. 2026-01-05T14:30:00Z").required();
   traded.add_option("--fee", trade_options->fee, "Fee in the account's currency (default: 0)");
-  traded.add_option("--config", arguments->config, own_process);
+  traded.add_option("--config", arguments->config, config_help);
   traded.add_option("--by", arguments->by, "Name to record as the author of the change").required();
   traded.add_option("--reason", arguments->reason, "Reason to record with the change").required();
   traded.callback([arguments, trade_options, &line] { enter_trade(line, *arguments, *trade_options); });
@@ -356,7 +359,7 @@ void add_broker_commands(Command app, CommandLine& line) {
                           line);
   resolved.example("tally broker resolve ORDER_ID --by ada --reason 'the broker never received it'");
   resolved.add_option("ORDER", trade_options->order, "Our order id").required();
-  resolved.add_option("--config", arguments->config, own_process);
+  resolved.add_option("--config", arguments->config, config_help);
   resolved.add_option("--by", arguments->by, "Name to record as the author of the change").required();
   resolved.add_option("--reason", arguments->reason, "Reason to record with the change").required();
   resolved.callback([arguments, trade_options, &line] { resolve_unknown_order(line, *arguments, trade_options->order); });

@@ -1,3 +1,4 @@
+// The subcommands of `tally broker` for a broker process that tallyd runs: approve, dry-run, confirm and serve.
 #include "app/commands/broker_service_commands.hpp"
 
 #include <poll.h>
@@ -27,7 +28,7 @@ struct BrokerServiceOptions {
   std::string by, reason, approved_venue;
 };
 
-void serve_broker(const CommandLine& line, const BrokerServiceOptions& given) {
+void serve_broker(const CommandLine& line, const BrokerServiceOptions& arguments) {
   if (!line.where.account)
     throw CommandFailed(exit_usage, "this command is for tallyd. Set service.broker in the profile, and run tallyd.");
   const DataDirectory data = data_directory(line.where);
@@ -47,8 +48,8 @@ void serve_broker(const CommandLine& line, const BrokerServiceOptions& given) {
   }
   options.other_history = std::bind_front(tape_history, profile.feeds);
   const bool is_paper = traits_of(config, adapter->traits()).simulated;
-  options.live = is_paper || given.approved_venue == config.venue.text();
-  options.by = is_paper ? "tallyd" : given.by;
+  options.live = is_paper || arguments.approved_venue == config.venue.text();
+  options.by = is_paper ? "tallyd" : arguments.by;
   options.reason = is_paper ? "a paper account needs no approval" : "approved in the account's journal";
   const StopSignal stop;
   if (const auto warning = outdated_adapter_warning(config)) spdlog::warn("{}", *warning);
@@ -67,12 +68,12 @@ void await_broker_connection(const CommandLine& line) {
 
 void add_authorization_command(Command command, CommandLine& line, boost::json::object request, const char* changed_text,
                                const char* unchanged_text) {
-  const auto given = std::make_shared<BrokerServiceOptions>();
-  command.add_option("--by", given->by, "Name to record as the author of the change").required();
-  command.add_option("--reason", given->reason, "Reason to record with the change").required();
-  command.callback([given, &line, request = std::move(request), changed_text, unchanged_text]() mutable {
-    request["by"] = parsed<OperatorId>(given->by, "--by").text();
-    request["reason"] = given->reason;
+  const auto arguments = std::make_shared<BrokerServiceOptions>();
+  command.add_option("--by", arguments->by, "Name to record as the author of the change").required();
+  command.add_option("--reason", arguments->reason, "Reason to record with the change").required();
+  command.callback([arguments, &line, request = std::move(request), changed_text, unchanged_text]() mutable {
+    request["by"] = parsed<OperatorId>(arguments->by, "--by").text();
+    request["reason"] = arguments->reason;
     const bool changed = ask_broker_service(line, request).at("changed").as_bool();
     if (line.json)
       print_json(boost::json::object{{"changed", changed}});
@@ -120,10 +121,10 @@ void add_broker_service_commands(Command broker_group, CommandLine& line) {
       broker_group, "serve", "Run the broker process that the profile's service.broker names. tallyd starts this command itself.",
       line);
   serve.example("tally broker serve --data data --account demo");
-  const auto given = std::make_shared<BrokerServiceOptions>();
-  serve.add_option("--approved", given->approved_venue, "Venue for which the journal approves live trading");
-  serve.add_option("--by", given->by, "Name of the person who approved it");
-  serve.callback([given, &line] { serve_broker(line, *given); });
+  const auto arguments = std::make_shared<BrokerServiceOptions>();
+  serve.add_option("--approved", arguments->approved_venue, "Venue for which the journal approves live trading");
+  serve.add_option("--by", arguments->by, "Name of the person who approved it");
+  serve.callback([arguments, &line] { serve_broker(line, *arguments); });
 }
 
 }  // namespace tally

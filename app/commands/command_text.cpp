@@ -1,3 +1,4 @@
+// Formats --help output from the description of a command, and suggests corrections for mistyped commands and options.
 #include "app/commands/command_text.hpp"
 
 #include <algorithm>
@@ -120,7 +121,7 @@ std::string option_description(const OptionText& option) {
 // Scripts read this text: a line that is indented by exactly two spaces starts with the names of an option or a subcommand.
 std::string help_text(const CommandText& command) {
   HelpLists lists;
-  for (const CommandText& below : command.commands) lists.add(below.heading, help_command_row(below));
+  for (const CommandText& subcommand : command.commands) lists.add(subcommand.heading, help_command_row(subcommand));
   for (const OptionText& option : command.options)
     if (option.positional) lists.add("Positionals", help_option_row(option));
   for (const OptionText& option : command.options)
@@ -149,14 +150,15 @@ std::string brief_help_text(CommandText program) {
   return help_text(program) + "\nRun `" + program.name + " COMMAND --help` for the options and examples of a command.\n";
 }
 
+// Suggests a replacement for `word`, which the command `at` does not know. Empty if nothing is similar.
 std::string instead_of(const std::string& word, const CommandText& at, const CommandText& root) {
-  std::vector<std::string> known;
+  std::vector<std::string> candidates;
   if (word.starts_with('-')) {
     for (const OptionText& option : at.options)
-      if (!option.positional) known.insert(known.end(), option.names.begin(), option.names.end());
+      if (!option.positional) candidates.insert(candidates.end(), option.names.begin(), option.names.end());
   } else {
     for (const CommandText& command : at.commands)
-      for (const std::string& name : accepted_words(command)) known.push_back(name);
+      for (const std::string& name : accepted_words(command)) candidates.push_back(name);
   }
   std::string elsewhere;  // an exact match under another command, such as `investor deposit` for `deposit`
   for_each_command(root, [&](const CommandText& command) {
@@ -164,9 +166,9 @@ std::string instead_of(const std::string& word, const CommandText& at, const Com
       elsewhere = command.name;
   });
   if (!elsewhere.empty()) return elsewhere;
-  const std::vector<std::string_view> names(known.begin(), known.end());
-  const std::string near = names.empty() ? "" : nearest_name(word, names);
-  return near.empty() || word.starts_with('-') ? near : at.name + ' ' + near;
+  const std::vector<std::string_view> names(candidates.begin(), candidates.end());
+  const std::string nearest = names.empty() ? "" : nearest_name(word, names);
+  return nearest.empty() || word.starts_with('-') ? nearest : at.name + ' ' + nearest;
 }
 
 }  // namespace tally

@@ -43,7 +43,7 @@ inline std::string last_word(const std::string& name) { return name.substr(name.
 template <class Visit>
 void for_each_command(const CommandText& command, const Visit& visit) {
   visit(command);
-  for (const CommandText& below : command.commands) for_each_command(below, visit);
+  for (const CommandText& subcommand : command.commands) for_each_command(subcommand, visit);
 }
 
 // The command's own word, followed by its aliases.

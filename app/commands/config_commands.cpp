@@ -49,6 +49,7 @@ View read_config(const Where& where, json::object request) {
   return config_view<View>(read_configuration(*opened.journal, opened.account, log, request));
 }
 
+// A log sink that passes only errors from threads other than the one that created it.
 class ForegroundSink final : public spdlog::sinks::dist_sink_mt {
  public:
   using dist_sink::dist_sink;
@@ -134,12 +135,12 @@ void change_config(const CommandLine& line, const ConfigOptions& options, json::
   request["key"] = key_or_fresh(options.key).text();
   request["by"] = line.by;
   request["reason"] = options.reason;
-  const bool asks = !options.yes && !options.dry_run && !line.json && can_prompt();
-  if (asks || options.dry_run) request["dry_run"] = true;
+  const bool will_prompt = !options.yes && !options.dry_run && !line.json && can_prompt();
+  if (will_prompt || options.dry_run) request["dry_run"] = true;
   ConfigResult result = request_config_change(line.where, request);
   if (line.json) return print_json(json_codec::write(result));
   print_config_preview(result);
-  if (asks) {
+  if (will_prompt) {
     std::string answer = "yes";
     if (result.outcome == ConfigOutcome::valid) {
       std::cout << "Apply this change? [y/N] " << std::flush;

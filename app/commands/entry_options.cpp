@@ -1,3 +1,4 @@
+// The command-line options for the type, prices and timeout (`patience`) of the orders that open a subscription's positions.
 #include "app/commands/entry_options.hpp"
 
 #include <algorithm>
@@ -31,8 +32,8 @@ auto entry_value_named(const Words& words, const std::string& word) {
 
 template <class Words, class Value>
 const char* word_of(const Words& words, Value value) {
-  for (const auto& [name, known] : words)
-    if (known == value) return name;
+  for (const auto& [name, candidate] : words)
+    if (candidate == value) return name;
   return "";
 }
 
@@ -70,6 +71,7 @@ void add_entry_options(Command command, EntryOptions& entry) {
       .one_of({"gtc", "day", "ioc", "fok"}, {"until-cancelled", "immediate", "whole-or-none"});
 }
 
+// Returns `before` with the options applied, or nullopt for market orders.
 std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& options) {
   EntryTerms entry = before.value_or(EntryTerms{});
   if (!options.type.empty()) entry.type = entry_value_named(types, options.type);

@@ -1,3 +1,5 @@
+// Imports a list of facts (corporate actions and non-trade payments). They are first previewed on an in-memory copy of the
+// account, and booked only if none is denied.
 #include "app/commands/fact_import.hpp"
 
 #include <boost/json.hpp>
@@ -43,6 +45,7 @@ void prepare_imported_facts(std::vector<FactRow>& rows, const TreasuryState& tre
   }
 }
 
+// Derives the outcome from the journal entries that the command caused (its cascade).
 void read_fact_outcome(const CommandAnswer& answer, PreviewedFact& previewed) {
   FactShares shares;
   previewed.questions = answer.notes;

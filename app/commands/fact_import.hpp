@@ -10,6 +10,8 @@
 
 namespace tally {
 
+// The effect of importing a fact. `confirm` adds to a recorded fact, and `known` repeats one. `approval` needs a second operator,
+// and `waiting` already awaits one. `reversed` was undone by an operator, and is not booked again.
 enum class FactOutcome : std::uint8_t { book, schedule, confirm, known, denied, approval, waiting, reversed };
 BOOST_DESCRIBE_ENUM(FactOutcome, book, schedule, confirm, known, denied, approval, waiting, reversed)
 

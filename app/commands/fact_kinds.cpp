@@ -1,3 +1,4 @@
+// The subcommands of `tally fact`, generated from tables. Each books one kind of fact: a corporate action or a non-trade payment.
 #include "app/commands/fact_kinds.hpp"
 
 #include <boost/json.hpp>

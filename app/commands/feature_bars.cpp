@@ -1,3 +1,5 @@
+// Reads the bars and the externally computed columns for `tally features` and `tally model`, and checks them for look-ahead bias
+// (SeesAhead). The anchor is the feature set's base timeframe.
 #include "app/commands/feature_bars.hpp"
 
 #include <algorithm>
@@ -16,7 +18,7 @@ namespace {
 using training::SeesAhead;
 
 // Generates one-minute bars from a fixed seed, and restamps them as bars of length `anchor_ns`.
-std::vector<AnchorBar> generated(std::size_t count, std::int64_t anchor_ns) {
+std::vector<AnchorBar> synthetic_feature_bars(std::size_t count, std::int64_t anchor_ns) {
   AnchorFeed feed(60 * ns_per_s);
   feed.add_generated(0, "BTC-USD", count, 1, false);
   std::vector<AnchorBar> bars;
@@ -34,7 +36,7 @@ Time parse_until(const std::string& text) {
   }
 }
 
-std::vector<AnchorBar> read(const FeatureBarsOptions& options, const advice::FeatureSet& features) {
+std::vector<AnchorBar> read_bars_option(const FeatureBarsOptions& options, const advice::FeatureSet& features) {
   const auto& definition = features.definition();
   const auto [role, source] = pair_of(options.bars, "--bars");
   if (role != definition.role)
@@ -53,7 +55,7 @@ std::vector<AnchorBar> read(const FeatureBarsOptions& options, const advice::Fea
   return bars;
 }
 
-void refuse(const std::optional<SeesAhead>& found) {
+void refuse_look_ahead_bias(const std::optional<SeesAhead>& found) {
   if (!found) return;
   throw CommandFailed(exit_differs, "SEES_AHEAD: look-ahead bias in '" + found->feature + "'. Its value at " +
                                         iso_time(Time{found->at}) + " changes when the bars are cut off at " +
@@ -85,7 +87,8 @@ void add_feature_bar_options(Command command, FeatureBarsOptions& options) {
 FeatureBars read_feature_bars(const FeatureBarsOptions& options, const advice::FeatureSetPtr& features,
                               std::size_t synthetic_count) {
   FeatureBars out;
-  out.bars = options.bars.empty() ? generated(synthetic_count, features->anchor_ns()) : read(options, *features);
+  out.bars = options.bars.empty() ? synthetic_feature_bars(synthetic_count, features->anchor_ns())
+                                  : read_bars_option(options, *features);
   const auto& names = features->definition().columns;
   std::vector<std::string> commands(names.size());
   for (const std::string& text : options.columns) {
@@ -104,9 +107,9 @@ FeatureBars read_feature_bars(const FeatureBarsOptions& options, const advice::F
                                           "=COMMAND is required. The command is rerun to check the column for look-ahead bias");
     const auto make = [&](std::span<const AnchorBar> bars) { return training::run_column_program(command, bars); };
     out.columns.push_back(make(out.bars));
-    refuse(training::column_sees_ahead(names[i], out.columns.back(), make, out.bars));
+    refuse_look_ahead_bias(training::column_sees_ahead(names[i], out.columns.back(), make, out.bars));
   }
-  refuse(training::features_see_ahead(features, out.bars, out.columns));
+  refuse_look_ahead_bias(training::features_see_ahead(features, out.bars, out.columns));
   return out;
 }
 

@@ -16,10 +16,10 @@ namespace json = boost::json;
 constexpr std::size_t feature_check_synthetic_bars = 20'000;
 
 // Returns the number of bars until every feature has a value, or nullopt if the given bars are too few.
-std::optional<std::size_t> warm_up(const advice::FeatureSetPtr& set, const FeatureBars& given) {
+std::optional<std::size_t> warm_up(const advice::FeatureSetPtr& set, const FeatureBars& input) {
   advice::Features features(set);
   std::optional<std::size_t> first;
-  training::play(features, given.bars, given.columns, [&](std::size_t i) {
+  training::play(features, input.bars, input.columns, [&](std::size_t i) {
     if (!first && !features.row().empty()) first = i + 1;
   });
   return first;
@@ -33,15 +33,15 @@ struct FeaturesOptions {
 void check(const CommandLine& line, const FeaturesOptions& options) {
   const std::string& file = options.file;
   const advice::FeatureSetPtr features = training::FeatureStore(options.store).load(file);
-  const FeatureBars given = read_feature_bars(options.bars, features, feature_check_synthetic_bars);
-  const auto first = warm_up(features, given);
+  const FeatureBars input = read_feature_bars(options.bars, features, feature_check_synthetic_bars);
+  const auto first = warm_up(features, input);
   const advice::FeatureDefinition& definition = features->definition();
   const std::string hash(features->hash().text()),
-      known = first ? std::to_string(*first) : "more than " + std::to_string(given.bars.size());
+      warm_up_text = first ? std::to_string(*first) : "more than " + std::to_string(input.bars.size());
   std::string indicators;
   for (const std::string& id : features->indicators()) indicators += (indicators.empty() ? "" : " ") + id;
   Table table({{"FEATURES"}, {"ANCHOR"}, {"COUNT", true}, {"HASH"}, {"WARM-UP BARS", true}, {"INDICATORS"}});
-  table.row({definition.features, definition.anchor, std::to_string(features->names().size()), hash, known, indicators});
+  table.row({definition.features, definition.anchor, std::to_string(features->names().size()), hash, warm_up_text, indicators});
   json::object out{{"file", file},
                    {"features", definition.features},
                    {"anchor", definition.anchor},
@@ -55,16 +55,16 @@ void check(const CommandLine& line, const FeaturesOptions& options) {
 void store_features(const CommandLine& line, const FeaturesOptions& options) {
   const std::string text = yaml_text_of(options.file);
   const advice::FeatureSetPtr features = load_features(text, options.file);
-  std::optional<FeatureBars> given;
-  if (!options.bars.bars.empty()) given = read_feature_bars(options.bars, features);
+  std::optional<FeatureBars> input;
+  if (!options.bars.bars.empty()) input = read_feature_bars(options.bars, features);
   const training::FeatureStore store(options.store);
   const std::string& name = features->definition().features;
   const std::string version(features->hash().text()), definition = store.add(*features, text).string();
   json::object out{{"features", name}, {"version", version}, {"definition", definition}};
   Table table({{"STORED"}, {name + '@' + version}});
   table.row({"definition", definition});
-  if (given) {
-    const training::StoredDataset dataset = store.add_dataset(features, given->bars, given->columns);
+  if (input) {
+    const training::StoredDataset dataset = store.add_dataset(features, input->bars, input->columns);
     out["dataset"] = dataset.file.string();
     out["rows"] = dataset.rows;
     table.row({"dataset", dataset.file.string()});

@@ -1,4 +1,5 @@
-// `tally investor add`, `plan`, `keep-cash` and `rebalance`.
+// `tally investor add`, `plan`, `keep-cash` and `rebalance`. They invest by a plan (a model portfolio). Previews run on an
+// AccountTrial, which is an in-memory copy of the account.
 #include <boost/algorithm/string/trim.hpp>
 
 #include "actors/investor/first_deposit.hpp"

@@ -1,3 +1,5 @@
+// `tally subscription mismatches`, `enter` and `accept`. They handle subscriptions that failed to open a position on a signal (a
+// missed entry).
 #include "app/commands/late_entry_commands.hpp"
 
 #include <thread>

@@ -1,3 +1,4 @@
+// Generates man pages in roff from the description of a program's commands.
 #include "app/commands/manual.hpp"
 
 #include <algorithm>

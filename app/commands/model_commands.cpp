@@ -1,3 +1,4 @@
+// `tally model train`, `import` and `show`, for the models that filter a strategy's entry signals.
 #include "app/commands/model_commands.hpp"
 
 #include <boost/json.hpp>
@@ -65,7 +66,7 @@ strategy::ProgramPtr strategy_of(const TrainingOptions& options, const advice::F
 }
 
 // About twelve samples per barrier horizon. More would overlap and add little information.
-std::size_t every_of(const TrainingOptions& options, const Label& label, std::int64_t anchor_ns) {
+std::size_t sample_interval_of(const TrainingOptions& options, const Label& label, std::int64_t anchor_ns) {
   return options.every > 0 ? options.every
                            : static_cast<std::size_t>(std::max<std::int64_t>(1, label.horizon_ns / anchor_ns / 12));
 }
@@ -90,22 +91,22 @@ TrainingInputs prepare_training_inputs(const TrainingOptions& options) {
   if (options.bars.bars.empty()) return out;
   const bool trades = terms.label.kind == Label::Kind::trade;
   const strategy::ProgramPtr program = trades ? strategy_of(options, *out.features) : nullptr;
-  const FeatureBars given = read_feature_bars(options.bars, out.features);
-  std::string what = std::string(out.features->hash().text()) + ' ' + terms.label.text();
+  const FeatureBars input = read_feature_bars(options.bars, out.features);
+  std::string attempt_key = std::string(out.features->hash().text()) + ' ' + terms.label.text();
   if (trades) {
     const auto cost = parsed<Ratio>(options.cost, "--cost");
     terms.strategy = program->definition.strategy.text();
     out.samples =
-        training::entry_samples(out.features, *program, static_cast<double>(cost.units()) / 1e9, given.bars, given.columns);
-    what += ' ' + program->definition_hash + ' ' + cost.text();
+        training::entry_samples(out.features, *program, static_cast<double>(cost.units()) / 1e9, input.bars, input.columns);
+    attempt_key += ' ' + program->definition_hash + ' ' + cost.text();
   } else {
-    const std::size_t every = every_of(options, terms.label, out.features->anchor_ns());
-    out.samples = training::barrier_samples(out.features, terms.label, given.bars, given.columns, every);
-    what += ' ' + std::to_string(every);
+    const std::size_t every = sample_interval_of(options, terms.label, out.features->anchor_ns());
+    out.samples = training::barrier_samples(out.features, terms.label, input.bars, input.columns, every);
+    attempt_key += ' ' + std::to_string(every);
   }
-  out.bars_hash = training::bars_hash_of(given.bars);
-  what += ' ' + std::to_string(terms.embargo_ns) + ' ' + std::to_string(terms.seed) + ' ' + options.xgboost;
-  terms.attempts = training::count_attempt(options.models, training::series_of(given.bars), what);
+  out.bars_hash = training::bars_hash_of(input.bars);
+  attempt_key += ' ' + std::to_string(terms.embargo_ns) + ' ' + std::to_string(terms.seed) + ' ' + options.xgboost;
+  terms.attempts = training::count_attempt(options.models, training::series_of(input.bars), attempt_key);
   return out;
 }
 
@@ -129,8 +130,8 @@ void save_and_print_model(CommandLine& line, const TrainingOptions& options, con
 
 void train(CommandLine& line, const TrainingOptions& options) {
   const training::XgBoost xgboost;  // loaded first, so that a missing library fails before data is read or an attempt is counted
-  const TrainingInputs ready = prepare_training_inputs(options);
-  save_and_print_model(line, options, training::train(xgboost, ready.features, ready.samples, ready.bars_hash, ready.terms));
+  const TrainingInputs inputs = prepare_training_inputs(options);
+  save_and_print_model(line, options, training::train(xgboost, inputs.features, inputs.samples, inputs.bars_hash, inputs.terms));
 }
 
 std::int64_t trained_until_of(const TrainingOptions& options) {
@@ -150,10 +151,10 @@ void import(CommandLine& line, const TrainingOptions& options) {
   const auto model = read_if_there(options.xgboost);
   if (!model)
     throw CommandFailed(exit_usage, "--xgboost: cannot read " + options.xgboost + ". Check that the file exists and is readable");
-  const TrainingInputs ready = prepare_training_inputs(options);
+  const TrainingInputs inputs = prepare_training_inputs(options);
   try {
-    save_and_print_model(line, options,
-                         training::import(*model, ready.features, ready.samples, ready.bars_hash, trained_until, ready.terms));
+    save_and_print_model(
+        line, options, training::import(*model, inputs.features, inputs.samples, inputs.bars_hash, trained_until, inputs.terms));
   } catch (const ModelError& error) {
     throw CommandFailed(exit_usage, options.xgboost + ": " + error.what());
   }

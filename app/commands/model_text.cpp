@@ -1,3 +1,4 @@
+// Describes a deployed model's status for `tally model list`: the entry signals that it blocked, and the gain or loss from that.
 #include "app/commands/model_text.hpp"
 
 #include <boost/json.hpp>
@@ -15,9 +16,9 @@ std::uint64_t count_at(const json::object& row, std::string_view key) { return r
 std::string entry_count_text(std::uint64_t count) { return std::to_string(count) + (count == 1 ? " entry" : " entries"); }
 
 // "12 entries, which would have lost 1.84 % of the price in total, before costs (1 still open)". Empty if there were none.
-std::string blocked_entries_text(const json::object& row, const std::string& what) {
-  const std::uint64_t count = count_at(row, what), open = count_at(row, what + "_open");
-  const double moved = row.at(what + "_moved").to_number<double>();
+std::string blocked_entries_text(const json::object& row, const std::string& key) {
+  const std::uint64_t count = count_at(row, key), open = count_at(row, key + "_open");
+  const double moved = row.at(key + "_moved").to_number<double>();
   if (count == 0) return {};
   std::string text = entry_count_text(count) + ", which would have " + (moved < 0 ? "lost " : "earned ") + share_text(moved) +
                      " of the price in total, before costs";
@@ -26,17 +27,18 @@ std::string blocked_entries_text(const json::object& row, const std::string& wha
 }
 
 std::string sentence_of(const json::object& strategy) {
-  const std::string name = text_at(strategy, "strategy"), least = text_at(strategy, "least");
+  const std::string name = text_at(strategy, "strategy"), confidence_min = text_at(strategy, "least");
   const std::string withheld = blocked_entries_text(strategy, "withheld"),
-                    would = blocked_entries_text(strategy, "would_withhold");
-  if (withheld.empty() && would.empty()) return name + ": no entries with confidence below " + least + " so far";
+                    shadow_blocked = blocked_entries_text(strategy, "would_withhold");
+  if (withheld.empty() && shadow_blocked.empty())
+    return name + ": no entries with confidence below " + confidence_min + " so far";
   std::string text = name + ": ";
   if (!withheld.empty())
     text +=
         "blocked " + withheld +
         (strategy.at("withheld_moved").to_number<double>() < 0 ? ". Blocking avoided this loss" : ". Blocking missed this gain");
-  if (!would.empty())
-    text += (withheld.empty() ? "" : ". ") + std::string("In shadow mode the model would have blocked ") + would;
+  if (!shadow_blocked.empty())
+    text += (withheld.empty() ? "" : ". ") + std::string("In shadow mode the model would have blocked ") + shadow_blocked;
   return text;
 }
 

@@ -1,3 +1,4 @@
+// `tally investor import`: previews the investors' opening balances, compares them with the broker, and books them.
 #include "app/commands/opening_import.hpp"
 
 #include "actors/treasury/opening_balances.hpp"

@@ -1,3 +1,4 @@
+// `tally plan`: creates, changes and shows investment plans (model portfolios).
 #include "app/commands/plan_commands.hpp"
 
 #include "actors/treasury/plans.hpp"

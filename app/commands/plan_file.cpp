@@ -1,3 +1,4 @@
+// Reads and writes an investment plan (model portfolio) as a YAML file.
 #include "app/commands/plan_file.hpp"
 
 #include <fstream>

@@ -1,3 +1,5 @@
+// Books the splits and dividends of price files that are replayed into a running node. Each is booked just before its bar, as a
+// fact (corporate action), unless the account already has it.
 #include "app/commands/played_actions.hpp"
 
 #include <algorithm>
@@ -25,9 +27,9 @@ bool PlayedActions::is_known(const job::PlayedAction& action) const {
   const OpenedJournal opened = open_journal(line_.where);
   ShardReading reading(*opened.journal, opened.account);
   return std::ranges::any_of(reading.state<Treasury>(opened.account).facts.records, [&](const auto& numbered) {
-    const AccountFact& known = numbered.second.fact;
-    const std::int64_t after_open = known.effective_at - action.fact.effective_at;
-    return known.kind == action.fact.kind && known.product == action.fact.product && after_open > -ns_per_day &&
+    const AccountFact& recorded = numbered.second.fact;
+    const std::int64_t after_open = recorded.effective_at - action.fact.effective_at;
+    return recorded.kind == action.fact.kind && recorded.product == action.fact.product && after_open > -ns_per_day &&
            after_open < std::max(action.bar_ns, ns_per_day);
   });
 }
