@@ -1,3 +1,4 @@
+// Leadership transfer for the two replicated logs that belong to the cluster itself and not to an account.
 #include "node/cluster/own_logs.hpp"
 
 #include "node/cluster/account_directory.hpp"

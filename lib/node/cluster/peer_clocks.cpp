@@ -1,3 +1,4 @@
+// Measures the offset of this node's clock from its peers, and checks the process's clock against the time they agree on.
 #include "node/cluster/peer_clocks.hpp"
 
 #include <spdlog/spdlog.h>
@@ -30,8 +31,8 @@ std::optional<PeerTime> PeerClocks::read_peer_clock(consensus::NodeId peer) {
     const std::int64_t requested_ns = boot_clock_ns();
     const boost::json::object reply = calls_.ask(peer, {{"op", "clock"}});
     const auto peer_ns = static_cast<std::int64_t>(number_at(reply, "at"));
-    const std::int64_t half = (steady_ns() - began) / 2;
-    watch_.heard(id_text(peer), peer_ns - (sent.ns + half), half, began);
+    const std::int64_t half_round_trip_ns = (steady_ns() - began) / 2;
+    watch_.heard(id_text(peer), peer_ns - (sent.ns + half_round_trip_ns), half_round_trip_ns, began);
     const auto time = reply.contains("checked") ? static_cast<std::int64_t>(number_at(reply, "checked")) : peer_ns;
     return PeerTime{time - boot_clock_ns(), time - requested_ns, reply.contains("from_broker")};
   } catch (const Failure& failed) {
@@ -68,6 +69,7 @@ void PeerClocks::check() {
         {Time{boot + time->earliest}, checked_ns_, 0, time->from_broker ? ClockSource::peer_broker : ClockSource::peers});
 }
 
+// Queries the next peer if that is due. Returns a report if the clock has diverged from the peers, or has recovered.
 std::optional<ClockReported> PeerClocks::look() {
   const auto now = steady_clock::now();
   if (now < queried_at_ + peer_clock_query_interval) return std::nullopt;

@@ -1,3 +1,4 @@
+// The state of this node's links to the other cluster nodes. seen() returns a snapshot, and look() the reports that are due.
 #include "node/cluster/peer_links.hpp"
 
 #include <chrono>
@@ -18,18 +19,18 @@ PeerLinks::PeerLinks(const AddressBook& book, const cluster::CafTransport& trans
     : book_(book), transport_(transport), watch_(book.name()) {}
 
 std::vector<LinkSeen> PeerLinks::seen() const {
-  std::vector<LinkSeen> seen;
+  std::vector<LinkSeen> links;
   const auto peers = transport_.peers();
   for (const ClusterMember& member : book_.members()) {
     if (member.gone || member.id == book_.self()) continue;
-    LinkSeen& link = seen.emplace_back();
+    LinkSeen& link = links.emplace_back();
     link.peer = member.name;
     for (const cluster::PeerStatus& peer : peers)
       if (peer.id == member.id)
         link = {member.name,        peer.reachable, peer.round_trip,      peer.waiting_bytes,
                 peer.pulses_missed, peer.changes,   frames_dropped(peer), peer.trouble};
   }
-  return seen;
+  return links;
 }
 
 std::vector<LinkReported> PeerLinks::look(Time at) {

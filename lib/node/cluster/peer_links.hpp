@@ -24,7 +24,7 @@ class PeerLinks {
   std::vector<LinkReported> look(Time at);
 
   // These two are thread-safe.
-  std::vector<LinkSeen> seen() const;
+  std::vector<LinkSeen> seen() const;                     // the current state of each link
   std::map<std::string, LinkReported> intervals() const;  // the last completed interval of each peer
 
  private:

@@ -1,3 +1,4 @@
+// The queue of this node's link and clock reports that the leader of the cluster's system log has not accepted yet.
 #include "node/cluster/pending_reports.hpp"
 
 #include <algorithm>
@@ -24,6 +25,7 @@ void PendingReports::add(Message report) {
   while (reports_.size() > reports_max) reports_.pop_front();
 }
 
+// Sends a batch to the leader. `format` is the newest message format that every node can decode.
 void PendingReports::tell(std::uint16_t format) {
   if (reports_.empty() || steady_clock::now() < not_before_ || format < format_of(reports_.front())) return;
   not_before_ = steady_clock::now() + report_retry_delay;

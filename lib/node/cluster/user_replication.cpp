@@ -1,3 +1,5 @@
+// Replicates the log of user accounts to every other node, without a leader. A log's epoch changes when the log is rewritten, and
+// the transfer then starts again from the first record.
 #include "node/cluster/user_replication.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,5 @@
+// Reads the configuration that binds a strategy's role (its placeholder for a product) to a rule that selects a futures or
+// options contract.
 #include "node/config/contract_binding.hpp"
 
 #include <algorithm>
@@ -11,41 +13,42 @@
 namespace tally {
 namespace {
 
-void read_contract_options(YamlSection& section, ContractOptions& words) {
-  section.optional("right", words.right);
-  section.optional("rank", words.rank);
-  section.optional("strike", words.strike);
-  section.optional("delta", words.delta);
-  section.optional("maxDistance", words.distance_max);
-  section.optional("expiry", words.expiry);
-  section.optional("maxSpread", words.spread_max);
-  section.optional("maxQuoteAge", words.quote_age_s_max);
-  section.optional("maxUnderlyingAge", words.underlying_age_s_max);
-  section.optional("oneSided", words.one_sided);
-  section.optional("expectExpiries", words.expiries);
-  section.optional("minQuoted", words.quoted_min);
-  section.optional("minGreeks", words.greeks_min);
-  section.optional("roll", words.roll);
-  section.optional("behind", words.behind);
-  section.optional("ties", words.ties);
-  section.optional("minOpenInterest", words.open_interest_min);
-  section.optional("minVolume", words.volume_min);
-  section.optional("expectContracts", words.contracts);
+void read_contract_options(YamlSection& section, ContractOptions& options) {
+  section.optional("right", options.right);
+  section.optional("rank", options.rank);
+  section.optional("strike", options.strike);
+  section.optional("delta", options.delta);
+  section.optional("maxDistance", options.distance_max);
+  section.optional("expiry", options.expiry);
+  section.optional("maxSpread", options.spread_max);
+  section.optional("maxQuoteAge", options.quote_age_s_max);
+  section.optional("maxUnderlyingAge", options.underlying_age_s_max);
+  section.optional("oneSided", options.one_sided);
+  section.optional("expectExpiries", options.expiries);
+  section.optional("minQuoted", options.quoted_min);
+  section.optional("minGreeks", options.greeks_min);
+  section.optional("roll", options.roll);
+  section.optional("behind", options.behind);
+  section.optional("ties", options.ties);
+  section.optional("minOpenInterest", options.open_interest_min);
+  section.optional("minVolume", options.volume_min);
+  section.optional("expectContracts", options.contracts);
 }
 
-void check_contract_options(const YamlSection& section, const ContractOptions& words) {
-  if (words.right.empty() == words.roll.empty())
+void check_contract_options(const YamlSection& section, const ContractOptions& options) {
+  if (options.right.empty() == options.roll.empty())
     section.refuse("underlying", "needs exactly one of roll (for futures) and right (for options)");
-  if (!words.ties.empty() && words.ties != "lower" && words.ties != "higher" && words.ties != "reject")
-    section.refuse("ties", "'" + words.ties + "' is not one of lower, higher, reject");
-  if (words.behind < 0) section.refuse("behind", "must be at least 0");
-  if (words.right.empty()) return;
-  if (words.right != "call" && words.right != "put") section.refuse("right", "'" + words.right + "' is not one of call, put");
-  if (!words.rank.empty() + !words.strike.empty() + !words.delta.empty() != 1)
+  if (!options.ties.empty() && options.ties != "lower" && options.ties != "higher" && options.ties != "reject")
+    section.refuse("ties", "'" + options.ties + "' is not one of lower, higher, reject");
+  if (options.behind < 0) section.refuse("behind", "must be at least 0");
+  if (options.right.empty()) return;
+  if (options.right != "call" && options.right != "put")
+    section.refuse("right", "'" + options.right + "' is not one of call, put");
+  if (!options.rank.empty() + !options.strike.empty() + !options.delta.empty() != 1)
     section.refuse("right", "needs exactly one of rank, strike and delta");
 }
 
-ProductDefined read_common(YamlSection& section, ProductDefined product) {
+ProductDefined read_shared_product_terms(YamlSection& section, ProductDefined product) {
   product.lot = section.has("lot") ? section.value<Quantity>("lot") : Quantity::whole(1);
   product.tick = section.value<Price>("tick");
   section.value<std::string>("multiplier");  // required
@@ -106,7 +109,7 @@ ContractBinding read_contract_binding(YamlSection& section, const std::string& r
   if (section.has("holidays")) binding.holidays = file("holidays").string();
   if (section.has("market")) binding.market = section.value<std::string>("market");
   binding.zone = section.has("zone") ? section.value<std::string>("zone") : zone;
-  binding.product = read_common(section, defaults);
+  binding.product = read_shared_product_terms(section, defaults);
   // The defaults differ because options are selected by the same day's quotes, and futures by the previous day's data.
   const std::string roll_at = section.has("rollAt") ? section.value<std::string>("rollAt")
                               : binding.is_option() ? "10:00"

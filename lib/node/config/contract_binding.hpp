@@ -1,4 +1,4 @@
-// The binding of a strategy's role to an underlying and a contract selection rule, instead of to a fixed product:
+// The binding of a strategy's role (its placeholder for a product) to an underlying and a contract selection rule:
 //
 //   bind: {main: {underlying: ES, roll: volume, chain: ES_universe.csv, tick: 0.25, multiplier: 50}}
 //   bind: {main: {underlying: TWX, right: call, rank: "otm:1", expiry: "monthly,min-days:20,roll:5", chain: TWX_quotes.csv,

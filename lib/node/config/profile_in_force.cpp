@@ -1,3 +1,5 @@
+// Locates an account's active profile (configuration file) and the files that it refers to. They come either from the bundle that
+// the node has unpacked from the journal, or from the data directory.
 #include "node/config/profile_in_force.hpp"
 
 #include <algorithm>
@@ -41,6 +43,7 @@ std::filesystem::path unpacked_file(const std::filesystem::path& folder, const s
   if (path.is_absolute()) return folder / "absolute" / path.relative_path();
   if (std::count(path.begin(), path.end(), "..") > 8)
     throw ProfileError(name + ": the path goes up more than eight directories. Use an absolute path");
+  // Eight placeholder directories absorb any leading "..", so the result stays inside `folder`.
   return folder / "relative" / ("_/_/_/_/_/_/_/_" / path).lexically_normal();
 }
 

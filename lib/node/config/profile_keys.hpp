@@ -1,4 +1,4 @@
-// The keys that the profile's readers know, for comparison with the manual.
+// Lists the configuration keys that the profile parser supports, so that they can be compared with the manual.
 #pragma once
 
 #include <set>

@@ -1,3 +1,4 @@
+// Normalizes the console's public URL to the form that browsers send in the Origin header.
 #include "node/config/public_origin.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Parses the accounting settings of a YAML configuration: product terms, currencies, interest, fees, protection and transfers.
 #include "node/config/read_accounting.hpp"
 
 #include <algorithm>

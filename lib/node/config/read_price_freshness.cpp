@@ -1,3 +1,4 @@
+// Parses the configuration key fluss.freshness.price, which is the maximum delay of published prices.
 #include "node/config/read_price_freshness.hpp"
 
 #include "market/bars/timeframe.hpp"

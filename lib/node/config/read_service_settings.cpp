@@ -1,3 +1,4 @@
+// Parses the profile's `service` section, which lists the child processes that tallyd runs for an account.
 #include "node/config/read_service_settings.hpp"
 
 #include <algorithm>
@@ -62,6 +63,7 @@ void read_service_settings(YamlSection& top, Profile& profile) {
   section.finish();
 }
 
+// Sets the paths of this node's market data recordings (tapes) and the address of its broker process.
 void locate_service(Profile& profile, const DataDirectory& data) {
   for (FeedSetting& feed : profile.feeds)
     if (profile.service.feed_files.contains(feed.feed)) feed.tape = std::filesystem::absolute(data.path / feed.tape).string();

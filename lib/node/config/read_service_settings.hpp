@@ -20,7 +20,7 @@ struct ServiceDirectory {
   std::filesystem::path path;
 };
 
-// Sets the address of this node's broker process, and the paths of the tapes that this node records.
+// Sets the address of this node's broker process, and the paths of its market data recordings (tapes).
 void locate_service(Profile& profile, const DataDirectory& data);
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// Keeps real data directories apart from those of rehearsals, which are test runs on an artificially shifted clock.
 #include "node/config/rehearsal_guard.hpp"
 
 #include "actors/host/live/shifted_clock.hpp"

@@ -9,11 +9,11 @@
 namespace tally {
 
 struct ServiceSettings {
-  std::string broker_file{};
+  std::string broker_file{};                        // the broker adapter's configuration file
   bool simulated_broker = false;                    // `broker: simulated`, which needs no file
-  std::string synthetic_bars{};                     // the interval of that broker's own prices; empty: a feed supplies them
+  std::string synthetic_bars{};                     // bar interval of simulated prices; empty if a feed supplies prices
   std::map<std::string, std::string> feed_files{};  // the recorders' configuration files, by the name of the profile's feed
-  bool console = false;
+  bool console = false;                             // whether to serve the web console
   std::string notifier_file{};
   std::uint64_t bars_max_mb = 0;  // size limit for the bar archive and the broker's records; 0: only the archive is bounded
 

@@ -1,3 +1,4 @@
+// Compares and edits YAML documents key by key. A document is flattened into leaves, each a path and a value.
 #include "node/config/yaml_keys.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Determines whether the cause of a recorded alert is still present, by looking for it in the latest health report. An alert's
+// subject is the thing it concerns, such as a product or an order.
 #include "node/core/alert_causes.hpp"
 
 #include <algorithm>

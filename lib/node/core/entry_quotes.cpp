@@ -1,3 +1,4 @@
+// A cache of the broker's latest quotes and fee rates, used to cap the size of entry orders. take() stores a broker's reply.
 #include "node/core/entry_quotes.hpp"
 
 #include "market/market_data/market_hours.hpp"
@@ -25,24 +26,24 @@ void EntryQuotes::take(ProductId product, const QuoteReply& reply, Time now) {
   products_[product].replied_at = now;
 }
 
-EntryQuotes::Known EntryQuotes::known(ProductId product) const {
+EntryQuotes::CachedProduct EntryQuotes::cached_product(ProductId product) const {
   const std::lock_guard lock(mutex_);
   const auto found = products_.find(product);
-  Known result = found == products_.end() ? Known{} : found->second;
+  CachedProduct result = found == products_.end() ? CachedProduct{} : found->second;
   if (!has_queries_) result.reply.status = QueryStatus::unsupported;
   return result;
 }
 
 // In a closed market, a request only shows whether the broker has quotes.
 bool EntryQuotes::needs_request(ProductId product, std::span<const MarketClosure> closures, Time now) const {
-  const Time replied_at = known(product).replied_at;
-  const bool has_quoted = known(product).reply.status == QueryStatus::ok;  // after a refusal, keep retrying
+  const Time replied_at = cached_product(product).replied_at;
+  const bool has_quoted = cached_product(product).reply.status == QueryStatus::ok;  // after a refusal, keep retrying
   if (has_quoted && !closures.empty() && is_closed(closures.back(), now)) return false;
   return now < replied_at || now - replied_at >= entry_quote_shared_ns;
 }
 
 BrokerQuote EntryQuotes::quote(ProductId product, std::span<const MarketClosure> closures, Time now) const {
-  const auto [terms, has_sessions, reply, replied_at] = known(product);
+  const auto [terms, has_sessions, reply, replied_at] = cached_product(product);
   const MarketClosure closure = closures.empty() ? MarketClosure{} : closures.back();
   BrokerQuote result{QuoteStatus::missing};
   if (terms.fee_rate && *terms.fee_rate < Ratio::whole(1)) result.fee_rate = std::max(*terms.fee_rate, Ratio{});

@@ -12,6 +12,7 @@ namespace tally {
 
 class EntryQuotes {
  public:
+  // Store the broker's reply to a query for market hours or for a quote.
   void take(const HoursReply& reply);
   void take(ProductId product, const QuoteReply& reply, Time now);
 
@@ -20,16 +21,16 @@ class EntryQuotes {
   BrokerQuote quote(ProductId product, std::span<const MarketClosure> closures, Time now) const;
 
  private:
-  struct Known {
+  struct CachedProduct {
     TradingTerms terms{};
     bool has_sessions = false;
     QuoteReply reply{QueryStatus::try_again};
     Time replied_at{};
   };
-  Known known(ProductId product) const;
+  CachedProduct cached_product(ProductId product) const;
 
   mutable std::mutex mutex_;
-  std::map<ProductId, Known> products_;
+  std::map<ProductId, CachedProduct> products_;
   bool has_queries_ = true;  // false: the broker has neither market hours nor quotes
 };
 

@@ -1,3 +1,4 @@
+// Converts request failures between exceptions and the JSON that is sent between processes.
 #include "node/core/failure.hpp"
 
 #include <algorithm>
@@ -55,7 +56,7 @@ bool is_permanent_refusal(std::string_view code) { return code.starts_with(bound
 std::string refusal_code_in(const json::object& response, std::string_view text) {
   if (const json::value* code = response.if_contains(refusal_code_key); code && code->is_string())
     return std::string(code->get_string());
-  // An older peer names the boundary's rule only in the text.
+  // An older peer sends no code, so look for the name of an input validation rule in the text.
   text.remove_prefix(std::min(text.find(boundary_code_prefix), text.size()));
   return std::string(text.substr(0, text.find(':')));
 }

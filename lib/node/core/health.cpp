@@ -1,3 +1,4 @@
+// Serializes a node's health report, and derives its list of problems and their messages for operators.
 #include "node/core/health.hpp"
 
 #include <algorithm>
@@ -160,11 +161,11 @@ std::string stale_prices_text(const HostedHealth& hosted) {
 
 std::string why_not_ready(const NodeHealth& health, std::string_view account) {
   if (account.empty() ? health.accounts.empty() : !health.find(account)) return std::string(text_of(Code::NO_ACCOUNT));
-  for (const AccountHealth& one : health.accounts) {
-    if (!account.empty() && one.account != account) continue;
-    if (one.leader.empty()) return std::string(text_of(Code::NO_LEADER));
-    if (one.hosted.broker != "connected") return std::string(text_of(Code::BROKER_DISCONNECTED));
-    if (!one.current()) return std::string(text_of(Code::CATCHING_UP));
+  for (const AccountHealth& candidate : health.accounts) {
+    if (!account.empty() && candidate.account != account) continue;
+    if (candidate.leader.empty()) return std::string(text_of(Code::NO_LEADER));
+    if (candidate.hosted.broker != "connected") return std::string(text_of(Code::BROKER_DISCONNECTED));
+    if (!candidate.current()) return std::string(text_of(Code::CATCHING_UP));
   }
   return "";
 }

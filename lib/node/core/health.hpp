@@ -81,9 +81,9 @@ struct MismatchHealth {
 BOOST_DESCRIBE_STRUCT(MismatchHealth, (), (subscription, product, status, reason))
 
 struct MismatchCounts {
-  std::uint32_t working = 0;
-  std::uint32_t pending = 0;
-  std::uint32_t missed = 0;
+  std::uint32_t working = 0;  // an order is in progress
+  std::uint32_t pending = 0;  // the entry is waiting
+  std::uint32_t missed = 0;   // the trade will not be retried
 };
 BOOST_DESCRIBE_STRUCT(MismatchCounts, (), (working, pending, missed))
 
@@ -92,11 +92,11 @@ struct StopHealth {
   std::string subscription{};
   std::string product{};
   std::string quantity{};
-  std::string level{};
-  std::string distance{};
-  std::string loss{};
-  std::string resting{};
-  std::string watched{};
+  std::string level{};     // the stop price
+  std::string distance{};  // distance to the stop, as a fraction of the price
+  std::string loss{};      // the loss at the stop price, before fees
+  std::string resting{};   // quantity covered by a stop order at the broker
+  std::string watched{};   // quantity whose stop the node monitors itself
   std::string note{};
 };
 BOOST_DESCRIBE_STRUCT(StopHealth, (), (subscription, product, quantity, level, distance, loss, resting, watched, note))

@@ -1,3 +1,4 @@
+// Runs a child process and exchanges data over its standard streams, with a deadline and a size limit on every call.
 #include "node/core/piped_process.hpp"
 
 #include <fcntl.h>
@@ -142,7 +143,7 @@ PipeResponse PipedProcess::pump(std::string_view input, std::chrono::millisecond
   const auto began = std::chrono::steady_clock::now();
   auto& [in, out, errors] = *streams_;
   PipeResponse response;
-  const auto with = [&](PipeOutcome outcome) {
+  const auto finish_with = [&](PipeOutcome outcome) {
     response.outcome = outcome;
     return std::move(response);
   };
@@ -153,11 +154,12 @@ PipeResponse PipedProcess::pump(std::string_view input, std::chrono::millisecond
     const std::size_t seen = response.output.size();
     out.read_into(response.output, output_bytes_max_);
     errors.read_into(response.errors, error_bytes_max);
-    if (response.output.size() > output_bytes_max_ || response.errors.size() > error_bytes_max) return with(PipeOutcome::flooded);
-    if (!until_exit && response.output.find('\n', seen) != std::string::npos) return with(PipeOutcome::done);
-    if (!running) return with(until_exit && child_->ended() == "exit 0" ? PipeOutcome::done : PipeOutcome::ended);
+    if (response.output.size() > output_bytes_max_ || response.errors.size() > error_bytes_max)
+      return finish_with(PipeOutcome::flooded);
+    if (!until_exit && response.output.find('\n', seen) != std::string::npos) return finish_with(PipeOutcome::done);
+    if (!running) return finish_with(until_exit && child_->ended() == "exit 0" ? PipeOutcome::done : PipeOutcome::ended);
     if (stop_.stop_requested()) timeout = std::min(timeout, timeout_after_stop);
-    if (std::chrono::steady_clock::now() >= began + timeout) return with(PipeOutcome::timed_out);
+    if (std::chrono::steady_clock::now() >= began + timeout) return finish_with(PipeOutcome::timed_out);
     if (beat_) beat_();
     std::array<pollfd, 3> watched{
         {{input.empty() ? -1 : in.ours(), POLLOUT, 0}, {out.ours(), POLLIN, 0}, {errors.ours(), POLLIN, 0}}};

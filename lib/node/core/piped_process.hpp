@@ -24,7 +24,7 @@ struct PipedOptions {
   std::size_t output_bytes_max = std::size_t{1} << 20;    // per call
   int death_signal = 0;                                   // as in ChildOptions
   std::stop_token stop{};                                 // a stop request makes a waiting call time out quickly
-  std::function<void()> beat{};                           // called while a call waits
+  std::function<void()> beat{};                           // heartbeat callback, called while a call waits
 };
 
 enum class PipeOutcome : std::uint8_t { done, ended, timed_out, flooded };

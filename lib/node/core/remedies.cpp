@@ -1,3 +1,4 @@
+// Builds the remedy texts that tell an operator how to fix a problem, and adds options to the `tally ...` commands in them.
 #include "node/core/remedies.hpp"
 
 #include <algorithm>
@@ -9,7 +10,7 @@ namespace tally {
 namespace {
 
 constexpr std::string_view quoted_command_start = "`tally ";
-constexpr std::string_view decisive_commands[] = {
+constexpr std::string_view problem_fixing_commands[] = {
     "tally alert ack",           "tally drift resolve",      "tally entity resume",      "tally flatten --subscription",
     "tally period close",        "tally reconcile",          "tally risk resume",        "tally strategy switch",
     "tally subscription accept", "tally subscription enter", "tally investor rebalance", "tally investor keep-cash"};
@@ -32,8 +33,8 @@ std::string completed_command(std::string command, const RemedyOptions& options)
   const auto add = [&](const char* option, const std::string& value) {
     if (!value.empty() && command.find(option) == std::string::npos) command.append(option).append(remedy_shell_word(value));
   };
-  for (const char* asking : {"tally flatten", "tally config apply", "tally investor rebalance"})
-    if (!options.can_confirm && command.starts_with(asking)) command += " --yes";
+  for (const char* prompting_command : {"tally flatten", "tally config apply", "tally investor rebalance"})
+    if (!options.can_confirm && command.starts_with(prompting_command)) command += " --yes";
   add(" --data ", options.data);
   if (!command.starts_with("tally cluster") && !command.starts_with("tally user")) add(" --account ", options.account);
   return command;
@@ -75,7 +76,7 @@ std::vector<std::string> remedy_commands(std::string_view remedy) {
     const std::string_view command = remedy.substr(at, length);
     const auto has = [&](std::string_view word) { return command.find(word) != std::string_view::npos; };
     if (command.ends_with("--help") || has(" INVESTOR ") || has(" SUBSCRIPTION ") || has(" PRICE ")) continue;
-    if (std::ranges::any_of(decisive_commands, [&](std::string_view start) { return command.starts_with(start); }))
+    if (std::ranges::any_of(problem_fixing_commands, [&](std::string_view start) { return command.starts_with(start); }))
       commands.emplace(commands.begin(), command);
   }
   return commands;

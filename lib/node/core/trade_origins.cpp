@@ -1,3 +1,5 @@
+// Tracks whether an account's trades were simulated or real. fold() applies one journal event. Trades are broker fills, internal
+// crosses, and reconciliation breaks (drifts) that were assigned to an investor.
 #include "node/core/trade_origins.hpp"
 
 #include <algorithm>

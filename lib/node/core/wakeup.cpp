@@ -1,3 +1,4 @@
+// Lets a thread sleep until a file descriptor is readable, a directory changes, or another thread notifies it.
 #include "node/core/wakeup.hpp"
 
 #include <poll.h>

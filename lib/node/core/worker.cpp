@@ -1,5 +1,6 @@
-// Worker, implemented as a CAF actor. No other file depends on that. One supervisor thread per process runs the timers and
-// measures how long each worker has been silent (without a heartbeat).
+// A supervised background worker, implemented as a CAF actor. It runs a recurring function (the step) and one-off tasks. Each
+// Turn message makes it run at most one of each. One supervisor thread per process runs the timers and measures how long each
+// worker has been silent (without a heartbeat).
 #include "node/core/worker.hpp"
 
 #include <pthread.h>
@@ -205,7 +206,7 @@ struct Worker::Body {
     woken = true;
   }
 
-  void take_faults(const std::string& faults) {
+  void apply_injected_faults(const std::string& faults) {
     const WorkerFault injected = worker_fault_in(faults, options.name);
     if (std::exchange(fault, injected) == injected) return;
     changed.notify_all();
@@ -321,7 +322,7 @@ class Supervisor {
   static void inject_faults() {
     const std::string faults = read_worker_faults();
     if (std::exchange(registry().faults, faults) == faults) return;
-    for (Worker::Body* body : registry().started) body->take_faults(faults);
+    for (Worker::Body* body : registry().started) body->apply_injected_faults(faults);
   }
 
   const Clock::duration round_interval_ = clock_check_interval();
@@ -332,20 +333,20 @@ class Supervisor {
 };
 
 // New threads inherit the signal mask, and must leave these signals to the main thread.
-class Spawning {
+class SpawnSignalGuard {
  public:
-  Spawning() {
+  SpawnSignalGuard() {
     sigset_t blocked;
     sigemptyset(&blocked);
     for (const int number : {SIGINT, SIGTERM}) sigaddset(&blocked, number);
     ::pthread_sigmask(SIG_BLOCK, &blocked, &previous_);
   }
-  ~Spawning() {
+  ~SpawnSignalGuard() {
     ::pthread_sigmask(SIG_SETMASK, &previous_, nullptr);
     caf::logger::set_current_actor_system(nullptr);  // or else the actor system could not end before this thread
   }
-  Spawning(const Spawning&) = delete;
-  Spawning& operator=(const Spawning&) = delete;
+  SpawnSignalGuard(const SpawnSignalGuard&) = delete;
+  SpawnSignalGuard& operator=(const SpawnSignalGuard&) = delete;
 
  private:
   sigset_t previous_{};
@@ -373,14 +374,14 @@ void Worker::start(WorkerOptions options) {
   worker_runtime::Registry& all = worker_runtime::registry();
   const worker_runtime::Lock lock(all.mutex);
   if (stopping() || body_->supervisor) return;
-  const worker_runtime::Spawning spawning;
+  const worker_runtime::SpawnSignalGuard spawning;
   body_->options = std::move(options);
   body_->supervisor = all.supervisor.lock();
   if (!body_->supervisor) all.supervisor = body_->supervisor = std::make_shared<worker_runtime::Supervisor>();
   body_->actor = body_->supervisor->spawn(body_);
   all.started.push_back(body_.get());
   all.timers_changed.notify_all();
-  body_->take_faults(all.faults);
+  body_->apply_injected_faults(all.faults);
   body_->schedule();
 }
 

@@ -1,3 +1,4 @@
+// Reads the faults that a test run injects into background workers. Each line has the form `KIND WORKER [PID]`.
 #include "node/core/worker_faults.hpp"
 
 #include <unistd.h>

@@ -1,3 +1,4 @@
+// Loads a YAML file that defines a model's input features, and reports each error with its line and column.
 #include "node/config/models/feature_file.hpp"
 
 #include "strategy/engine/mistake.hpp"
@@ -13,21 +14,21 @@ using strategy::Mistake;
 FeatureDefinition definition_of(const YAML::Node& root, const std::string& file) {
   if (!root.IsMap()) throw ProfileError(file + ":1:1: a feature file must be a mapping of keys to values");
   FeatureDefinition definition;
-  YamlSection all(file, "", root);
-  definition.features = all.value<std::string>("features");
-  if (all.has("description")) all.value<std::string>("description");
-  const auto universe = all.value<std::vector<std::string>>("universe");
-  if (universe.size() != 1) all.refuse("universe", "must list exactly one role, such as [main]");
+  YamlSection top(file, "", root);
+  definition.features = top.value<std::string>("features");
+  if (top.has("description")) top.value<std::string>("description");
+  const auto universe = top.value<std::vector<std::string>>("universe");
+  if (universe.size() != 1) top.refuse("universe", "must list exactly one role, such as [main]");
   definition.role = universe.front();
-  YamlSection timeframes = all.section("timeframes");
+  YamlSection timeframes = top.section("timeframes");
   definition.anchor = timeframes.value<std::string>("anchor");
   if (timeframes.has("coarser")) definition.timeframes = timeframes.value<std::vector<std::string>>("coarser");
   if (timeframes.has("zone")) definition.zone = timeframes.value<std::string>("zone");
   timeframes.finish();
-  YamlSection values = all.section("values");
+  YamlSection values = top.section("values");
   for (const std::string& name : values.keys()) definition.values.push_back({name, values.value<std::string>(name)});
-  if (all.has("columns")) definition.columns = all.value<std::vector<std::string>>("columns");
-  all.finish();
+  if (top.has("columns")) definition.columns = top.value<std::vector<std::string>>("columns");
+  top.finish();
   return definition;
 }
 

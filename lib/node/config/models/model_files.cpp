@@ -1,3 +1,4 @@
+// Content-addressed storage of trained models as DIRECTORY/<sha256>.model.
 #include "node/config/models/model_files.hpp"
 
 #include <algorithm>
@@ -34,6 +35,7 @@ advice::ModelPtr load_model(const std::filesystem::path& directory, const ModelH
   }
 }
 
+// Stores a model and returns its hash.
 ModelHash keep_model(const std::filesystem::path& directory, const std::string& bytes) {
   const ModelHash hash = hash_of(bytes);
   const std::filesystem::path file = file_of(directory, hash);

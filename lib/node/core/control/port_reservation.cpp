@@ -1,3 +1,4 @@
+// Reserves a loopback TCP port for a later listener. Binding the UDP port of the same number serves as the lock.
 #include "node/core/control/port_reservation.hpp"
 
 #include <arpa/inet.h>
@@ -25,11 +26,11 @@ bool PortReservation::reserve(unsigned long port) {
   if (port == 0 || port > 65'535) return false;
   address_ = "127.0.0.1:" + std::to_string(port);
   lock_ = ::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  sockaddr_in place{};
-  place.sin_family = AF_INET;
-  place.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  place.sin_port = htons(static_cast<std::uint16_t>(port));
-  bool is_free = ::bind(lock_, reinterpret_cast<const sockaddr*>(&place), sizeof place) == 0;
+  sockaddr_in endpoint{};
+  endpoint.sin_family = AF_INET;
+  endpoint.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  endpoint.sin_port = htons(static_cast<std::uint16_t>(port));
+  bool is_free = ::bind(lock_, reinterpret_cast<const sockaddr*>(&endpoint), sizeof endpoint) == 0;
   try {
     if (is_free) LineSocket::listen_tcp(address_);
   } catch (const SocketError&) {
