@@ -1,3 +1,5 @@
+// Derives an account's problems and operator tasks from its journal, for the health report. StatusFold holds the part that is
+// accumulated incrementally between calls.
 #include "node/operations/account_condition.hpp"
 
 #include "actors/broker_session/broker_session.hpp"

@@ -41,7 +41,7 @@ struct AccountCondition {
   std::vector<OpenResize> resizes{};
 };
 
-// Replays the journal from its last snapshot, and advances `fold`.
+// Replays the journal from its last snapshot. It also updates `fold`, the state that is accumulated between calls.
 AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
                                         StatusFold& fold);
 

@@ -1,3 +1,4 @@
+// Polls the status of an account's broker process for the health report.
 #include "node/operations/broker_probe.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,4 @@
+// A background worker that keeps the journal's caches up to date, so that a start or a failover reads only the newest entries.
 #include "node/operations/cache_keeper.hpp"
 
 #include <spdlog/spdlog.h>
@@ -33,6 +34,7 @@ struct CacheKeeperStopped : std::exception {};
 
 }  // namespace
 
+// Each query updates its own cache as a side effect, so the results are discarded.
 void update_caches(const Journal& journal, Symbol shard) {
   starting_point(journal, shard);
   if (!is_account_shard(shard)) return;
@@ -47,8 +49,8 @@ void update_caches(const Journal& journal, Symbol shard) {
   if (!account_books(journal, shard, {}).splits.empty()) split_bookings(journal, shard);
 }
 
-CacheKeeper::CacheKeeper(std::shared_ptr<const Journal> journal, const DataDirectory& data, Update also)
-    : journal_(std::move(journal)), data_(data), update_([more = std::move(also)](const Journal& observed, Symbol shard) {
+CacheKeeper::CacheKeeper(std::shared_ptr<const Journal> journal, const DataDirectory& data, Update extra_update)
+    : journal_(std::move(journal)), data_(data), update_([more = std::move(extra_update)](const Journal& observed, Symbol shard) {
         update_caches(observed, shard);
         if (more && is_account_shard(shard)) more(observed, shard);
       }) {

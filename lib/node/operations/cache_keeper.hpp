@@ -17,15 +17,15 @@ class CacheKeeper {
  public:
   using Update = std::function<void(const Journal&, Symbol shard)>;
 
-  // For a node. It calls update_caches() and `also`, and updates the caches of the console's reports.
-  CacheKeeper(std::shared_ptr<const Journal> journal, const DataDirectory& data, Update also = {});
+  // For a node. It calls update_caches() and `extra_update`, and updates the caches of the console's reports.
+  CacheKeeper(std::shared_ptr<const Journal> journal, const DataDirectory& data, Update extra_update = {});
   // For a broker process. It calls only `update`.
   CacheKeeper(std::shared_ptr<const Journal> journal, Update update);
 
  private:
   struct Progress {
-    Offset checked = 0;
-    Offset folded = 0;
+    Offset checked = 0;   // the last entry whose integrity has been verified
+    Offset folded = 0;    // the last entry that the caches cover
     Offset reported = 0;  // entries plus bars at the last update of the reports
   };
 

@@ -1,4 +1,5 @@
-// Operator tasks for open transfers, and for the cash differences that they may explain.
+// Operator tasks for open transfers, and for the cash differences with the broker (drifts) that they may explain. A remedy is the
+// advice shown with a task. A transfer has `moved` if the broker's balance appears to include it.
 #include "node/operations/cash_tasks.hpp"
 
 #include <algorithm>
@@ -29,8 +30,8 @@ struct CashView {
   const CashRange& range;
   Time now;
 
-  std::string shown(Money amount) const { return task_amount(treasury, amount); }
-  std::string typed(Money amount) const { return task_argument(treasury, amount); }
+  std::string display_amount(Money amount) const { return task_amount(treasury, amount); }
+  std::string command_argument(Money amount) const { return task_argument(treasury, amount); }
   bool is_outdated() const { return books.request && awaited_cash_check(treasury, 0); }
 };
 
@@ -66,10 +67,10 @@ std::string fee_remedy(const CashView& cash, const PendingTransfer& transfer) {
   const Money fee = -cash.range.residual;
   const std::string command =
       transfer.kind == PendingKind::announcement && cash.transfers.open.contains(transfer.number)
-          ? "transfer confirm " + std::to_string(transfer.number) + " --amount " + cash.typed(transfer.amount - fee)
-          : "fact charge " + cash.typed(fee) + " --investor " + std::string(transfer.investor.text());
-  return "If the bank took a fee of " + cash.shown(fee) + " for " + pending_text(cash, transfer) + ", run `tally " + command +
-         "`." +
+          ? "transfer confirm " + std::to_string(transfer.number) + " --amount " + cash.command_argument(transfer.amount - fee)
+          : "fact charge " + cash.command_argument(fee) + " --investor " + std::string(transfer.investor.text());
+  return "If the bank took a fee of " + cash.display_amount(fee) + " for " + pending_text(cash, transfer) + ", run `tally " +
+         command + "`." +
          (cash.treasury.leavers.contains(transfer.investor)
               ? " The closed investor then owes it. To bear it yourself, name your own investor instead."
               : "");
@@ -87,9 +88,9 @@ std::string deposit_reversal(const CashView& cash, std::uint64_t transfer, const
 std::string unclear_text(const CashView& cash) {
   const std::string text = " The broker's balance does not show whether it has moved.";
   const Money suspense = suspense_of(cash.treasury);
-  return text + (suspense > missing_cash(cash.treasury)
-                     ? " Up to " + cash.shown(suspense) + " may be missing, and is held back from all investors together."
-                     : "");
+  return text + (suspense > missing_cash(cash.treasury) ? " Up to " + cash.display_amount(suspense) +
+                                                              " may be missing, and is held back from all investors together."
+                                                        : "");
 }
 
 // Advises against sending a payout that is no longer covered, for example because income was reversed after it was booked.
@@ -129,7 +130,7 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   if (is_unclear) text += unclear_text(cash);
   const bool is_announced = transfer.status == TransferStatus::announced;
   const bool is_late = transfer.kind == TransferKind::deposit && !has_arrived && is_overdue(cash, transfer.requested_at);
-  const auto ending = [&] {
+  const auto cancel_command = [&] {
     return is_announced ? "`tally transfer cancel " + number + '`' : deposit_reversal(cash, transfer.number);
   };
   if (with_fee && is_unclear && (compared == with_fee || with_fee == cash.range.confirmed.data())) {
@@ -137,8 +138,8 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
              (compared == with_fee ? "it" : "transfer " + number) + ", run `tally transfer confirm " + number + "`.";
   } else if (is_announced && !has_arrived && may_be_recorded(cash.transfers, transfer)) {
     text = name + ", resembles a deposit that is recorded already.";
-    remedy = "If both are one payment, run " + ending() + ". Otherwise, when the broker shows it, run `tally transfer confirm " +
-             number + " --another`.";
+    remedy = "If both are one payment, run " + cancel_command() +
+             ". Otherwise, when the broker shows it, run `tally transfer confirm " + number + " --another`.";
   } else if (transfer.is_recorded_deposit() && !is_unclear) {
     text = name + ", has not arrived since " + local_date_text(cash.treasury, transfer.requested_at) + '.';
     remedy = "Ask the investor.";
@@ -146,7 +147,7 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   if (transfer.is_recorded_deposit() && is_unclear)
     remedy += " If you recorded a wrong amount, run " + deposit_reversal(cash, transfer.number, "wrong amount") +
               ", and record it again.";
-  if (is_late || (is_announced && is_unclear)) remedy += " If it will not arrive, run " + ending() + '.';
+  if (is_late || (is_announced && is_unclear)) remedy += " If it will not arrive, run " + cancel_command() + '.';
   if (is_unclear && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != with_fee)
     remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
   tasks.add(Code::TRANSFER_OPEN, number, std::move(text), std::move(remedy));
@@ -163,7 +164,7 @@ std::string sole_investor(const TreasuryState& treasury) {
 }
 
 std::string dated_withdrawal(const CashView& cash, std::string_view investor, Money amount, const UnassignedDrift& drift) {
-  return "`tally investor withdraw " + std::string(investor) + ' ' + cash.typed(amount) + " --date " +
+  return "`tally investor withdraw " + std::string(investor) + ' ' + cash.command_argument(amount) + " --date " +
          local_date_text(cash.treasury, drift.origin.last_at) + '`';
 }
 
@@ -171,7 +172,7 @@ std::string dated_withdrawal(const CashView& cash, std::string_view investor, Mo
 std::string sent_first_remedy(const CashView& cash, const UnassignedDrift& drift) {
   const auto fits = [&](Money amount) { return may_differ_by_fee(-drift.origin.unexplained, amount); };
   const auto completion = [&](InvestorId investor, Money amount, bool sells) {
-    return "If you have already sent the waiting withdrawal of " + cash.shown(amount) +
+    return "If you have already sent the waiting withdrawal of " + cash.display_amount(amount) +
            (sells ? ", wait for its sales, and then run " : ", run ") + dated_withdrawal(cash, investor.text(), amount, drift) +
            ". That completes it. Otherwise see docs/operations.md#missing-cash.";
   };
@@ -241,9 +242,9 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
       remedy.insert(0, "If the broker does not show a transfer that you have confirmed, wait for it, and assign nothing. ");
     if (!cash.range.pending.empty())  // a transfer may have been posted before it was recorded
       remedy.insert(0, "First confirm each pending transfer that the broker shows. ");
-    remedy += is_outflow
-                  ? ", and an unrecorded withdrawal with " + dated_withdrawal(cash, investor, drift.amount, drift)
-                  : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' + cash.typed(drift.amount) + '`';
+    remedy += is_outflow ? ", and an unrecorded withdrawal with " + dated_withdrawal(cash, investor, drift.amount, drift)
+                         : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' +
+                               cash.command_argument(drift.amount) + '`';
   }
   return remedy + ". Otherwise run `tally drift resolve " + std::to_string(number) +
          (!drift.product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
@@ -264,12 +265,12 @@ void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& t
   const Money missing = missing_cash(treasury);
   if (const Money hidden = hidden_deficit(treasury); missing == Money{} && hidden > Money{})
     tasks.add(Code::CASH_MISSING, treasury.currency,
-              "Up to " + cash.shown(hidden) + " may be missing behind the transfers in transit.",
+              "Up to " + cash.display_amount(hidden) + " may be missing behind the transfers in transit.",
               "Confirm each transfer that the broker shows, and run `tally reconcile`.");
   if (missing == Money{}) return;
   const bool stops = missing_cash_stops_payouts(treasury), is_exact = cash.range.match != BalanceMatch::none;
   tasks.add(problem_of(Code::CASH_MISSING, stops ? Severity::critical : Severity::warning,
-                       (is_exact ? "" : "At least ") + cash.shown(missing) + " is missing at the broker" +
+                       (is_exact ? "" : "At least ") + cash.display_amount(missing) + " is missing at the broker" +
                            (stops ? ", so no withdrawal is paid." : ". It is held back, and withdrawals continue."),
                        treasury.currency, std::move(remedy)));
 }

@@ -1,7 +1,7 @@
 // The operator's tasks for transfers and for differences in the broker's cash.
 //
-// The first command of a remedy is the next step, and its sentence states what the broker's statement must show for it. No
-// remedy credits or charges an amount that a pending transfer may explain.
+// Each task has a remedy, which is advice for the operator. Its first command is the next step, and the text states what the
+// broker's statement must show before that is run. No remedy books an amount that a pending transfer may explain.
 #pragma once
 
 #include "actors/treasury/state.hpp"

@@ -1,3 +1,5 @@
+// Predicts when the next bar should open, from the sessions and holidays in a strategy's calendar. `usual` is the prediction from
+// the bars of previous weeks.
 #include "node/operations/declared_hours.hpp"
 
 #include "market/calendar/local_time.hpp"

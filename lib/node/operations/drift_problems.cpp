@@ -1,3 +1,5 @@
+// Status problems for drifts, which are differences between the broker's position and the books. Each problem includes the
+// command that resolves it.
 #include "node/operations/drift_problems.hpp"
 
 #include <fmt/format.h>
@@ -69,7 +71,8 @@ std::string drift_assignment(std::uint64_t number, const std::string& owners, co
                      book.drift_cash ? netting::price_of_drift(book).text() : "PRICE");
 }
 
-// If the trade exceeds the exits, the command that leaves the other holders alone comes first.
+// The advice for an exit that a drift blocks. If the broker's trade is larger than the blocked exits, two commands are offered.
+// The first leaves the other holders' positions unchanged.
 std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& book, OpenDrift rest, Time now) {
   std::map<SubscriptionId, Quantity> shares;
   const std::vector<netting::HeldExit> exits = netting::held_exits(book, now);

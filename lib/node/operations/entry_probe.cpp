@@ -1,3 +1,5 @@
+// A health check for whether the risk limits leave room for any new position. It runs the pre-trade rules on the smallest
+// possible order of each followed signal source and product.
 #include "node/operations/entry_probe.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// The rules that turn observations of a running account (broker, bars, strategies and positions) into its health report.
 #include "node/operations/health_assessment.hpp"
 
 #include "files/time_text.hpp"
@@ -20,76 +21,78 @@ std::int64_t live_bar_length(const BarProgress& progress) {
 }
 
 // Returns the product's last bar. If none has arrived yet, it assumes the last bar that closed before the node started.
-LastBar expected_bars(const HealthObservations& seen, ProductId product, std::int64_t default_length_ns = 0) {
-  if (const LastBar last = seen.market.last_bar(product); last.length_ns > 0) return last;
-  const std::int64_t live = live_bar_length(seen.bars), length = live > 0 ? live : default_length_ns;
-  return length > 0 ? LastBar{seen.started_at + -(seen.started_at.ns % std::min(length, ns_per_day)), length} : LastBar{};
+LastBar expected_bars(const HealthObservations& observed, ProductId product, std::int64_t default_length_ns = 0) {
+  if (const LastBar last = observed.market.last_bar(product); last.length_ns > 0) return last;
+  const std::int64_t live = live_bar_length(observed.bars), length = live > 0 ? live : default_length_ns;
+  return length > 0 ? LastBar{observed.started_at + -(observed.started_at.ns % std::min(length, ns_per_day)), length} : LastBar{};
 }
 
-std::vector<MarketClosure> expected_closures(const HealthObservations& seen, ProductId product) {
-  const auto pause = seen.usual_pauses.find(product);
-  return pause == seen.usual_pauses.end() ? seen.market.closures(product) : std::vector{pause->second};
+std::vector<MarketClosure> expected_closures(const HealthObservations& observed, ProductId product) {
+  const auto pause = observed.usual_pauses.find(product);
+  return pause == observed.usual_pauses.end() ? observed.market.closures(product) : std::vector{pause->second};
 }
 
-bool is_bar_overdue(const HealthObservations& seen, ProductId product, const LastBar& last, std::int64_t grace_ns) {
+bool is_bar_overdue(const HealthObservations& observed, ProductId product, const LastBar& last, std::int64_t grace_ns) {
   // A local day has 25 hours when daylight saving time ends.
   const bool follows_local_days = last.length_ns >= ns_per_day && last.closed_at.ns % ns_per_day != 0;
-  return is_bar_due(last, seen.now + -(grace_ns + (follows_local_days ? ns_per_day / 24 : 0)), expected_closures(seen, product));
+  return is_bar_due(last, observed.now + -(grace_ns + (follows_local_days ? ns_per_day / 24 : 0)),
+                    expected_closures(observed, product));
 }
 
-bool has_stale_price(const HealthObservations& seen, ProductId product) {
-  const std::vector<MarketClosure> closures = expected_closures(seen, product);
-  const std::int64_t age_ms_max = seen.account.mark_age_ms_max;
-  const auto mark = seen.market.mark(product);
-  if (mark && open_time_between(mark->at, seen.now, closures) / ns_per_ms <= age_ms_max) return false;
-  const LastBar last = expected_bars(seen, product);
-  const bool closed = !closures.empty() && is_closed(closures.back(), seen.now);
+bool has_stale_price(const HealthObservations& observed, ProductId product) {
+  const std::vector<MarketClosure> closures = expected_closures(observed, product);
+  const std::int64_t age_ms_max = observed.account.mark_age_ms_max;
+  const auto mark = observed.market.mark(product);
+  if (mark && open_time_between(mark->at, observed.now, closures) / ns_per_ms <= age_ms_max) return false;
+  const LastBar last = expected_bars(observed, product);
+  const bool closed = !closures.empty() && is_closed(closures.back(), observed.now);
   const std::int64_t grace_ns = std::min(age_ms_max, stalled_after_ns / ns_per_ms) * ns_per_ms;
   if (last.length_ns == 0 || (!closed && last.length_ns <= grace_ns)) return true;
-  return is_bar_overdue(seen, product, last, grace_ns);
+  return is_bar_overdue(observed, product, last, grace_ns);
 }
 
 std::uint32_t progress_count(std::uint64_t count) {
   return static_cast<std::uint32_t>(std::min<std::uint64_t>(count, UINT32_MAX));
 }
 
-CatchUpHealth catch_up_of(const HealthObservations& seen) {
-  if (!seen.broker.catch_up.step.empty()) return seen.broker.catch_up;
-  if (seen.broker.connection != "connected") return {"orders"};
-  if (seen.account.reconciling || seen.bars.phase == BarPhase::awaiting_facts) return {"reconciliation"};
-  if (seen.bars.phase == BarPhase::fetching) return {"bars", seen.bars.products_done, seen.bars.products};
-  const auto behind = std::ranges::find(seen.strategies, StrategyProgress::State::catching_up, &StrategyProgress::state);
-  if (behind == seen.strategies.end()) return {};
+CatchUpHealth catch_up_of(const HealthObservations& observed) {
+  if (!observed.broker.catch_up.step.empty()) return observed.broker.catch_up;
+  if (observed.broker.connection != "connected") return {"orders"};
+  if (observed.account.reconciling || observed.bars.phase == BarPhase::awaiting_facts) return {"reconciliation"};
+  if (observed.bars.phase == BarPhase::fetching) return {"bars", observed.bars.products_done, observed.bars.products};
+  const auto behind = std::ranges::find(observed.strategies, StrategyProgress::State::catching_up, &StrategyProgress::state);
+  if (behind == observed.strategies.end()) return {};
   return {"strategies", progress_count(behind->done), progress_count(behind->total)};
 }
 
 // Empty if the strategy's bars are on time.
-std::string missing_bars_text(const HealthObservations& seen, const StrategyProgress& strategy) {
+std::string missing_bars_text(const HealthObservations& observed, const StrategyProgress& strategy) {
   constexpr std::int64_t bar_ahead_ns_max = 15 * ns_per_s;
-  for (const StrategyProgress::Product& role : strategy.products) {
-    const LastBar last = expected_bars(seen, role.product, role.bar_ns);
+  for (const StrategyProgress::Product& bound : strategy.products) {
+    const LastBar last = expected_bars(observed, bound.product, bound.bar_ns);
     // The broker process accepted this bar before a clock correction.
-    if (!seen.bars.interval.empty() && last.closed_at - seen.now > bar_ahead_ns_max)
-      return "the last bar of " + std::string(role.product.text()) + " is dated " + iso_time(last.closed_at) +
+    if (!observed.bars.interval.empty() && last.closed_at - observed.now > bar_ahead_ns_max)
+      return "the last bar of " + std::string(bound.product.text()) + " is dated " + iso_time(last.closed_at) +
              ", in the future, so newer bars are ignored until then. Check the clocks of the broker and this machine";
-    if (!seen.account.ended.contains(role.product) && is_bar_overdue(seen, role.product, last, stalled_after_ns))
-      return "no bar of " + std::string(role.product.text()) + " has arrived since " + iso_time(last.closed_at) +
+    if (!observed.account.ended.contains(bound.product) && is_bar_overdue(observed, bound.product, last, stalled_after_ns))
+      return "no bar of " + std::string(bound.product.text()) + " has arrived since " + iso_time(last.closed_at) +
              ". If its market has been open, check the price feed" +
-             (seen.market.closures(role.product).empty() ? ". If it has a holiday, list that in the strategy's calendar" : "");
+             (observed.market.closures(bound.product).empty() ? ". If it has a holiday, list that in the strategy's calendar"
+                                                              : "");
   }
   return {};
 }
 
-void add_strategy_health(const HealthObservations& seen, const StrategyProgress& strategy, HostedHealth& health) {
+void add_strategy_health(const HealthObservations& observed, const StrategyProgress& strategy, HostedHealth& health) {
   const std::string name(strategy.strategy.text());
-  const bool holds = seen.account.holding_sources.contains(strategy.strategy);
+  const bool holds = observed.account.holding_sources.contains(strategy.strategy);
   StrategyHealth row{name, std::string(strategy.state_name()), strategy.text,
                      std::max<std::int64_t>(strategy.evaluated_through.ns, 0)};
   const auto add = [&](ProblemCode code, bool critical, const std::string& text) {
     health.problems.push_back(
         problem_of(code, critical_if(critical), "Strategy " + name + text + (text.ends_with('.') ? "" : "."), name));
   };
-  const std::string missing = seen.live_clock && health.catch_up.step.empty() ? missing_bars_text(seen, strategy) : "";
+  const std::string missing = observed.live_clock && health.catch_up.step.empty() ? missing_bars_text(observed, strategy) : "";
   const bool may_signal = strategy.on || holds;  // a strategy that is switched off still sends its exits
   if (may_signal && strategy.is_stopped()) {
     add(strategy.state == StrategyProgress::State::paused ? ProblemCode(Code::STRATEGY_PAUSED)
@@ -98,10 +101,10 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
   } else if (may_signal && !missing.empty()) {
     row.state = "stalled";
     row.detail = missing;
-    add(Code::STRATEGY_STALLED, holds || seen.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
+    add(Code::STRATEGY_STALLED, holds || observed.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
   } else if (!strategy.on) {
     row.state = "off";
-  } else if (strategy.state == StrategyProgress::State::warming_up && seen.live_clock) {
+  } else if (strategy.state == StrategyProgress::State::warming_up && observed.live_clock) {
     add(Code::STRATEGY_WARMING_UP, false, " is " + strategy.text);
   }
   if (strategy.state == StrategyProgress::State::warming_up) {
@@ -121,18 +124,20 @@ HealthProblem unprotected_position_problem(const std::string& name) {
                     "Subscription " + name + " holds a position that its source does not, so no stop-loss protects it.", name);
 }
 
-void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
+void add_stuck_products(const HealthObservations& observed, HostedHealth& health) {
   constexpr std::int64_t report_lag_ns = 60 * ns_per_s;  // the hours and the instrument are reported separately
   std::map<ProductId, std::string> stuck;
-  for (const auto& [product, reason] : seen.account.blocked) {
-    const bool open = open_time_between(seen.now + -report_lag_ns, seen.now, seen.market.closures(product)) == report_lag_ns;
-    if (open && seen.live_clock && health.catch_up.step.empty()) stuck[product] = reason;
+  for (const auto& [product, reason] : observed.account.blocked) {
+    const bool open =
+        open_time_between(observed.now + -report_lag_ns, observed.now, observed.market.closures(product)) == report_lag_ns;
+    if (open && observed.live_clock && health.catch_up.step.empty()) stuck[product] = reason;
   }
-  for (const ProductId product : seen.account.failed_exits)
-    if (!seen.account.blocked.contains(product) && seen.live_clock && health.catch_up.step.empty())
+  for (const ProductId product : observed.account.failed_exits)
+    if (!observed.account.blocked.contains(product) && observed.live_clock && health.catch_up.step.empty())
       stuck[product] = "an exit was not filled and is being retried. `tally order list` shows the broker's response";
-  for (const auto& [product, reason] : seen.bars.stuck) stuck[product] = "its missing bars cannot be fetched (" + reason + ")";
-  for (const auto& [product, reason] : seen.broker.stuck) stuck[product] = reason;
+  for (const auto& [product, reason] : observed.bars.stuck)
+    stuck[product] = "its missing bars cannot be fetched (" + reason + ")";
+  for (const auto& [product, reason] : observed.broker.stuck) stuck[product] = reason;
   for (const auto& [product, reason] : stuck) {
     const std::string name(product.text());
     health.problems.push_back(problem_of(
@@ -140,37 +145,37 @@ void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
   }
 }
 
-void add_position_problems(const HealthObservations& seen, HostedHealth& health) {
-  for (const std::string& name : seen.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
+void add_position_problems(const HealthObservations& observed, HostedHealth& health) {
+  for (const std::string& name : observed.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
   const auto open_ns = [&](ProductId product, Time since) {
-    const bool needs_bar = seen.broker.fills_on_bars || seen.hidden_sessions.contains(product);
-    const std::int64_t wait_for_bar = needs_bar ? expected_bars(seen, product).length_ns : 0;
-    return open_time_between(since, seen.now, expected_closures(seen, product)) - wait_for_bar;
+    const bool needs_bar = observed.broker.fills_on_bars || observed.hidden_sessions.contains(product);
+    const std::int64_t wait_for_bar = needs_bar ? expected_bars(observed, product).length_ns : 0;
+    return open_time_between(since, observed.now, expected_closures(observed, product)) - wait_for_bar;
   };
   const auto gap_open_ns = [&](const PositionGap& gap) { return open_ns(gap.row.product, gap.since); };
-  for (HealthProblem& problem : gap_problems(seen.account.gaps, gap_open_ns)) {
+  for (HealthProblem& problem : gap_problems(observed.account.gaps, gap_open_ns)) {
     std::erase_if(health.tasks, [&](const HealthProblem& task) {  // the problem replaces it
       return task.code == Code::RESIZE_REFUSED && task.more == 0 && std::ranges::count(problem.subscriptions, task.subject) > 0;
     });
     health.problems.push_back(std::move(problem));
   }
-  if (health.catch_up.step.empty()) add_delayed_resizes(seen.account.resizes, open_ns, health.tasks);
+  if (health.catch_up.step.empty()) add_delayed_resizes(observed.account.resizes, open_ns, health.tasks);
 }
 
-void add_key_problem(const HealthObservations& seen, HostedHealth& health) {
-  const std::optional<Time> expiry = seen.broker.key_expires;
-  if (!expiry || *expiry - seen.now > key_warning_ns) return;
+void add_key_problem(const HealthObservations& observed, HostedHealth& health) {
+  const std::optional<Time> expiry = observed.broker.key_expires;
+  if (!expiry || *expiry - observed.now > key_warning_ns) return;
   health.problems.push_back(problem_of(Code::KEY_EXPIRING, "The broker's API key is valid until " + iso_time(*expiry) +
                                                                ". After that, not even an exit can be sent."));
 }
 
-void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
-  for (const ProductId product : seen.account.traded) {
-    if (seen.account.ended.contains(product)) continue;
-    const std::vector<MarketClosure> closures = expected_closures(seen, product);
-    const bool stale = seen.live_clock && (has_stale_price(seen, product) || seen.unquoted.contains(product));
-    const bool closed = !closures.empty() && is_closed(closures.back(), seen.now);
-    const auto mark = seen.market.mark(product);
+void add_price_rows(const HealthObservations& observed, HostedHealth& health) {
+  for (const ProductId product : observed.account.traded) {
+    if (observed.account.ended.contains(product)) continue;
+    const std::vector<MarketClosure> closures = expected_closures(observed, product);
+    const bool stale = observed.live_clock && (has_stale_price(observed, product) || observed.unquoted.contains(product));
+    const bool closed = !closures.empty() && is_closed(closures.back(), observed.now);
+    const auto mark = observed.market.mark(product);
     const char* state = stale ? "stale" : closed ? "closed" : "current";
     health.prices.push_back({std::string(product.text()), mark ? mark->price.text() : "", mark ? mark->at.ns : 0, state});
     if (stale) health.stale_products.emplace_back(product.text());
@@ -182,19 +187,19 @@ void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
   health.prices.resize(std::min(health.prices.size(), prices_listed_max));
 }
 
-bool needs_exchange_rate(const HealthObservations& seen, const ProductDefined& product) {
-  return !product.rate_product.empty() && seen.account.traded.contains(product.product) &&
-         !seen.account.ended.contains(product.product);
+bool needs_exchange_rate(const HealthObservations& observed, const ProductDefined& product) {
+  return !product.rate_product.empty() && observed.account.traded.contains(product.product) &&
+         !observed.account.ended.contains(product.product);
 }
 
 // A rate's age is measured at the product's last price, so a closed market or the wait for a bar does not make it stale.
-void add_rate_problems(const HealthObservations& seen, HostedHealth& health) {
+void add_rate_problems(const HealthObservations& observed, HostedHealth& health) {
   std::set<std::string> reported;
-  for (const ProductDefined& product : seen.products) {
-    if (!needs_exchange_rate(seen, product)) continue;
-    const auto mark = seen.market.mark(product.product);
-    const auto rate = seen.market.rate(product.product);
-    if (!mark || (rate && (mark->at - rate->at) / ns_per_ms <= seen.rate_age_ms_max)) continue;
+  for (const ProductDefined& product : observed.products) {
+    if (!needs_exchange_rate(observed, product)) continue;
+    const auto mark = observed.market.mark(product.product);
+    const auto rate = observed.market.rate(product.product);
+    if (!mark || (rate && (mark->at - rate->at) / ns_per_ms <= observed.rate_age_ms_max)) continue;
     if (!reported.insert(product.currency).second) continue;
     health.problems.push_back(problem_of(rate ? ProblemCode(Code::RATE_STALE) : ProblemCode(Code::RATE_MISSING),
                                          "Entries in " + product.currency + " products are denied, because the exchange rate " +
@@ -221,68 +226,68 @@ void mark_blocked_watches(const AccountCondition& account, HostedHealth& health)
 }
 
 // When replayed bars drive the clock, a price can be stale only because other products' bars have advanced the clock.
-bool plays_only_other_products(const HealthObservations& seen) {
-  const auto is_left_behind = [&](const auto& follower) { return has_stale_price(seen, follower.first.second); };
-  const auto is_current = [&](const MarkCaptured& mark) { return mark.at >= seen.now; };
-  const auto& followers = seen.account.followed.followers;
+bool plays_only_other_products(const HealthObservations& observed) {
+  const auto is_left_behind = [&](const auto& follower) { return has_stale_price(observed, follower.first.second); };
+  const auto is_current = [&](const MarkCaptured& mark) { return mark.at >= observed.now; };
+  const auto& followers = observed.account.followed.followers;
   return !followers.empty() && std::ranges::all_of(followers, is_left_behind) &&
-         std::ranges::any_of(seen.market.marks(), is_current);
+         std::ranges::any_of(observed.market.marks(), is_current);
 }
 
 }  // namespace
 
-std::vector<ProductId> rates_to_quote(const HealthObservations& seen) {
+std::vector<ProductId> rates_to_quote(const HealthObservations& observed) {
   std::set<ProductId> rates;
-  for (const ProductDefined& product : seen.products) {
-    if (!needs_exchange_rate(seen, product)) continue;
-    const auto rate = seen.market.rate(product.product);
-    if (!rate || (seen.now - rate->at) / ns_per_ms > seen.rate_age_ms_max / 2) rates.insert(product.rate_product);
+  for (const ProductDefined& product : observed.products) {
+    if (!needs_exchange_rate(observed, product)) continue;
+    const auto rate = observed.market.rate(product.product);
+    if (!rate || (observed.now - rate->at) / ns_per_ms > observed.rate_age_ms_max / 2) rates.insert(product.rate_product);
   }
   return {rates.begin(), rates.end()};
 }
 
-HostedHealth assess_health(const HealthObservations& seen) {
-  HostedHealth health{seen.broker.connection, seen.broker.detail};
-  health.clock = seen.live_clock ? "live" : "backtest";
-  health.venue = seen.venue;
-  if (seen.simulated) health.mode = seen.broker.dry_run ? "dry_run" : *seen.simulated ? "paper" : "real";
-  health.tasks = seen.account.tasks;
-  health.alert_causes = seen.account.alert_causes;
-  if (seen.broker.hides_margin) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
-  health.catch_up = catch_up_of(seen);
-  health.mismatches = seen.account.mismatches;
-  health.mismatch_counts = seen.account.mismatch_counts;
+HostedHealth assess_health(const HealthObservations& observed) {
+  HostedHealth health{observed.broker.connection, observed.broker.detail};
+  health.clock = observed.live_clock ? "live" : "backtest";
+  health.venue = observed.venue;
+  if (observed.simulated) health.mode = observed.broker.dry_run ? "dry_run" : *observed.simulated ? "paper" : "real";
+  health.tasks = observed.account.tasks;
+  health.alert_causes = observed.account.alert_causes;
+  if (observed.broker.hides_margin) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
+  health.catch_up = catch_up_of(observed);
+  health.mismatches = observed.account.mismatches;
+  health.mismatch_counts = observed.account.mismatch_counts;
   if (health.broker == "disconnected")
     health.problems.push_back(problem_of(Code::BROKER_DISCONNECTED, broker_lost_text(health)));
-  else if (!health.catch_up.step.empty() && seen.live_clock)
+  else if (!health.catch_up.step.empty() && observed.live_clock)
     health.problems.push_back(problem_of(
         Code::ACCOUNT_CATCHING_UP,
         "The account is catching up: " + catch_up_text(health.catch_up) + ". Signals and stop-losses may be delayed."));
-  if (seen.broker.dry_run)
+  if (observed.broker.dry_run)
     health.problems.push_back(problem_of(Code::DRY_RUN, "The broker process sends no orders, not even exits."));
-  if (!seen.broker.low_margin.empty())
-    health.problems.push_back(problem_of(Code::MARGIN_LOW, "The margin is low: " + seen.broker.low_margin + '.'));
-  for (const StrategyProgress& strategy : seen.strategies) add_strategy_health(seen, strategy, health);
-  health.problems.insert(health.problems.end(), seen.idle_subscriptions.begin(), seen.idle_subscriptions.end());
-  for (const SignalSourceId former : seen.former_strategies)
-    if (seen.account.holding_sources.contains(former))
+  if (!observed.broker.low_margin.empty())
+    health.problems.push_back(problem_of(Code::MARGIN_LOW, "The margin is low: " + observed.broker.low_margin + '.'));
+  for (const StrategyProgress& strategy : observed.strategies) add_strategy_health(observed, strategy, health);
+  health.problems.insert(health.problems.end(), observed.idle_subscriptions.begin(), observed.idle_subscriptions.end());
+  for (const SignalSourceId former : observed.former_strategies)
+    if (observed.account.holding_sources.contains(former))
       health.problems.push_back(missing_strategy_problem(std::string(former.text())));
-  add_stuck_products(seen, health);
-  add_price_rows(seen, health);
+  add_stuck_products(observed, health);
+  add_price_rows(observed, health);
   if (!health.stale_products.empty()) health.problems.push_back(problem_of(Code::PRICES_STALE, stale_prices_text(health)));
-  if (!seen.live_clock || health.catch_up.step.empty()) add_rate_problems(seen, health);
-  if (!seen.live_clock && plays_only_other_products(seen))
+  if (!observed.live_clock || health.catch_up.step.empty()) add_rate_problems(observed, health);
+  if (!observed.live_clock && plays_only_other_products(observed))
     health.tasks.push_back(problem_of(Code::PRICES_NOT_PLAYED,
                                       "No followed product has a current price, so every entry is denied.", "",
                                       "Include their bars in `tally play`."));
-  health.problems.insert(health.problems.end(), seen.account.problems.begin(), seen.account.problems.end());
-  if (seen.live_clock) add_position_problems(seen, health);  // after their causes, whose remedies must come first
+  health.problems.insert(health.problems.end(), observed.account.problems.begin(), observed.account.problems.end());
+  if (observed.live_clock) add_position_problems(observed, health);  // after their causes, whose remedies must come first
   const auto open_ns = [&](ProductId product, Time since) {
-    return open_time_between(since, seen.now, expected_closures(seen, product));
+    return open_time_between(since, observed.now, expected_closures(observed, product));
   };
-  add_protection_health(seen.account, seen.market, seen.now, open_ns, health);
-  add_key_problem(seen, health);
-  mark_blocked_watches(seen.account, health);
+  add_protection_health(observed.account, observed.market, observed.now, open_ns, health);
+  add_key_problem(observed, health);
+  mark_blocked_watches(observed.account, health);
   return health;
 }
 

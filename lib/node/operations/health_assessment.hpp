@@ -36,10 +36,10 @@ struct HealthObservations {
 };
 
 // The problems in the result have no start times (`since`) yet.
-HostedHealth assess_health(const HealthObservations& seen);
+HostedHealth assess_health(const HealthObservations& observed);
 
 // The products whose price is an exchange rate that is missing or will soon be stale. An entry would request their quotes, so
 // the monitor does too.
-std::vector<ProductId> rates_to_quote(const HealthObservations& seen);
+std::vector<ProductId> rates_to_quote(const HealthObservations& observed);
 
 }  // namespace tally

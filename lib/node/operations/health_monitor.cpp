@@ -1,3 +1,4 @@
+// A background worker that periodically observes a running account, publishes its health, and records the alerts that are due.
 #include "node/operations/health_monitor.hpp"
 
 #include <thread>
@@ -88,53 +89,53 @@ void HealthMonitor::step() {
 }
 
 HealthObservations HealthMonitor::initial_observations() const {
-  HealthObservations seen{node_.market(), condition_};
-  if (!node_.venue_is_remote()) seen.broker = {.connection = "connected", .fills_on_bars = true};
-  seen.live_clock = node_.time().mode() == TimeAuthority::Mode::live;
-  seen.venue = node_.profile().venue.venue.text();
-  seen.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.facts().simulated;
-  seen.products = node_.profile().products;
-  seen.rate_age_ms_max = node_.profile().account.rate_age_ms_max;
-  seen.started_at = started_at_;
-  seen.now = node_.time().now();
-  return seen;
+  HealthObservations observed{node_.market(), condition_};
+  if (!node_.venue_is_remote()) observed.broker = {.connection = "connected", .fills_on_bars = true};
+  observed.live_clock = node_.time().mode() == TimeAuthority::Mode::live;
+  observed.venue = node_.profile().venue.venue.text();
+  observed.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.facts().simulated;
+  observed.products = node_.profile().products;
+  observed.rate_age_ms_max = node_.profile().account.rate_age_ms_max;
+  observed.started_at = started_at_;
+  observed.now = node_.time().now();
+  return observed;
 }
 
 HostedHealth HealthMonitor::check(const std::stop_token& stop) {
-  HealthObservations seen = initial_observations();
-  if (node_.venue_is_remote()) seen.broker = probe_.poll(node_.venue_connected(), stop);
-  forward_broker_alerts(seen.broker.alerts);
-  seen.bars = node_.tape().progress();
+  HealthObservations observed = initial_observations();
+  if (node_.venue_is_remote()) observed.broker = probe_.poll(node_.venue_connected(), stop);
+  forward_broker_alerts(observed.broker.alerts);
+  observed.bars = node_.tape().progress();
   if (!recorded_strategies_) recorded_strategies_ = starting_point(node_.journal(), node_.account()).strategies;
-  seen.former_strategies = *recorded_strategies_;
+  observed.former_strategies = *recorded_strategies_;
   if (const StrategyRunner* runner = node_.strategies()) {
-    seen.strategies = seen.live_clock && health_.catch_up.step.empty() ? lasting_progress(*runner) : runner->progress();
-    for (const SignalSourceId name : runner->names()) seen.former_strategies.erase(name);
+    observed.strategies = observed.live_clock && health_.catch_up.step.empty() ? lasting_progress(*runner) : runner->progress();
+    for (const SignalSourceId name : runner->names()) observed.former_strategies.erase(name);
   }
   refresh_condition();
-  if (seen.live_clock) {
-    seen.usual_pauses = pauses_.under_way(node_.tape(), seen);
-    seen.hidden_sessions = pauses_.with_hidden_sessions(node_.tape(), seen);
-    seen.idle_subscriptions = idle_subscription_problems(condition_.followed, node_.heard_sources(), seen.strategies);
+  if (observed.live_clock) {
+    observed.usual_pauses = pauses_.under_way(node_.tape(), observed);
+    observed.hidden_sessions = pauses_.with_hidden_sessions(node_.tape(), observed);
+    observed.idle_subscriptions = idle_subscription_problems(condition_.followed, node_.heard_sources(), observed.strategies);
   }
-  seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
-  if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
-  if (const std::vector<ProductId> rates = rates_to_quote(seen); seen.knows_hours && !rates.empty())
+  observed.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
+  if (observed.knows_hours && observed.bars.interval.empty()) quote_products_without_bars();
+  if (const std::vector<ProductId> rates = rates_to_quote(observed); observed.knows_hours && !rates.empty())
     node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);
-  if (const std::vector<ProductId> products = protected_products(condition_); seen.knows_hours && !products.empty())
+  if (const std::vector<ProductId> products = protected_products(condition_); observed.knows_hours && !products.empty())
     node_.live_marks()->quotes().refresh(products, PriceNeed::watch);  // the next bar may be a day away
   for (const ProductId product : condition_.guarded)
-    if (seen.knows_hours && node_.live_marks()->quotes().lacks_quotes(product)) seen.unquoted.insert(product);
-  if (auto warnings = stop_distances_.check(seen, Clock::now(), condition_current_at_); !warnings.empty())
+    if (observed.knows_hours && node_.live_marks()->quotes().lacks_quotes(product)) observed.unquoted.insert(product);
+  if (auto warnings = stop_distances_.check(observed, Clock::now(), condition_current_at_); !warnings.empty())
     node_.node().submit(node_.account(), std::vector<Message>(warnings.begin(), warnings.end()), node_.name());
-  HostedHealth health = assess_health(seen);
+  HostedHealth health = assess_health(observed);
   const StatusFacts& facts = fold_.facts();
   health.alerts_checked_through = alerts_checked_through_.ns;
   if (facts.venue_unreachable) health.alert_causes.push_back({std::string(text_of(Code::VENUE_UNREACHABLE))});
   if (facts.fees_deferred) health.alert_causes.push_back({std::string(text_of(Code::FEES_DEFERRED))});
   if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
-  if (users_) check_tokens(seen, health);
-  add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, seen.now, health);
+  if (users_) check_tokens(observed, health);
+  add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, observed.now, health);
   add_alert_tasks(fold_.open_alerts(), health);
   return health;
 }
@@ -155,9 +156,9 @@ void HealthMonitor::refresh_condition() {
   refresh_not_before_ = began + refresh_pause_factor * (Clock::now() - began);
 }
 
-void HealthMonitor::check_tokens(const HealthObservations& seen, HostedHealth& health) {
+void HealthMonitor::check_tokens(const HealthObservations& observed, HostedHealth& health) {
   const auto check_with = [&](const UserLog::Contents& log) {
-    return tokens_.check(log, node_.account().text(), condition_.followed, seen.strategies, wall_time());
+    return tokens_.check(log, node_.account().text(), condition_.followed, observed.strategies, wall_time());
   };
   TokenWatch::Findings found;
   try {

@@ -33,7 +33,7 @@ class HealthMonitor {
   HostedHealth check(const std::stop_token& stop);
   HealthObservations initial_observations() const;
   void refresh_condition();
-  void check_tokens(const HealthObservations& seen, HostedHealth& health);
+  void check_tokens(const HealthObservations& observed, HostedHealth& health);
   void quote_products_without_bars();
   void forward_broker_alerts(const std::vector<AlertTriggered>& alerts);
   void record(AlertTriggered alert);

@@ -1,3 +1,5 @@
+// Tracks the deposits that are still uninvested, by applying journal events in order. A plan step is one automatic investment
+// under the investor's plan.
 #include "node/operations/idle_deposits.hpp"
 
 #include <algorithm>

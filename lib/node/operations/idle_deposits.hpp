@@ -1,5 +1,5 @@
-// The deposits that have not been allotted, withdrawn or dismissed. They are folded from the journal, because free cash alone
-// does not show whether somebody has chosen to keep it.
+// The deposits that have not been invested, withdrawn or deliberately kept as cash. They are derived from the journal's events,
+// because the cash balance alone does not show whether somebody has chosen to keep it.
 #pragma once
 
 #include <map>
@@ -23,7 +23,7 @@ struct IdleDeposits {
   };
   std::map<InvestorId, Owner> investors{};
 
-  void fold(const Message& event);
+  void fold(const Message& event);  // applies the next journal event
 };
 BOOST_DESCRIBE_STRUCT(IdleDeposits::Owner, (), (has_subscribed, deposits))
 BOOST_DESCRIBE_STRUCT(IdleDeposits, (), (investors))

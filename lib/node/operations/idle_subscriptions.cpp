@@ -1,3 +1,4 @@
+// Finds active subscriptions that will get no signal, because their source is mistyped or does not trade their product.
 #include "node/operations/idle_subscriptions.hpp"
 
 #include <algorithm>
@@ -48,7 +49,7 @@ FollowedSources read_followed_sources(ShardReading& reading) {
   return followed;
 }
 
-std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& followed, const HeardSources& heard,
+std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& followed, const HeardSources& known_sources,
                                                       const std::vector<StrategyProgress>& strategies) {
   std::vector<HealthProblem> problems;
   for (const auto& [key, subscription] : followed.followers) {
@@ -58,7 +59,7 @@ std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& fol
       const std::string cause = std::string("strategy ").append(source.text()).append(" is not bound to ").append(product.text());
       problems.push_back(idle_problem(subscription, cause, "Add the product under the strategy's `bind` in the profile"));
     } else if (resembles_a_strategy(source, strategies) || followed.unheeded.contains(product)) {
-      if (const std::string cause = heard.doubt(source); !cause.empty())
+      if (const std::string cause = known_sources.doubt(source); !cause.empty())
         problems.push_back(idle_problem(subscription, cause, "If that is an outside source, let it send a flat signal"));
     }
   }

@@ -21,7 +21,7 @@ struct FollowedSources {
 FollowedSources read_followed_sources(ShardReading& reading);
 
 // A source without signals may be an external one that has not started yet. It is reported only if its name looks mistyped.
-std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& followed, const HeardSources& heard,
+std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& followed, const HeardSources& known_sources,
                                                       const std::vector<StrategyProgress>& strategies);
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// The control operations that list, deploy, switch and roll back the models that filter an account's signals.
 #include "node/operations/model_operations.hpp"
 
 #include <boost/json.hpp>

@@ -1,3 +1,4 @@
+// Builds the status report's operator tasks, which are items that need attention but do not prevent trading.
 #include "node/operations/operator_tasks.hpp"
 
 #include <algorithm>
@@ -132,12 +133,12 @@ bool is_explained_by_plan(const TreasuryState& treasury, const PositionMismatch&
   return holdings.contains(mismatch.subscription) && holdings.at(mismatch.subscription).plan;
 }
 
-// "2026-03", "2026-Q1" or "2026", in the form of `like`.
-std::string period_label_at(Time at, const std::string& like, const Zone& zone) {
+// Returns "2026-03", "2026-Q1" or "2026", in the same format as `example`.
+std::string period_label_at(Time at, const std::string& example, const Zone& zone) {
   const std::string date = zone.date(at.ns);
-  if (like.find('Q') != std::string::npos)
+  if (example.find('Q') != std::string::npos)
     return date.substr(0, 5) + 'Q' + std::to_string((std::stoi(date.substr(5, 2)) + 2) / 3);
-  return date.substr(0, like.size() == 4 ? 4 : 7);
+  return date.substr(0, example.size() == 4 ? 4 : 7);
 }
 
 }  // namespace

@@ -24,6 +24,7 @@ bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, M
   return overdraft.units() > std::max(equity_of(treasury, investor), Money{}).units() / 100;
 }
 
+// Whether capital is being released from the investor's subscriptions, or is about to be.
 bool is_recalling(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
   const auto is_recall = [&](const WaitingInvestment& waiting) {
     return waiting.investor == account.investor && waiting.step == InvestmentStep::recall;

@@ -1,3 +1,4 @@
+// Previews the trades that a first deposit into an investment plan, or a rebalance, would cause. Nothing is recorded.
 #include "node/operations/plan_preview.hpp"
 
 #include <algorithm>
@@ -36,8 +37,8 @@ class PlanTrial {
         now_(std::max(now, reading.core().now)) {
     for (const auto& [product, market] : before_.markets) {
       market_.define(market.terms);
-      const Signal::State& known = reading.state<Signal>(product.symbol());
-      MarkCaptured mark{product, known.mark, "preview", known.mark_at, {}};
+      const Signal::State& signal_state = reading.state<Signal>(product.symbol());
+      MarkCaptured mark{product, signal_state.mark, "preview", signal_state.mark_at, {}};
       if (const auto newer = std::ranges::find(marks, product, &MarkCaptured::product);
           newer != marks.end() && newer->at > mark.at)
         mark = *newer;
@@ -90,6 +91,7 @@ class PlanTrial {
   }
 
  private:
+  // Returns the dry run's copy of an entity, which is made on first use.
   AnyCell& cell(const EntityRef& entity) {
     std::unique_ptr<AnyCell>& copy = cells_[entity];
     if (!copy) {
@@ -141,12 +143,12 @@ class PlanTrial {
     run_input(event);
   }
 
-  void run_input(Message input, std::vector<Message> beside = {}) {
-    market_.capture(input, beside);
-    beside.push_back(std::move(input));
+  void run_input(Message input, std::vector<Message> messages = {}) {
+    market_.capture(input, messages);
+    messages.push_back(std::move(input));
     Entry entry;
     entry.at = now_;
-    for (Message& message : beside) entry.events.push_back({{}, 0, std::move(message)});
+    for (Message& message : messages) entry.events.push_back({{}, 0, std::move(message)});
     for (Plan steps; !entry.events.empty();) {
       std::vector<Event> decided;
       routing_->plan(entry, steps);
@@ -174,7 +176,7 @@ class PlanTrial {
     }
   }
 
-  void reach(const Deadline& deadline) {
+  void fire_deadline(const Deadline& deadline) {
     now_ = std::max(now_, deadline.at);
     std::vector<Message> quotes;
     if (const ProductId product(deadline.target.key); deadline.target.kind == EntityKind::signal)
@@ -258,7 +260,7 @@ class PlanTrial {
 
   PlanPreview finish() {
     for (std::size_t reached = 0; reached < previewed_deadlines_max && !(intents_.empty() && deadlines_.empty()); ++reached) {
-      if (intents_.empty()) reach(deadlines_.extract(deadlines_.begin()).value());
+      if (intents_.empty()) fire_deadline(deadlines_.extract(deadlines_.begin()).value());
       for (const auto& [product, intents] : std::exchange(intents_, {})) fill(product, intents);
     }
     for (const SubscriptionId name : resized_) explain(name);

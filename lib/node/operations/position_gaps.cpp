@@ -1,3 +1,5 @@
+// Finds position gaps, which are unintended differences between a subscription's target and actual position, and reports them as
+// health problems. `state.heard` is the last signal that the subscription received.
 #include "node/operations/position_gaps.hpp"
 
 #include <fmt/format.h>
@@ -46,15 +48,15 @@ std::string gap_names(const std::vector<const PositionGap*>& group) {
 
 // If a limit denied the entry, a retry would be denied too, so `accept` is suggested first.
 std::string missed_entry_remedy(const PositionMismatch& row, bool is_alone) {
-  const std::string whom = is_alone ? std::string(row.subscription.text())
-                                    : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
+  const std::string selector = is_alone ? std::string(row.subscription.text())
+                                        : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
   if (const RefusalKind kind = row_of_code(row.rule.text()).refusal.kind;
       kind == RefusalKind::limit || kind == RefusalKind::terms)
     return fmt::format(
         "To accept this, run `tally subscription accept {0}`. Or remove the cause, and run `tally subscription enter {0}`.",
-        whom);
+        selector);
   return fmt::format("To enter now, run `tally subscription enter {0}`. To accept this, run `tally subscription accept {0}`.",
-                     whom);
+                     selector);
 }
 
 HealthProblem gap_problem(const std::vector<const PositionGap*>& group) {

@@ -1,3 +1,5 @@
+// The control operation that returns a page of the broker's historical bars. Pages are fetched in the background. If one takes
+// more than a second, the caller gets try_again and collects it with a later request.
 #include "node/operations/price_history_operation.hpp"
 
 #include <boost/json.hpp>
@@ -20,11 +22,11 @@ class PendingHistoryPages {
     if (!lock) return not_yet();
     const Key key{query.product, query.interval, query.from};
     if (!pages_.contains(key)) {
-      if (pages_.size() == pages_max) std::erase_if(pages_, [](const auto& one) { return arrives(one.second, 0); });
+      if (pages_.size() == pages_max) std::erase_if(pages_, [](const auto& one) { return is_ready_within(one.second, 0); });
       if (pages_.size() == pages_max) return not_yet();
       pages_[key] = std::async(std::launch::async, [this, query] { return queries_.history(query); });
     }
-    return arrives(pages_.at(key), 1) ? pages_.extract(key).mapped().get() : not_yet();
+    return is_ready_within(pages_.at(key), 1) ? pages_.extract(key).mapped().get() : not_yet();
   }
 
  private:
@@ -32,7 +34,7 @@ class PendingHistoryPages {
   static constexpr std::size_t pages_max = 8;
 
   static HistoryReply not_yet() { return {QueryStatus::try_again, "the broker has not responded yet"}; }
-  static bool arrives(const std::future<HistoryReply>& reply, int seconds) {
+  static bool is_ready_within(const std::future<HistoryReply>& reply, int seconds) {
     return reply.wait_for(std::chrono::seconds(seconds)) == std::future_status::ready;
   }
 

@@ -1,3 +1,5 @@
+// Tracks health problems over time. A lasting problem raises one alert, and a recovery alert when it ends. Some alerts are
+// postponed during the settling period, which is up to two minutes after a start or after the machine wakes from sleep.
 #include "node/operations/problem_tracker.hpp"
 
 #include <algorithm>

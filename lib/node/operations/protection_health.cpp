@@ -1,3 +1,5 @@
+// The health report's section on protective stops and margin close-out. A stop either rests at the broker as an order, or is
+// watched by the node. It is "unrested" while its order is missing at the broker.
 #include "node/operations/protection_health.hpp"
 
 #include <spdlog/spdlog.h>

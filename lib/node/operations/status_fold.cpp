@@ -1,3 +1,4 @@
+// Accumulates the journal-derived parts of the status report, one entry at a time. The state is cached between runs.
 #include "node/operations/status_fold.hpp"
 
 #include "actors/subscription/rules.hpp"
@@ -15,14 +16,14 @@ struct CachedStatusFold {
 BOOST_DESCRIBE_STRUCT(CachedStatusFold, (), (read, facts, alerts))
 
 void StatusFold::advance(const Journal& journal, Symbol account) {
-  const auto take = [this](const Entry& entry) { fold(entry); };
-  if (read_ > 0) return for_each_entry(journal, account, read_ + 1, journal.committed(account), take);
+  const auto apply_entry = [this](const Entry& entry) { fold(entry); };
+  if (read_ > 0) return for_each_entry(journal, account, read_ + 1, journal.committed(account), apply_entry);
   const auto restore = [this](const CachedStatusFold& cached) {
     read_ = cached.read;
     facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/6", restore, take, [this] {
+  fold_on<CachedStatusFold>(journal, account, "status/6", restore, apply_entry, [this] {
     CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;

@@ -15,8 +15,8 @@ using StopCrossings = std::map<SubscriptionId, Time>;
 struct StatusFacts {
   std::optional<bool> simulated{};  // whether the most recently connected venue is simulated
   Time newest_alert_at{};
-  bool second_approval = false;
-  bool funded = false;
+  bool second_approval = false;  // the transfer policy requires a second operator
+  bool funded = false;           // an investor's ledger has had a booking
   std::string last_closed_period{};
   Time period_open_since{};        // the end of the last closed period, or else when the account was first funded
   bool venue_unreachable = false;  // since the last reconciliation

@@ -1,3 +1,4 @@
+// Warns when a position stays open beyond its stop distance, once its signal source has had time to send an exit.
 #include "node/operations/stop_distance_watch.hpp"
 
 #include "actors/netting_book/netting_book.hpp"
@@ -16,21 +17,22 @@ constexpr std::int64_t outside_exit_wait_ns = 60 * ns_per_s;
 // subscription's stop distance from its fill price. The distance is at most doubled for a worse fill, so that a subscription that
 // entered late still gets a warning.
 Money value_at_source_stop(const Subscription::State& state, const Signal::State& signal, Money loss) {
-  const Money own = cost_basis(state.lots, state.multiplier) - loss;
+  const Money subscription_stop_value = cost_basis(state.lots, state.multiplier) - loss;
   const auto openings = signal.openings.find(state.source);
-  if (openings == signal.openings.end()) return own;
+  if (openings == signal.openings.end()) return subscription_stop_value;
   const Signal::Opening& opening = openings->second.first;
   StopTerms terms{opening.direction, opening.ratio, Ratio::whole(1)};
   set_stop_level(terms, opening.mark, opening.mark_at);
-  if (!terms.level) return own;
-  return std::clamp(notional(*terms.level - opening.spun_off, state.position, state.multiplier), own - loss, own);
+  if (!terms.level) return subscription_stop_value;
+  return std::clamp(notional(*terms.level - opening.spun_off, state.position, state.multiplier), subscription_stop_value - loss,
+                    subscription_stop_value);
 }
 
-bool source_has_seen_price(const HealthObservations& seen, SignalSourceId source, Time priced_at) {
+bool source_has_seen_price(const HealthObservations& observed, SignalSourceId source, Time priced_at) {
   using State = StrategyProgress::State;
-  const auto strategy = std::ranges::find(seen.strategies, source, &StrategyProgress::strategy);
-  if (strategy == seen.strategies.end() || strategy->state == State::paused || strategy->state == State::stalled)
-    return !seen.live_clock || seen.now - priced_at >= outside_exit_wait_ns;
+  const auto strategy = std::ranges::find(observed.strategies, source, &StrategyProgress::strategy);
+  if (strategy == observed.strategies.end() || strategy->state == State::paused || strategy->state == State::stalled)
+    return !observed.live_clock || observed.now - priced_at >= outside_exit_wait_ns;
   return strategy->state != State::catching_up && strategy->evaluated_through >= priced_at;
 }
 
@@ -50,24 +52,24 @@ std::vector<CrossedPosition> crossed_positions(ShardReading& reading, const Stop
   return positions;
 }
 
-std::vector<AlertTriggered> StopDistanceWatch::check(const HealthObservations& seen, Clock::time_point now,
+std::vector<AlertTriggered> StopDistanceWatch::check(const HealthObservations& observed, Clock::time_point now,
                                                      Clock::time_point read_at) {
   std::vector<AlertTriggered> warnings;
   const auto before = std::exchange(breaches_, {});
-  for (const CrossedPosition& position : seen.account.crossed) {
-    const auto mark = seen.market.mark(position.product);
+  for (const CrossedPosition& position : observed.account.crossed) {
+    const auto mark = observed.market.mark(position.product);
     if (!mark || mark->at <= position.converted_at) continue;
     if (notional(mark->price, position.quantity, position.multiplier) > position.value_at_stop) continue;
     const std::pair key(position.subscription, position.crossed_at);
     Breach& breach = breaches_[key] = before.contains(key) ? before.at(key) : Breach{mark->at};
     breach.since = std::min(breach.since, mark->at);  // the clock may have been set back
-    if (!breach.source_saw_at && source_has_seen_price(seen, position.source, breach.since)) breach.source_saw_at = now;
+    if (!breach.source_saw_at && source_has_seen_price(observed, position.source, breach.since)) breach.source_saw_at = now;
     if (!breach.source_saw_at || read_at - *breach.source_saw_at < exit_delay || std::exchange(breach.warned, true)) continue;
     warnings.push_back({rules::stop_loss_crossed, Severity::warning, std::string(position.subscription.text()),
                         "the mark price " + mark->price.text() +
                             " is beyond the stop distance. The source has sent no exit and no stop order exists, so the "
                             "position stays open",
-                        seen.now});
+                        observed.now});
   }
   return warnings;
 }

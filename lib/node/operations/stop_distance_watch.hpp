@@ -35,8 +35,8 @@ class StopDistanceWatch {
   // The time allowed for the source's exit to reach the journal after the source has seen the price.
   static constexpr std::chrono::seconds exit_delay{5};
 
-  // Returns the warnings that are due. `read_at` is the last time at which `seen.account` was known to be current.
-  std::vector<AlertTriggered> check(const HealthObservations& seen, Clock::time_point now, Clock::time_point read_at);
+  // Returns the warnings that are due. `read_at` is the last time at which `observed.account` was known to be current.
+  std::vector<AlertTriggered> check(const HealthObservations& observed, Clock::time_point now, Clock::time_point read_at);
 
  private:
   struct Breach {

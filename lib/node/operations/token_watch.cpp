@@ -1,3 +1,5 @@
+// Status tasks and alerts for API tokens that expire soon, and for positions whose signal provider has no token to send an exit.
+// For a provider's user or token, the field `of` names the signal source.
 #include "node/operations/token_watch.hpp"
 
 #include <fmt/format.h>
@@ -13,7 +15,9 @@ namespace tally {
 namespace {
 
 // A login with no account either has access to all accounts or can still be assigned to any of them.
-bool login_covers(const std::string& own, std::string_view account) { return own.empty() || own == account; }
+bool login_covers(const std::string& login_account, std::string_view account) {
+  return login_account.empty() || login_account == account;
+}
 
 HealthProblem expiring_token_task(const StoredUser& user, const StoredToken& token) {
   const std::string id = id_of_secret(token.hash);

@@ -1,3 +1,5 @@
+// Tracks how long each subscription has been trying to exit or to enter, by applying journal events in order. One attempt spans
+// all retries of the same trade.
 #include "node/operations/trade_attempts.hpp"
 
 #include <utility>

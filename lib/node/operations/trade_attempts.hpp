@@ -1,5 +1,5 @@
-// The time since which each subscription has been trying to exit or to enter. It is folded from the journal, so neither a retry,
-// a repeated signal nor a restart resets it.
+// The time since which each subscription has been trying to exit or to enter. It is derived from the journal's events, so a
+// retry, a repeated signal or a restart does not reset it.
 #pragma once
 
 #include <map>
@@ -28,8 +28,8 @@ BOOST_DESCRIBE_STRUCT(TradeAttempt, (),
 
 struct TradeAttempts {
   std::map<SubscriptionId, TradeAttempt> subscriptions{};
-  bool halted_by_limit = false;  // a risk limit's halt caused the latest cancellation of entries
-  bool limit_halt_stands = false;
+  bool halted_by_limit = false;    // a risk limit's halt caused the latest cancellation of entries
+  bool limit_halt_stands = false;  // a risk limit's halt is still in force
 
   void fold(const Message& event, Time at);
   TradeAttempt of(SubscriptionId subscription) const;

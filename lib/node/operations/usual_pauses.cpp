@@ -1,3 +1,6 @@
+// Infers regular market closures (nights and weekends) from the bars of the previous two weeks, if the broker reports no trading
+// hours. The health check then does not mistake a closure for a stalled feed. The tape is the recorded stream of bars, and a run
+// is a span of contiguous bars.
 #include "node/operations/usual_pauses.hpp"
 
 #include "actors/host/live/time_authority.hpp"
@@ -28,46 +31,48 @@ HistoryReply first_history_page(BarTape& tape, ProductId product, Time from) {
 void apply_calendar(const StrategyProgress& strategy, const MarketView& market, std::map<ProductId, MarketClosure>& pauses) {
   if (pauses.empty() || !strategy.program || strategy.program->extensions.calendar.empty()) return;
   const DeclaredHours hours(*strategy.program);
-  for (const StrategyProgress::Product& role : strategy.products)
-    if (const auto pause = pauses.find(role.product); pause != pauses.end())
-      pause->second.opens_at = hours.next_open(market.last_bar(role.product), pause->second.opens_at);
+  for (const StrategyProgress::Product& bound : strategy.products)
+    if (const auto pause = pauses.find(bound.product); pause != pauses.end())
+      pause->second.opens_at = hours.next_open(market.last_bar(bound.product), pause->second.opens_at);
 }
 
-std::chrono::steady_clock::time_point history_deadline(const HealthObservations& seen) {
-  if (seen.broker.connection != "connected" || seen.bars.phase != BarPhase::live) return {};
+std::chrono::steady_clock::time_point history_deadline(const HealthObservations& observed) {
+  if (observed.broker.connection != "connected" || observed.bars.phase != BarPhase::live) return {};
   return std::chrono::steady_clock::now() + std::chrono::seconds(1);
 }
 
 }  // namespace
 
-std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const HealthObservations& seen) {
-  const Deadline deadline = history_deadline(seen);
-  std::set<ProductId> products = seen.account.traded;
-  for (const StrategyProgress& strategy : seen.strategies)
-    for (const StrategyProgress::Product& role : strategy.products) products.insert(role.product);
+// Returns the regular closure that each product with a late bar is currently in.
+std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const HealthObservations& observed) {
+  const Deadline deadline = history_deadline(observed);
+  std::set<ProductId> products = observed.account.traded;
+  for (const StrategyProgress& strategy : observed.strategies)
+    for (const StrategyProgress::Product& bound : strategy.products) products.insert(bound.product);
   std::map<ProductId, MarketClosure> pauses;
   for (const ProductId product : products) {
-    const LastBar last = seen.market.last_bar(product);
-    if (!is_bar_due(last, seen.now + -pause_retry_ns, {}) || std::ranges::any_of(seen.market.closures(product), has_length))
+    const LastBar last = observed.market.last_bar(product);
+    if (!is_bar_due(last, observed.now + -pause_retry_ns, {}) ||
+        std::ranges::any_of(observed.market.closures(product), has_length))
       continue;
-    pauses[product] = {last.closed_at, next_open(tape, product, last, seen.now, deadline, pauses_[product])};
+    pauses[product] = {last.closed_at, next_open(tape, product, last, observed.now, deadline, pauses_[product])};
   }
-  for (const StrategyProgress& strategy : seen.strategies) apply_calendar(strategy, seen.market, pauses);
+  for (const StrategyProgress& strategy : observed.strategies) apply_calendar(strategy, observed.market, pauses);
   std::erase_if(pauses, [&](const auto& pause) { return !has_length(pause.second); });
   return pauses;
 }
 
-std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const HealthObservations& seen) {
+std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const HealthObservations& observed) {
   constexpr std::int64_t first_saturday_noon_ns = 5 * ns_per_day / 2;
-  const Time saturday = seen.now + -((seen.now.ns - first_saturday_noon_ns) % pause_period_ns);
-  const Deadline deadline = history_deadline(seen);
+  const Time saturday = observed.now + -((observed.now.ns - first_saturday_noon_ns) % pause_period_ns);
+  const Deadline deadline = history_deadline(observed);
   std::set<ProductId> products;
-  for (const PositionGap& gap : seen.account.gaps) {
+  for (const PositionGap& gap : observed.account.gaps) {
     const ProductId product = gap.row.product;
-    if (gap.kind == GapKind::missed_entry || seen.market.last_bar(product).length_ns < ns_per_day ||
-        std::ranges::any_of(seen.market.closures(product), has_length))
+    if (gap.kind == GapKind::missed_entry || observed.market.last_bar(product).length_ns < ns_per_day ||
+        std::ranges::any_of(observed.market.closures(product), has_length))
       continue;
-    if (next_open(tape, product, {saturday}, seen.now, deadline, weekends_[product]) - saturday >= ns_per_day)
+    if (next_open(tape, product, {saturday}, observed.now, deadline, weekends_[product]) - saturday >= ns_per_day)
       products.insert(product);
   }
   return products;

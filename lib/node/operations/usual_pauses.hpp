@@ -16,10 +16,10 @@ class UsualPauses {
  public:
   // Returns the current usual pause of each product that has no trading hours and whose next bar is late. Starts no further venue
   // requests after about a second.
-  std::map<ProductId, MarketClosure> under_way(BarTape& tape, const HealthObservations& seen);
+  std::map<ProductId, MarketClosure> under_way(BarTape& tape, const HealthObservations& observed);
   // Returns the products with a waiting order whose market has trading sessions that their daily or longer bars do not show. Such
   // a market is recognized by its weekend gap.
-  std::set<ProductId> with_hidden_sessions(BarTape& tape, const HealthObservations& seen);
+  std::set<ProductId> with_hidden_sessions(BarTape& tape, const HealthObservations& observed);
 
  private:
   using Deadline = std::chrono::steady_clock::time_point;

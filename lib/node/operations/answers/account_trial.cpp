@@ -1,3 +1,5 @@
+// Dry runs of commands on an in-memory copy of an account, for previews. Nothing is recorded. A command's cascade is the list of
+// journal entries that it causes, and a drift is a reconciliation break.
 #include "node/operations/answers/account_trial.hpp"
 
 #include <boost/json.hpp>
@@ -37,7 +39,7 @@ std::optional<AdvanceTransfer> trial_approval(const CommandAnswer& answer) {
   return std::nullopt;
 }
 
-std::string drift_bearer_line(const DriftResolved& drift) {
+std::string drift_assignment_line(const DriftResolved& drift) {
   std::string text(drift.investor.value_or(InvestorId{}).text());
   if (drift.subscription) text += " (" + std::string(drift.subscription->text()) + ')';
   const std::string currency = drift.cash_currency.empty() ? "" : ' ' + drift.cash_currency;
@@ -47,12 +49,12 @@ std::string drift_bearer_line(const DriftResolved& drift) {
          std::string(drift.product.text()) + " at " + drift.price.text() + currency;
 }
 
-std::vector<std::string> drift_bearer_lines(const CommandAnswer& answer) {
+std::vector<std::string> drift_assignment_lines(const CommandAnswer& answer) {
   std::vector<std::string> lines;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* drift = std::get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned)
-        lines.push_back(drift_bearer_line(*drift));
+        lines.push_back(drift_assignment_line(*drift));
   if (lines.empty()) lines.emplace_back("No balance changes");
   return lines;
 }
@@ -119,7 +121,7 @@ BookingPreview preview_booking(const Where& where, const Message& command) {
   const std::optional<AdvanceTransfer> approval = trial_approval(answer);
   const CommandAnswer result = approval ? trial.run(*approval) : answer;
   const bool assigns_drift = std::holds_alternative<ResolveDrift>(command);
-  BookingPreview preview{assigns_drift ? drift_bearer_lines(result) : accounting_lines(command, result), answer.notes};
+  BookingPreview preview{assigns_drift ? drift_assignment_lines(result) : accounting_lines(command, result), answer.notes};
   if (approval) preview.lines.insert(preview.lines.begin(), "This needs a second operator. After their approval:");
   return preview;
 }

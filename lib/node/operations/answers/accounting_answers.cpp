@@ -1,3 +1,5 @@
+// Formats the results of accounting commands for users. A fact is a corporate action or a payment that is not a trade, such as a
+// dividend. A command's cascade is the list of journal entries that it caused.
 #include "node/operations/answers/accounting_answers.hpp"
 
 #include <algorithm>
@@ -183,7 +185,7 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
     for (const Event& event : entry->events) {
       const Message& body = event.body;
       if (const auto* recorded = std::get_if<FactRecorded>(&body)) facts[recorded->number] = recorded;
-      if (const auto* again = std::get_if<FactAllocated>(&body)) allocated.insert(again->fact);
+      if (const auto* allocation = std::get_if<FactAllocated>(&body)) allocated.insert(allocation->fact);
       if (const auto* updated = std::get_if<TransferUpdated>(&body)) transfers[updated->transfer.number] = &updated->transfer;
       if (const auto* assessed = std::get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
       if (const auto* reversed = std::get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);

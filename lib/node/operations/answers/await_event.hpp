@@ -8,7 +8,8 @@
 
 namespace tally {
 
-// Passes each committed event from the entry `from` on to `is_last`, until that returns true. Returns false after `timeout`.
+// Polls the committed events, starting at the journal offset `from`. Returns true as soon as `is_last` accepts an event, and
+// false after `timeout`.
 template <class IsLast>
 bool await_event(NodeAccess& node, Offset from, std::chrono::milliseconds timeout, IsLast is_last) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;

@@ -1,4 +1,5 @@
-// The remarks that explain a command's result to the user: payouts, denials and pending steps.
+// The remarks that explain a command's result to the user: payouts, denials and pending steps. They are derived from the
+// command's cascade, which is the list of journal entries that it caused.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -82,7 +83,7 @@ bool ignored_stop_ratio(const CommandAnswer& answer) {
 std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   std::vector<std::string> remarks;
   Denials denials;
-  std::set<RuleId> commands;  // denials of the command itself, which are reported as its error instead
+  std::set<RuleId> command_denial_rules;  // denials of the command itself, which are reported as its error instead
   std::optional<WithdrawalRequested> collecting;
   std::map<InvestorId, PayoutHeld> waiting_payouts;
   std::set<IdempotencyKey> cancelled;
@@ -97,7 +98,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
     denials.fold(*entry);
     for (const Event& event : entry->events) {
       if (const auto* requested = std::get_if<WithdrawalRequested>(&event.body)) collecting = *requested;
-      if (const auto* denied = std::get_if<CommandDenied>(&event.body)) commands.insert(denied->rule);
+      if (const auto* denied = std::get_if<CommandDenied>(&event.body)) command_denial_rules.insert(denied->rule);
       if (const auto* cancel = std::get_if<WithdrawalCancelled>(&event.body)) cancelled.insert(cancel->withdrawal);
       if (const auto* held = std::get_if<PayoutHeld>(&event.body); held && held->action != PayoutHoldAction::deny) {
         waiting_payouts.insert_or_assign(held->investor, *held);
@@ -141,7 +142,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
                       "If the investor's equity is less than the " + money_for_people(collecting->amount) +
                       " requested, only the equity is paid. The statement shows the result");
   for (const DenialsOfRule& denied : denials.by_rule())
-    if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
+    if (!command_denial_rules.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   add_cancelled_entries(answer, remarks);
   if (ignored_stop_ratio(answer)) remarks.emplace_back(stop_ratio_ignored);
   if (waiting_payouts.empty() && any_event(answer.cascade, is_a<EntryDeferred>))

@@ -38,9 +38,9 @@ void for_each_shared(const Journal& journal, Symbol account, Offset from, Offset
   }
 }
 
-EntryPtr without(const Entry& entry, const auto& others) {
+EntryPtr entry_without_events(const Entry& entry, const auto& should_remove) {
   const auto rest = std::make_shared<Entry>(entry);
-  std::erase_if(rest->events, others);
+  std::erase_if(rest->events, should_remove);
   return rest;
 }
 
@@ -51,7 +51,7 @@ void append_later_events(std::vector<EntryPtr>& answer, const Journal& journal, 
   if (!whose_money(message)) return;
   const auto key_without_type = [](const Message& body) { return idempotency_key(body).substr(row_of(body).name.size()); };
   const IdempotencyKey key = key_of(message);
-  const auto other = [&](const Event& event) {
+  const auto is_unrelated = [&](const Event& event) {
     const auto* cancelled = std::get_if<WithdrawalCancelled>(&event.body);
     if (cancelled && cancelled->withdrawal == key && cancelled->investor == whose_money(message)) return false;
     const auto* updated = std::get_if<TransferUpdated>(&event.body);
@@ -60,7 +60,7 @@ void append_later_events(std::vector<EntryPtr>& answer, const Journal& journal, 
            row_of(event.body).about.key != row_of(message).about.key || key_without_type(event.body) != key_without_type(message);
   };
   for_each_shared(journal, account, answer.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
-    if (!std::ranges::all_of(entry->events, other)) answer.push_back(without(*entry, other));
+    if (!std::ranges::all_of(entry->events, is_unrelated)) answer.push_back(entry_without_events(*entry, is_unrelated));
   });
 }
 
@@ -77,7 +77,7 @@ void drop_resumed_entities(std::vector<EntryPtr>& answer, const Journal& journal
     return stopped && resumed.contains(stopped->entity);
   };
   for (EntryPtr& entry : answer)
-    if (std::ranges::any_of(entry->events, has_resumed)) entry = without(*entry, has_resumed);
+    if (std::ranges::any_of(entry->events, has_resumed)) entry = entry_without_events(*entry, has_resumed);
 }
 
 // Returns the entries that the first submission of `message` caused (its cascade), and their later results. The list is empty if
@@ -131,26 +131,29 @@ std::vector<EntryPtr> original_result_entries(const Journal& journal, Symbol acc
 // Waits briefly for the broker to confirm its cash, so that the result of a withdrawal usually includes the payment.
 void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
   constexpr std::chrono::seconds timeout{5};
-  std::optional<PayoutRequested> raised;
+  std::optional<PayoutRequested> payout_request;
   const auto has_ended = [&](const Message& event) {
-    if (const auto* request = std::get_if<PayoutRequested>(&event); request && request->raised && !raised) raised = *request;
-    const auto is_same_investor = [&](const auto* step) { return raised && step && step->investor == raised->investor; };
+    if (const auto* request = std::get_if<PayoutRequested>(&event); request && request->raised && !payout_request)
+      payout_request = *request;
+    const auto is_same_investor = [&](const auto* step) {
+      return payout_request && step && step->investor == payout_request->investor;
+    };
     const auto* held = std::get_if<PayoutHeld>(&event);
     return (is_same_investor(held) && held->rule != Code::RECONCILIATION_PENDING) ||
            is_same_investor(std::get_if<WithdrawalSettled>(&event)) || is_same_investor(std::get_if<WithdrawalRequested>(&event));
   };
-  if (any_event(answer, [&](const Event& event) { return has_ended(event.body); }) || !raised) return;
+  if (any_event(answer, [&](const Event& event) { return has_ended(event.body); }) || !payout_request) return;
   const Offset from = answer.back()->offset + 1;
   if (!await_event(node, from, timeout, has_ended)) return;
   // A tracked withdrawal is collected in the entry after its payment.
   const auto is_transfer_step = [&](const Message& event) {
     const auto* updated = std::get_if<TransferUpdated>(&event);
-    return updated && updated->transfer.key == raised->key;
+    return updated && updated->transfer.key == payout_request->key;
   };
   if (any_event(answer, is_a<TransferUpdated>)) await_event(node, from, std::chrono::milliseconds(500), is_transfer_step);
   WithdrawFunds withdrawal;
-  withdrawal.key = raised->key;
-  withdrawal.investor = raised->investor;
+  withdrawal.key = payout_request->key;
+  withdrawal.investor = payout_request->investor;
   const auto journal = node.journal();
   append_later_events(answer, *journal, node.account(), withdrawal, journal->committed(node.account()) + 1);
 } catch (const Unreachable&) {

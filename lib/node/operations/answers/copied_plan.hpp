@@ -22,8 +22,8 @@ inline std::optional<InvestmentPlan> plan_recorded_under(AccountTrial& trial, co
   return plan;
 }
 
-// A retry reuses the original weights, because prices have moved since. If `waits` is unset, an existing plan keeps its
-// `waits_for_signal`.
+// Builds a plan with the weights of `investor`'s current allocation. A retry reuses the original weights, because prices have
+// moved since. `waits` overrides the plan's `waits_for_signal` setting. If it is unset, an existing plan keeps its setting.
 inline InvestmentPlan copied_plan(AccountTrial& trial, const SetPlan& command, InvestorId investor, std::optional<bool> waits) {
   InvestmentPlan plan{command.plan.name, parts_of_investor(trial, investor)};
   const auto& offered = trial.reading().state<Treasury>(trial.account()).plans.offered;

@@ -1,3 +1,4 @@
+// Closes an investor's account, and follows the journal until the final payout is known.
 #include "actors/investor/investor.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -57,7 +58,7 @@ AutomaticPayout last_automatic_payout(NodeAccess& node, const CloseInvestor& com
 }
 
 // Whether the closing was denied only because the account has paid out the rest, or is doing so.
-bool is_overtaken_closing(NodeAccess& node, const CloseInvestor& command, Offset entry, RuleId denial) {
+bool is_superseded_by_automatic_payout(NodeAccess& node, const CloseInvestor& command, Offset entry, RuleId denial) {
   if (denial != Code::UNKNOWN_INVESTOR && denial != Code::WITHDRAWAL_IN_PROGRESS) return false;
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
@@ -91,7 +92,7 @@ InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& comm
   const CommandAnswer answer = submit_once(node, command, producer).answer;
   const Offset from = answer.cascade.front()->offset;
   const auto denied = denial_in(answer.cascade, command.key);
-  if (!denied || !is_overtaken_closing(node, command, from, denied->rule)) require_booked(answer, command);
+  if (!denied || !is_superseded_by_automatic_payout(node, command, from, denied->rule)) require_booked(answer, command);
   InvestorClosingResult result{command.key, command.investor, denied && denied->rule == Code::UNKNOWN_INVESTOR};
   if (!result.closed) result.pending = denied ? "a later payout is under way" : "positions are still open";
   try {

@@ -19,7 +19,7 @@ struct InvestorClosingResult {
   bool closed = false;
   std::string pending{};  // why it is not closed
   Money paid{};
-  Money remaining{};  // as in InvestorClosed
+  Money remaining{};  // the amount still unpaid (see InvestorClosed)
   std::string currency{};
   Money minimum_unit{};
   std::uint64_t transfer = 0;          // the transfer that tracks the payout; 0: none

@@ -1,3 +1,4 @@
+// Imports the investors' opening balances, with a preview that compares them with the broker's holdings.
 #include "node/operations/answers/opening_preview.hpp"
 
 #include <algorithm>
@@ -53,16 +54,16 @@ void follow_import(NodeAccess& node, const IdempotencyKey& key, const std::strin
 }
 
 // Warns about a cost that is far from the market value. It may be a total entered as a unit cost, or a cost from before a split.
-void warn_of_implausible_costs(const OpeningBalance& balance, std::vector<std::string>& questions) {
+void warn_of_implausible_costs(const OpeningBalance& balance, std::vector<std::string>& warnings) {
   constexpr Int128 factor_max = 5;
   for (const OpeningHolding& holding : balance.holdings)
     for (const OpeningLot& lot : holding.lots) {
       const Money value = abs(prorated(holding.market_value, lot.quantity, opening_position(holding))), cost = abs(lot.cost);
       if (std::max(value, cost).units() / factor_max < std::min(value, cost).units()) continue;
-      questions.push_back("the cost of " + std::string(balance.investor.text()) + "'s " + lot.quantity.text() + ' ' +
-                          std::string(holding.product.text()) + " is " + money_text(cost) + ", far from their value of " +
-                          money_text(value) + " at the price " + holding.price.text() +
-                          ". Check that `cost` is per unit and after any split");
+      warnings.push_back("the cost of " + std::string(balance.investor.text()) + "'s " + lot.quantity.text() + ' ' +
+                         std::string(holding.product.text()) + " is " + money_text(cost) + ", far from their value of " +
+                         money_text(value) + " at the price " + holding.price.text() +
+                         ". Check that `cost` is per unit and after any split");
     }
 }
 

@@ -1,3 +1,4 @@
+// Previews, cost estimates and result messages for commands on investment plans (target allocations that investors follow).
 #include "node/operations/answers/plan_answers.hpp"
 
 #include <algorithm>
@@ -33,7 +34,8 @@ std::optional<Money> cost_at_broker(ShardReading& reading, const HeldMarket& mar
 }
 
 // The commission, half the spread and the slippage.
-Money cost_at_exchange(const VenueConfigured& venue, const TreasuryState& treasury, const PreviewedOrder& order, Price price) {
+Money cost_at_simulated_exchange(const VenueConfigured& venue, const TreasuryState& treasury, const PreviewedOrder& order,
+                                 Price price) {
   const ProductDefined& terms = treasury.markets.at(order.product).terms;
   const Price ticks = Price::from_units(terms.tick.units() * (venue.half_spread_ticks + venue.slippage_ticks));
   const Money cost = matching::OrderCosts(venue, terms).charge(price, abs(order.quantity), false) +
@@ -149,7 +151,7 @@ PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const 
   Money sum;
   for (const PreviewedOrder& order : preview.orders) {
     const Price price = std::ranges::find(preview.trades, order.product, &PreviewedTrade::product)->price;
-    const auto cost = exchange ? cost_at_exchange(*exchange, treasury, order, price)
+    const auto cost = exchange ? cost_at_simulated_exchange(*exchange, treasury, order, price)
                                : cost_at_broker(reading, treasury.markets.at(order.product), order);
     if (!cost) return preview;
     sum += *cost;

@@ -6,10 +6,10 @@
 
 namespace tally {
 
-// preview_plan() at the present prices, with the estimated cost.
+// Previews the command's trades at current prices, and estimates their cost.
 PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const Message& command);
 
-// parts_like() at the present prices. Throws NotFound if there are none.
+// Returns the investor's current allocation as the parts of a plan. Throws NotFound if it is empty.
 std::vector<PlanPart> parts_of_investor(AccountTrial& trial, InvestorId investor);
 
 // plan_sentences() reports when a deposit is invested, who differs from an edited plan, and whether a new subscription has

@@ -1,3 +1,4 @@
+// Requests a reconciliation with the broker, waits for it, and describes the result to the user.
 #include "node/operations/answers/reconciliation_result.hpp"
 
 #include <algorithm>
@@ -26,7 +27,8 @@ std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, cons
   return result;
 }
 
-// Several attempts may be needed. A request may join a reconciliation that began earlier, and a fill may spoil the cash check.
+// Reconciles cash before an accounting period is closed (sealed). This may take several attempts, because a request may join a
+// reconciliation that began earlier, and a fill may invalidate the cash check.
 SealCheck reconcile_for_seal(NodeAccess& node, const std::string& reason, const std::string& producer) {
   constexpr int attempts_max = 5;
   SealCheck check{0, false, reason};

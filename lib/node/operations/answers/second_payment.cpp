@@ -1,3 +1,4 @@
+// Checks against the broker's balance whether an apparent duplicate deposit is really a second payment.
 #include "node/operations/answers/second_payment.hpp"
 
 #include <algorithm>

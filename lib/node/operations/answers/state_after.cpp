@@ -1,3 +1,5 @@
+// Summarizes a command's effect for the user, such as "bea has 20,000.00 USD". The summary is built from the command's cascade,
+// which is the list of journal entries that it caused.
 #include "node/operations/answers/state_after.hpp"
 
 #include <algorithm>
@@ -22,7 +24,7 @@ constexpr std::size_t lines_max = 8;
 
 std::string name(const auto& id) { return std::string(id.text()); }
 
-std::string terms_of(const SubscriptionUpdated& updated) {
+std::string subscription_terms_sentence(const SubscriptionUpdated& updated) {
   std::string text = name(updated.subscription) + " follows " + name(updated.source) + " on " + name(updated.product) +
                      " with risk fraction " + updated.terms.risk_fraction.text() + ", maximum leverage " +
                      updated.terms.leverage_max.text();
@@ -33,7 +35,7 @@ std::string terms_of(const SubscriptionUpdated& updated) {
   return text + (updated.terms.active ? "" : " (inactive: opens no new positions)");
 }
 
-std::string signal_of(const SignalReceived& received) {
+std::string received_signal_sentence(const SignalReceived& received) {
   const char* direction_name = received.direction.value > 0 ? "long" : received.direction.value < 0 ? "short" : "flat";
   const std::size_t count = received.subscriptions.size();
   return name(received.source) + " signals " + direction_name + " on " + name(received.product) + ": " +
@@ -41,7 +43,7 @@ std::string signal_of(const SignalReceived& received) {
                      : std::to_string(count) + (count == 1 ? " subscription follows it" : " subscriptions follow it"));
 }
 
-std::string limits_of(const LimitsChanged& updated, bool budgets) {
+std::string changed_limits_sentence(const LimitsChanged& updated, bool budgets) {
   std::string text;
   if (budgets) {
     for (const SourceBudget& budget : updated.budgets)
@@ -59,7 +61,7 @@ struct Sentence {
 
   std::string operator()(const SubscriptionUpdated& updated) const {
     const bool of_group = std::holds_alternative<AddGroup>(command) || std::holds_alternative<ChangeGroup>(command);
-    return of_group || std::holds_alternative<BookFact>(command) ? "" : terms_of(updated);
+    return of_group || std::holds_alternative<BookFact>(command) ? "" : subscription_terms_sentence(updated);
   }
   std::string operator()(const AlertAcknowledged&) const { return "The alerts are acknowledged"; }
   std::string operator()(const InvestorCeilingSet& set) const {
@@ -79,9 +81,9 @@ struct Sentence {
     for (const std::string& one : instruction_sentences(applied.instructions)) text.append(text.empty() ? "" : ". ").append(one);
     return text.empty() ? "No standing instruction is in force" : text;
   }
-  std::string operator()(const SignalReceived& received) const { return signal_of(received); }
+  std::string operator()(const SignalReceived& received) const { return received_signal_sentence(received); }
   std::string operator()(const LimitsChanged& updated) const {
-    return limits_of(updated, std::holds_alternative<ChangeBudgets>(command));
+    return changed_limits_sentence(updated, std::holds_alternative<ChangeBudgets>(command));
   }
   std::string operator()(const IntentCreated& created) const {
     if (created.reason == IntentReason::conversion)
@@ -137,18 +139,19 @@ void add_overdraft_lines(const CommandAnswer& answer, NodeAccess& node, Lines& l
     }
 }
 
-Lines money_of(InvestorId investor, const CommandAnswer& answer, NodeAccess& node) {
-  Lines later{"Booked. To see the balance, run tally statement " + name(investor)};
+Lines investor_balance_lines(InvestorId investor, const CommandAnswer& answer, NodeAccess& node) {
+  Lines fallback{"Booked. To see the balance, run tally statement " + name(investor)};
   try {
     const auto journal = node.journal();
     const Offset end = journal->committed(node.account());
     const bool includes_result = answer.cascade.empty() || end >= answer.cascade.back()->offset;
-    if (end > entries_read_max || !includes_result) return later;
-    const AccountStatement all = account_statement(*journal, node.account(), node.venue());
-    const auto found = std::ranges::find(all.investors, investor, &InvestorStatement::investor);
-    return found == all.investors.end() ? Lines{} : Lines{money_sentence(*found, all.currency, all.minimum_unit)};
+    if (end > entries_read_max || !includes_result) return fallback;
+    const AccountStatement statement = account_statement(*journal, node.account(), node.venue());
+    const auto found = std::ranges::find(statement.investors, investor, &InvestorStatement::investor);
+    return found == statement.investors.end() ? Lines{}
+                                              : Lines{money_sentence(*found, statement.currency, statement.minimum_unit)};
   } catch (const Unreachable&) {  // the node went down after responding, so the command is still booked
-    return later;
+    return fallback;
   }
 }
 
@@ -192,6 +195,7 @@ std::optional<InvestorId> whose_money(const Message& message) {
   return std::nullopt;
 }
 
+// Returns one sentence for each notable event that the command caused.
 std::vector<std::string> said_by(const Message& message, const CommandAnswer& answer) {
   Lines lines;
   for (const EntryPtr& entry : answer.cascade)
@@ -218,7 +222,7 @@ std::vector<std::string> state_after(const Message& message, const CommandAnswer
           moved && (moved->reverses || moved->value_at || std::holds_alternative<AdvanceTransfer>(message)))
         investor = moved->investor;
   if (investor)
-    for (std::string& line : money_of(*investor, answer, node)) lines.push_back(std::move(line));
+    for (std::string& line : investor_balance_lines(*investor, answer, node)) lines.push_back(std::move(line));
   add_overdraft_lines(answer, node, lines);
   return lines;
 }

@@ -1,3 +1,5 @@
+// Follows the journal after a halt or a flatten, until the cancelled orders have ended or the positions are closed. Dust is a
+// remainder that is too small to trade.
 #include "node/operations/answers/stop_watch.hpp"
 
 #include <algorithm>
@@ -20,7 +22,7 @@ void update_watched_order(StoppedOrders& orders, const ClientOrderId& id, Modify
   if (const auto order = orders.find(id); order != orders.end()) modify(order->second);
 }
 
-void take(StoppedOrders& orders, const Message& message) {
+void apply_to_watched(StoppedOrders& orders, const Message& message) {
   if (const auto* fill = std::get_if<OrderFilled>(&message))
     update_watched_order(orders, fill->order, [&](StoppedOrder& order) {
       order.filled = fill->cumulative_quantity;
@@ -32,7 +34,7 @@ void take(StoppedOrders& orders, const Message& message) {
     update_watched_order(orders, rejected->order, [](StoppedOrder& order) { order.outcome = "never worked"; });
 }
 
-void trade(ClosedPositions& positions, const std::vector<SplitRow>& rows) {
+void apply_allocated_fills(ClosedPositions& positions, const std::vector<SplitRow>& rows) {
   for (const SplitRow& row : rows)
     if (const auto position = positions.find(row.intent.subscription); position != positions.end())
       position->second.left += row.quantity;
@@ -47,11 +49,11 @@ void note_dust(ClosedPositions& positions, const IntentReleased& released) {
   if (rest == Quantity{} || abs(rest) < position.lot) position.dust = position.left;
 }
 
-void take(ClosedPositions& positions, const Message& message) {
+void apply_to_watched(ClosedPositions& positions, const Message& message) {
   if (const auto* split = std::get_if<FillSplit>(&message))
-    trade(positions, split->rows);
+    apply_allocated_fills(positions, split->rows);
   else if (const auto* cross = std::get_if<InternalNettingSettled>(&message))
-    trade(positions, cross->rows);
+    apply_allocated_fills(positions, cross->rows);
   else if (const auto* released = std::get_if<IntentReleased>(&message); released && given_back::is_dust(released->rule))
     note_dust(positions, *released);
 }
@@ -65,13 +67,13 @@ bool all_watched_finished(const ClosedPositions& positions) {
 
 // Whether one of the entities that turn a halt into cancels is stopped. If so, the broker session may not know which orders to
 // cancel.
-bool misses_halts(const ShardReading& reading, Symbol account, ProductId product) {
+bool is_halt_processing_stopped(const ShardReading& reading, Symbol account, ProductId product) {
   const auto& stopped = reading.core().stopped;
   return stopped.contains({BrokerSession::kind, account}) || stopped.contains({RiskAuthority::kind, account}) ||
          stopped.contains({NettingBook::kind, product.symbol()});
 }
 
-bool opens_for(ShardReading& reading, Symbol account, const TradingScope& scope, const Order& order) {
+bool is_entry_order_in_scope(ShardReading& reading, Symbol account, const TradingScope& scope, const Order& order) {
   if (!order.opens || scope.kind == ScopeKind::account) return order.opens;
   const std::vector<Batch>& open = reading.state<NettingBook>(order.batch.product.symbol()).open;
   const auto batch = std::ranges::find(open, order.batch, &Batch::id);
@@ -99,16 +101,16 @@ StoppedOrders orders_to_cancel(ShardReading& reading, Symbol account, const std:
       if (const auto* command = std::get_if<OrderCancelCommanded>(&event.body)) cancels_sent.insert(command->order);
     }
   StoppedOrders found;
-  const auto take = [&](const ClientOrderId& id, const Order& order) {
+  const auto add_order = [&](const ClientOrderId& id, const Order& order) {
     found[id] = {order.batch.product, order.side, order.quantity, order.cumulative, {}};
   };
   const BrokerSessionState& session = reading.state<BrokerSession>(account);
   for (const auto& [id, order] : session.open)
-    if (order.cancel_wanted ||
-        (halted && misses_halts(reading, account, order.batch.product) && opens_for(reading, account, *halted, order)))
-      take(id, order);
+    if (order.cancel_wanted || (halted && is_halt_processing_stopped(reading, account, order.batch.product) &&
+                                is_entry_order_in_scope(reading, account, *halted, order)))
+      add_order(id, order);
   for (const auto& [id, order] : session.closed)  // orders that have ended since the command
-    if (batches.contains(order.batch) || cancels_sent.contains(id)) take(id, order);
+    if (batches.contains(order.batch) || cancels_sent.contains(id)) add_order(id, order);
   return found;
 }
 
@@ -131,7 +133,7 @@ bool StopWatch::follow(Watched& watched, std::chrono::milliseconds timeout) {
       const auto entries = journal->read(account_, next_, std::min<Offset>(256, committed - next_ + 1));
       if (entries.empty()) break;
       for (const EntryPtr& entry : entries)
-        for (const Event& event : entry->events) take(watched, event.body);
+        for (const Event& event : entry->events) apply_to_watched(watched, event.body);
       next_ = entries.back()->offset + 1;
     }
     if (all_watched_finished(watched)) return true;

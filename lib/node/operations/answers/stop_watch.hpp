@@ -20,8 +20,8 @@ using StoppedOrders = std::map<ClientOrderId, StoppedOrder>;
 
 struct ClosedPosition {
   ProductId product;
-  Quantity held;  // the position when the exit was requested
-  Quantity left;
+  Quantity held;         // the position when the exit was requested
+  Quantity left;         // the position that remains
   Quantity lot{};        // the product's lot size
   Quantity dust{};       // a remainder that is below the venue's minimum order size
   bool closing = false;  // an exit had already been requested

@@ -1,3 +1,5 @@
+// The halt and flatten operations. Each submits its command, and waits until the orders have ended or the positions are closed.
+// The told_of() overloads build the initial result from the command's response.
 #include "node/operations/answers/stopping.hpp"
 
 #include "actors/netting_book/netting_book.hpp"
@@ -36,8 +38,8 @@ Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::strin
   const Offset from = answer.cascade.back()->offset;
   try {
     await_offset(journal, node.account(), from, timeout);
-    const auto now = journal();
-    ShardReading reading(*now, node.account());
+    const auto snapshot = journal();
+    ShardReading reading(*snapshot, node.account());
     find_orders(stopped, reading, node.account(), answer);
     stopped.all = StopWatch(journal, node.account(), from).wait(stopped.orders, timeout);
   } catch (const Unreachable& unreachable) {

@@ -1,3 +1,4 @@
+// Tolerates a signal whose stop-loss ratio cannot be parsed, so that its exit still executes. The sender gets the parse error.
 #include "node/operations/answers/unreadable_ratio.hpp"
 
 #include <algorithm>
