@@ -18,6 +18,7 @@ struct AccountingOutlook {
     return kind == EntityKind::investor ? &group_deadlines : nullptr;
   }
 
+  // Updates the summary with a journal event.
   void take(const Message& event) {
     if (const auto* set = std::get_if<DeadlineSet>(&event))
       if (auto* times = deadlines_of(set->target.kind)) times->insert(set->at);

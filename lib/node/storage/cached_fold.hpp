@@ -1,5 +1,5 @@
-// Incremental folds over a shard's committed entries, so that a query with a fixed-size result need not read the whole journal.
-// The state is stored in the journal's cache. It is used only if it is intact and matches the fold, the state's layout and this
+// Cached folds. A fold accumulates a fixed-size result over a shard's journal entries, and caching its state lets the next query
+// read only the newer entries. A cached state is used only if it is intact and matches the fold, the state's layout and this
 // journal. Otherwise the fold starts from the first entry, with the same result.
 #pragma once
 
@@ -17,9 +17,10 @@ struct Row {
   Bytes state;
 };
 
-// `what` is the fold's name and version, such as "books/1". Raise the version whenever the fold's result changes.
-std::optional<Row> find(const Journal& journal, Symbol shard, const std::string& what);
-void keep(const Journal& journal, Symbol shard, const std::string& what, const Row& row);
+// find() loads a cached state, and keep() stores one. `fold_id` is the fold's name and version, such as "books/1". Raise the
+// version whenever the fold's result changes.
+std::optional<Row> find(const Journal& journal, Symbol shard, const std::string& fold_id);
+void keep(const Journal& journal, Symbol shard, const std::string& fold_id, const Row& row);
 
 constexpr std::string_view key_begin = "fold/";  // key prefix of the cache rows
 constexpr Offset worth_keeping = 1'024;          // minimum number of new entries before the state is cached again
@@ -58,12 +59,12 @@ void add_layout(std::string& out) {
 }  // namespace kept_fold
 
 // Advances a fold to the last committed entry. `begin(State)` receives the cached state, `fold(entry)` receives each later entry,
-// and `now()` returns the state to cache. `State` must be described with Boost.Describe.
-template <class State, class Begin, class Fold, class Now>
-void fold_on(const Journal& journal, Symbol shard, std::string what, Begin begin, Fold fold, Now now) {
-  kept_fold::add_layout<State>(what += '/');
+// and `current_state()` returns the state to cache. `State` must be described with Boost.Describe.
+template <class State, class Begin, class Fold, class CurrentState>
+void fold_on(const Journal& journal, Symbol shard, std::string fold_id, Begin begin, Fold fold, CurrentState current_state) {
+  kept_fold::add_layout<State>(fold_id += '/');
   Offset before = 0;
-  if (const auto row = kept_fold::find(journal, shard, what)) {
+  if (const auto row = kept_fold::find(journal, shard, fold_id)) {
     try {
       begin(read_state<State>(row->state));
       before = row->offset;
@@ -72,15 +73,16 @@ void fold_on(const Journal& journal, Symbol shard, std::string what, Begin begin
   }
   const Offset end = journal.committed(shard);
   for_each_entry(journal, shard, before + 1, end, fold);
-  if (end - before >= kept_fold::worth_keeping) kept_fold::keep(journal, shard, what, {end, store_state<State>(now())});
+  if (end - before >= kept_fold::worth_keeping)
+    kept_fold::keep(journal, shard, fold_id, {end, store_state<State>(current_state())});
 }
 
 // Like fold_on, for a state that `fold(state, entry)` updates in place.
 template <class State, class Fold>
-State folded(const Journal& journal, Symbol shard, const std::string& what, Fold fold) {
+State folded(const Journal& journal, Symbol shard, const std::string& fold_id, Fold fold) {
   State state{};
   fold_on<State>(
-      journal, shard, what, [&](State kept) { state = std::move(kept); }, [&](const Entry& entry) { fold(state, entry); },
+      journal, shard, fold_id, [&](State kept) { state = std::move(kept); }, [&](const Entry& entry) { fold(state, entry); },
       [&]() -> const State& { return state; });
   return state;
 }

@@ -12,7 +12,9 @@
 #include "persistence/sha256.hpp"
 #include "persistence/wire.hpp"
 
-// File format: a sequence of chunks, each stored as size, CRC-32C and payload. The last chunk identifies the fold and holds its
+// A file that caches the rows produced by a fold (a pass over the journal), so that the next reader processes only newer entries.
+//
+// The file is a sequence of chunks, each stored as size, CRC-32C and payload. The last chunk identifies the fold and holds its
 // journal position and state. The file ends with the offset of that last chunk and a checksum of the offset.
 namespace tally {
 namespace fs = std::filesystem;
@@ -23,39 +25,40 @@ constexpr std::size_t head_bytes = 8, tail_bytes = 12;
 std::uint32_t piece_checksum(std::string_view bytes) { return crc32c(wire::bytes_of(bytes)); }
 
 std::uint64_t size_of(const OpenFile& file) {
-  struct stat facts {};
-  return ::fstat(file.number(), &facts) == 0 ? static_cast<std::uint64_t>(facts.st_size) : 0;
+  struct stat status {};
+  return ::fstat(file.number(), &status) == 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
 }
 
 bool is_at(const OpenFile& file, const fs::path& path) {
   struct stat opened {
-  }, there{};
-  return ::fstat(file.number(), &opened) == 0 && ::stat(path.c_str(), &there) == 0 && opened.st_ino == there.st_ino &&
-         opened.st_dev == there.st_dev;
+  }, at_path{};
+  return ::fstat(file.number(), &opened) == 0 && ::stat(path.c_str(), &at_path) == 0 && opened.st_ino == at_path.st_ino &&
+         opened.st_dev == at_path.st_dev;
 }
 
 // Returns nullopt if fewer than `count` bytes can be read.
 std::optional<std::string> bytes_at(const OpenFile& file, std::uint64_t from, std::size_t count) {
   std::string bytes(count, '\0');
-  for (std::size_t have = 0; have < count;) {
-    const ssize_t more = ::pread(file.number(), bytes.data() + have, count - have, static_cast<off_t>(from + have));
+  for (std::size_t bytes_read = 0; bytes_read < count;) {
+    const ssize_t more =
+        ::pread(file.number(), bytes.data() + bytes_read, count - bytes_read, static_cast<off_t>(from + bytes_read));
     if (more <= 0) return std::nullopt;
-    have += static_cast<std::size_t>(more);
+    bytes_read += static_cast<std::size_t>(more);
   }
   return bytes;
 }
 
-std::string tail_at(std::uint64_t place) {
+std::string tail_at(std::uint64_t last_chunk_offset) {
   std::string tail;
-  wire::append_be(tail, place);
+  wire::append_be(tail, last_chunk_offset);
   wire::append_be(tail, piece_checksum(tail));
   return tail;
 }
 
 // The file name, such as "orders-acct-1" for fold "orders/1/..." of shard acct-1. Slashes are replaced to keep the file in the
 // directory. A name collision is harmless, because the hash in the file covers the shard.
-std::string name_of(Symbol shard, const std::string& what) {
-  std::string name = what.substr(0, what.find('/')) + '-';
+std::string name_of(Symbol shard, const std::string& fold_id) {
+  std::string name = fold_id.substr(0, fold_id.find('/')) + '-';
   name += shard.text();
   std::ranges::replace(name, '/', '_');
   return name;
@@ -63,11 +66,11 @@ std::string name_of(Symbol shard, const std::string& what) {
 
 }  // namespace
 
-CachedRows::CachedRows(const fs::path& journal_directory, Symbol shard, const std::string& what)
+CachedRows::CachedRows(const fs::path& journal_directory, Symbol shard, const std::string& fold_id)
     : journal_(journal_directory),
-      file_(journal_directory / "cache" / "rows" / name_of(shard, what)),
+      file_(journal_directory / "cache" / "rows" / name_of(shard, fold_id)),
       shard_(shard),
-      schema_hash_(state_hash(wire::bytes_of(what + '/' + std::string(shard.text())))) {
+      schema_hash_(state_hash(wire::bytes_of(fold_id + '/' + std::string(shard.text())))) {
   std::error_code none;
   if (fs::exists(file_, none)) try {
       in_ = OpenFile(file_, O_RDONLY);
@@ -88,26 +91,27 @@ std::optional<std::string> CachedRows::chunk_at(Place from, Place to) const {
   return bytes && piece_checksum(*bytes) == sum ? std::move(bytes) : std::nullopt;
 }
 
+// Returns the fold's position and state at the end of the cached rows, or nullopt if the file is missing or invalid.
 std::optional<kept_fold::Row> CachedRows::end(const Journal& journal) {
   const std::uint64_t size = in_.number() < 0 ? 0 : size_of(in_);
   const auto tail = size < tail_bytes ? std::nullopt : bytes_at(in_, size - tail_bytes, tail_bytes);
   if (!tail) return std::nullopt;
-  const auto place = wire::read_be<std::uint64_t>(tail->data());
-  if (*tail != tail_at(place) || place > size - tail_bytes) return std::nullopt;
-  const auto body = chunk_at(place, size - tail_bytes);
+  const auto last_chunk_offset = wire::read_be<std::uint64_t>(tail->data());
+  if (*tail != tail_at(last_chunk_offset) || last_chunk_offset > size - tail_bytes) return std::nullopt;
+  const auto body = chunk_at(last_chunk_offset, size - tail_bytes);
   if (!body) return std::nullopt;
   wire::Reader fields(*body);
   const auto schema_hash = fields.be<std::uint64_t>();
-  const auto mark = fields.be<std::uint64_t>();
+  const auto entry_fingerprint = fields.be<std::uint64_t>();
   kept_fold::Row found;
   found.offset = fields.be<std::uint64_t>();
   const auto state = wire::bytes_of(fields.rest());
   if (!fields.ok() || schema_hash != schema_hash_ || found.offset == 0 || found.offset > journal.committed(shard_))
     return std::nullopt;
   const auto last = journal.read(shard_, found.offset, 1);
-  if (last.empty() || place_mark(*last.front()) != mark) return std::nullopt;
+  if (last.empty() || place_mark(*last.front()) != entry_fingerprint) return std::nullopt;
   found.state.assign(state.begin(), state.end());
-  rows_end_ = place;
+  rows_end_ = last_chunk_offset;
   return found;
 }
 
@@ -137,6 +141,7 @@ bool CachedRows::read_backwards(const std::function<bool(std::span<const std::by
   return true;
 }
 
+// begin_behind() starts appending to the cached rows, and begin_anew() starts replacing them.
 bool CachedRows::begin_behind() { return begin(file_, true); }
 bool CachedRows::begin_anew() { return begin(file_.string() + ".new", false); }
 
@@ -177,7 +182,7 @@ void CachedRows::add(std::span<const std::byte> chunk) {
 void CachedRows::finish(const Journal& journal, const kept_fold::Row& end) {
   const auto last = journal.read(shard_, end.offset, 1);
   if (last.empty() || out_.number() < 0) return;
-  const Place place = size_of(out_);
+  const Place last_chunk_offset = size_of(out_);
   std::string body;
   wire::append_be(body, schema_hash_);
   wire::append_be(body, place_mark(*last.front()));
@@ -186,7 +191,7 @@ void CachedRows::finish(const Journal& journal, const kept_fold::Row& end) {
   add(wire::bytes_of(body));
   if (out_.number() < 0) return;
   try {
-    out_.write(tail_at(place));
+    out_.write(tail_at(last_chunk_offset));
     if (written_ != file_) fs::rename(written_, file_);
     out_ = OpenFile();
   } catch (const std::system_error&) {

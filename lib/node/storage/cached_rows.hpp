@@ -1,5 +1,5 @@
-// Cache of the rows that a fold over a shard produced, for results that grow with the journal. The rows are stored in chunks in a
-// file of the journal's cache, followed by the fold's position and state. The next reader folds only the newer entries.
+// Cache of the rows that a fold (a pass over a shard's journal) produced, such as the order history. The rows are stored in
+// chunks in a file, followed by the fold's position and state. The next reader processes only the newer journal entries.
 //
 // The file is used only if it is intact and matches the fold, the layout and this journal. Otherwise the fold starts from the
 // first entry, with the same result. Rows are append-only and there is one writer at a time, so concurrent readers see a valid
@@ -16,8 +16,8 @@ namespace tally {
 
 class CachedRows {
  public:
-  // `what` is the fold's name and version, such as "orders/1". A missing file counts as empty.
-  CachedRows(const std::filesystem::path& journal_directory, Symbol shard, const std::string& what);
+  // `fold_id` is the fold's name and version, such as "orders/1". A missing file counts as empty.
+  CachedRows(const std::filesystem::path& journal_directory, Symbol shard, const std::string& fold_id);
   CachedRows(const CachedRows&) = delete;
   CachedRows& operator=(const CachedRows&) = delete;
   ~CachedRows();
@@ -103,9 +103,9 @@ bool resume_from_cache(CachedRows& cache, const Journal& journal, const RowProdu
 // `last` is the last entry of `shard` that the producer reads.
 template <class State, class Row, class Visit>
 void read_history(const Journal& journal, const std::filesystem::path& journal_directory, Symbol shard, Offset last,
-                  std::string what, const RowProducer<State, Row>& producer, const NewestRows<Row>& newest, Visit visit) {
-  kept_fold::add_layout<std::pair<State, Row>>(what += '/');
-  CachedRows cache(journal_directory, shard, what);
+                  std::string fold_id, const RowProducer<State, Row>& producer, const NewestRows<Row>& newest, Visit visit) {
+  kept_fold::add_layout<std::pair<State, Row>>(fold_id += '/');
+  CachedRows cache(journal_directory, shard, fold_id);
   std::uint64_t visited = 0;
   const bool resumed = resume_from_cache(cache, journal, producer, newest, visit, visited);
   std::optional<bool> writes;  // decided once there is enough to write
@@ -131,7 +131,7 @@ void read_history(const Journal& journal, const std::filesystem::path& journal_d
 // read_history for a fold over one shard. Returns the last entry covered. `fold` provides know(State) to restore its state,
 // known() to return it, and fold(entry, std::vector<Row>&) to append an entry's rows.
 template <class State, class Row, class Fold, class Visit>
-Offset tell_history(const Journal& journal, const std::filesystem::path& journal_directory, Symbol shard, std::string what,
+Offset tell_history(const Journal& journal, const std::filesystem::path& journal_directory, Symbol shard, std::string fold_id,
                     Fold& fold, Visit visit, const NewestRows<Row>& newest = {}, std::size_t rows_per_chunk = 1'024) {
   const Offset last = journal.committed(shard);
   Offset before = 0;
@@ -153,7 +153,7 @@ Offset tell_history(const Journal& journal, const std::filesystem::path& journal
                                              },
                                          .state = [&] { return fold.known(); },
                                          .rows_per_chunk = rows_per_chunk};
-  read_history(journal, journal_directory, shard, last, std::move(what), producer, newest, visit);
+  read_history(journal, journal_directory, shard, last, std::move(fold_id), producer, newest, visit);
   return std::max(before, last);
 }
 

@@ -1,3 +1,4 @@
+// A cached index of the end-of-day prices (closing marks) and the times of capital flows in an account's journal.
 #include "node/storage/closing_marks.hpp"
 
 #include <algorithm>

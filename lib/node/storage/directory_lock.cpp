@@ -1,3 +1,4 @@
+// The lock that a node holds on its data directory while it starts, so that short-lived commands cannot keep it out.
 #include "node/storage/directory_lock.hpp"
 
 #include <fcntl.h>

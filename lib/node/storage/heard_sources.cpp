@@ -1,3 +1,5 @@
+// The signal sources that an account has seen, used to warn about a probable typo in a subscription's source. know() adds a set
+// of sources, take() adds those in a journal entry, and doubt() returns the warning for an unknown source.
 #include "node/storage/heard_sources.hpp"
 
 namespace tally {
@@ -35,17 +37,17 @@ std::set<SignalSourceId> HeardSources::all() const {
 std::string HeardSources::doubt(SignalSourceId source) const {
   std::lock_guard lock(mutex_);
   if (sources_.contains(source)) return "";
-  std::string known;
+  std::string source_list;
   std::size_t listed = 0;
   for (const SignalSourceId other : sources_) {
     if (listed == listed_max) {
-      known += " ...";
+      source_list += " ...";
       break;
     }
-    known += (listed++ == 0 ? "" : ", ") + std::string(other.text());
+    source_list += (listed++ == 0 ? "" : ", ") + std::string(other.text());
   }
   return "no signal has been received from source '" + std::string(source.text()) + "' yet" +
-         (known.empty() ? ", or from any other source" : ". Known sources: " + known);
+         (source_list.empty() ? ", or from any other source" : ". Known sources: " + source_list);
 }
 
 }  // namespace tally

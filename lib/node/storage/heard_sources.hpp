@@ -11,8 +11,8 @@ namespace tally {
 
 class HeardSources {
  public:
-  void know(const std::set<SignalSourceId>& sources);
-  void take(const Entry& committed);
+  void know(const std::set<SignalSourceId>& sources);  // adds these sources
+  void take(const Entry& committed);                   // adds the sources named in a journal entry
 
   // Returns a one-line warning that lists the known sources, or an empty string if `source` is known.
   std::string doubt(SignalSourceId source) const;

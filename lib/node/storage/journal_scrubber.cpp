@@ -1,3 +1,4 @@
+// Rereads the whole journal in the background at low priority, to find corruption in entries that are rarely read.
 #include "node/storage/journal_scrubber.hpp"
 
 #include <spdlog/spdlog.h>
@@ -63,10 +64,10 @@ std::vector<MetricFamilyOf> JournalScrubber::metrics() const {
       {"tally_log_checked_entries", "Journal entries verified in the current scrub pass", Kind::gauge, {}},
       {"tally_log_damaged", "1 if the scrubber found corrupt journal entries", Kind::gauge, {}}};
   std::lock_guard lock(mutex_);
-  for (const auto& [shard, seen] : seen_) {
+  for (const auto& [shard, progress] : progress_) {
     const std::vector<std::pair<std::string, std::string>> labels{{"shard", std::string(shard.text())}};
-    all[0].samples.push_back({labels, static_cast<double>(seen.checked)});
-    all[1].samples.push_back({labels, seen.damaged_at > 0 ? 1.0 : 0.0});
+    all[0].samples.push_back({labels, static_cast<double>(progress.checked)});
+    all[1].samples.push_back({labels, progress.damaged_at > 0 ? 1.0 : 0.0});
   }
   return all;
 }
@@ -109,16 +110,16 @@ bool JournalScrubber::read_piece(Symbol shard, Offset from, Offset to) {
     return false;
   }
   std::lock_guard lock(mutex_);
-  Seen& seen = seen_[shard];
-  seen.checked = to;
-  if (from <= seen.damaged_at && seen.damaged_at <= to) seen.damaged_at = 0;
+  ShardProgress& progress = progress_[shard];
+  progress.checked = to;
+  if (from <= progress.damaged_at && progress.damaged_at <= to) progress.damaged_at = 0;
   return true;
 }
 
 void JournalScrubber::report_damage(const JournalDamaged& damage) {
   {
     std::lock_guard lock(mutex_);
-    if (std::exchange(seen_[damage.shard].damaged_at, damage.offset) == damage.offset) return;
+    if (std::exchange(progress_[damage.shard].damaged_at, damage.offset) == damage.offset) return;
   }
   spdlog::error("{}. Run tally journal verify and see docs/operations.md#recovery", damage.what());
   if (on_damage_) on_damage_(damage);

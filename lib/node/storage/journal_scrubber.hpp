@@ -38,7 +38,7 @@ class JournalScrubber {
   std::vector<MetricFamilyOf> metrics() const;
 
  private:
-  struct Seen {
+  struct ShardProgress {
     Offset checked = 0;     // the last entry verified in this pass
     Offset damaged_at = 0;  // 0 if no corruption is known
   };
@@ -54,7 +54,7 @@ class JournalScrubber {
   const Pace settings_;
   mutable std::mutex mutex_;
   std::condition_variable_any wake_;
-  std::map<Symbol, Seen> seen_;
+  std::map<Symbol, ShardProgress> progress_;
   std::chrono::steady_clock::time_point due_;  // when the next pass starts
   Worker worker_;                              // declared last, because its thread uses the other members
 };

@@ -1,3 +1,5 @@
+// The names of an account's investors, used to warn that a new name is probably a typo. know() replaces the names, take() adds
+// those in a journal entry, and doubt() returns the warning.
 #include "node/storage/known_investors.hpp"
 
 #include <algorithm>

@@ -14,8 +14,8 @@ class KnownInvestors {
  public:
   static constexpr std::size_t names_max = 256;
 
-  void know(const std::set<InvestorId>& investors);
-  void take(const Entry& committed);
+  void know(const std::set<InvestorId>& investors);  // replaces the known names
+  void take(const Entry& committed);                 // adds the investors named in a journal entry
 
   // Returns a one-line warning with the most similar name. Empty if the investor is known or resembles no known name.
   std::string doubt(InvestorId investor) const;

@@ -18,11 +18,11 @@ class ObservedJournal : public Journal {
     observe_(entries.size());
     return entries;
   }
-  void visit(Symbol shard, Offset from, Offset to, const Visit& take) const override {
+  void visit(Symbol shard, Offset from, Offset to, const Visit& visitor) const override {
     constexpr Offset piece = 1'024;
     for (to = std::min(to, end(shard)); from <= to; from += piece) {
       const Offset last = std::min(to, from + piece - 1);
-      journal_.visit(shard, from, last, take);
+      journal_.visit(shard, from, last, visitor);
       observe_(last - from + 1);
     }
   }

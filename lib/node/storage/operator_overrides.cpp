@@ -1,3 +1,5 @@
+// Preserves an operator's overrides of limits, budgets and fees when the profile (configuration file) changes. An override
+// survives unless the profile changes that same setting. `before` and `after` are the profile's old and new settings.
 #include "node/storage/operator_overrides.hpp"
 
 #include "messages/shape.hpp"
@@ -11,8 +13,8 @@ namespace {
 using Budgets = decltype(RiskState::budgets);
 
 template <class T>
-T kept(const T& before, const T& now, const T& in_force) {
-  return now == before ? in_force : now;
+T setting_after_profile_change(const T& before, const T& after, const T& in_force) {
+  return after == before ? in_force : after;
 }
 
 Budgets budgets_of(const ChangeBudgets& configured) {
@@ -29,24 +31,24 @@ std::optional<Ratio> weight_in(const Budgets& budgets, SignalSourceId source) {
 
 }  // namespace
 
-std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeLimits& before, const ChangeLimits& now) {
-  ChangeLimits keep{fresh_key(), OperatorId(set_by_hand), now.limits, now.picker_key};
+std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeLimits& before, const ChangeLimits& after) {
+  ChangeLimits keep{fresh_key(), OperatorId(set_by_hand), after.limits, after.picker_key};
   shape::for_each_member<RiskLimits>([&](auto member) {
-    keep.limits.*(member.pointer) =
-        kept(before.limits.*(member.pointer), now.limits.*(member.pointer), state.limits.*(member.pointer));
+    keep.limits.*(member.pointer) = setting_after_profile_change(before.limits.*(member.pointer), after.limits.*(member.pointer),
+                                                                 state.limits.*(member.pointer));
   });
   shape::for_each_member<EquityLimits>([&](auto member) {
-    keep.equity_limits.*(member.pointer) =
-        kept(before.equity_limits.*(member.pointer), now.equity_limits.*(member.pointer), state.equity_limits.*(member.pointer));
+    keep.equity_limits.*(member.pointer) = setting_after_profile_change(
+        before.equity_limits.*(member.pointer), after.equity_limits.*(member.pointer), state.equity_limits.*(member.pointer));
   });
   const auto picker_key = [](const ChangeLimits& configured) { return configured.picker_key.value_or(PickerKey::account); };
-  if (picker_key(before) == picker_key(now) && picker_key(now) != state.picker_key) keep.picker_key = state.picker_key;
-  const bool matches_profile = limits_as_text(keep.limits, picker_key(keep)) == limits_as_text(now.limits, picker_key(now));
-  return matches_profile && keep.equity_limits == now.equity_limits ? std::nullopt : std::optional(keep);
+  if (picker_key(before) == picker_key(after) && picker_key(after) != state.picker_key) keep.picker_key = state.picker_key;
+  const bool matches_profile = limits_as_text(keep.limits, picker_key(keep)) == limits_as_text(after.limits, picker_key(after));
+  return matches_profile && keep.equity_limits == after.equity_limits ? std::nullopt : std::optional(keep);
 }
 
-std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now) {
-  const Budgets old = budgets_of(before), fresh = budgets_of(now);
+std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& after) {
+  const Budgets old = budgets_of(before), fresh = budgets_of(after);
   ChangeBudgets keep{fresh_key(), OperatorId(set_by_hand)};
   const auto keep_one = [&](SignalSourceId source) {
     const auto configured = weight_in(fresh, source), in_force = weight_in(state.budgets, source);
@@ -55,7 +57,7 @@ std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const Chang
   for (const auto& [source, weight] : state.budgets) keep_one(source);
   for (const auto& [source, weight] : fresh)
     if (!state.budgets.contains(source)) keep_one(source);
-  if (before.on == now.on && now.on && *now.on != state.budgets_on) keep.on = state.budgets_on;
+  if (before.on == after.on && after.on && *after.on != state.budgets_on) keep.on = state.budgets_on;
   return keep.budgets.empty() && !keep.on ? std::nullopt : std::optional(std::move(keep));
 }
 
@@ -80,9 +82,9 @@ SetFeeTerms with_earlier_terms(SetFeeTerms command, const std::optional<SetFeeTe
   return command;
 }
 
-std::string changed_limits(const RiskState& state, const ChangeLimits& now) {
+std::string changed_limits(const RiskState& state, const ChangeLimits& after) {
   const auto old = limits_as_text(state.limits, state.equity_limits, state.picker_key, true);
-  const auto fresh = limits_as_text(now.limits, now.equity_limits, now.picker_key.value_or(state.picker_key), true);
+  const auto fresh = limits_as_text(after.limits, after.equity_limits, after.picker_key.value_or(state.picker_key), true);
   std::string text;
   for (std::size_t i = 0; i < fresh.size(); ++i)
     if (old[i].second != fresh[i].second)

@@ -1,3 +1,4 @@
+// Opens a data directory's journal in this process, for writing or read-only.
 #include "node/storage/own_journal.hpp"
 
 #include <fcntl.h>
@@ -14,7 +15,7 @@ namespace {
 
 // A killed node leaves data that is not yet flushed to RocksDB's tables. Above this size, flushing it once is faster than
 // replaying it on every read-only open.
-constexpr std::uint64_t untabled_bytes_max = std::uint64_t{8} << 20;
+constexpr std::uint64_t unflushed_journal_bytes_max = std::uint64_t{8} << 20;
 
 template <class Open>
 auto with_journal_errors_translated(const DataDirectory& data, Open open) {
@@ -54,8 +55,9 @@ std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, Rock
   });
 }
 
+// Opens the journal of a stopped node read-only.
 std::shared_ptr<const Journal> open_resting_journal(const DataDirectory& data) {
-  if (untabled_bytes(data.journal()) > untabled_bytes_max && may_write(data.journal() / "data") &&
+  if (untabled_bytes(data.journal()) > unflushed_journal_bytes_max && may_write(data.journal() / "data") &&
       has_room_to_flush(data.journal()))
     open_own_journal(data, 0);
   return with_journal_errors_translated(data, [&] { return std::make_shared<const ReadOnlyJournal>(data.journal()); });

@@ -1,3 +1,5 @@
+// A node's on-disk archive of bars, for charts and reports. Each segment is two files named after its first offset. N.bars holds
+// checksummed entries, and N.index holds the end position of each. Pruning replaces the oldest segments with a summary entry.
 #include "node/venue/bar_archive.hpp"
 
 #include <fcntl.h>
@@ -87,9 +89,9 @@ class RemovedBars {
  public:
   explicit RemovedBars(std::set<Time> flows) : flows_(std::move(flows)) {}
 
-  void take(const Event& event) {
-    if (const auto* bar = std::get_if<BarObserved>(&event.body)) return take({bar->product, bar->close, "", bar->closed_at, {}});
-    if (const auto* mark = std::get_if<MarkCaptured>(&event.body)) return take(*mark);
+  void add(const Event& event) {
+    if (const auto* bar = std::get_if<BarObserved>(&event.body)) return add({bar->product, bar->close, "", bar->closed_at, {}});
+    if (const auto* mark = std::get_if<MarkCaptured>(&event.body)) return add(*mark);
     std::erase_if(settings_, [&](const Event& earlier) { return earlier.body.index() == event.body.index(); });
     settings_.push_back(event);
   }
@@ -104,7 +106,7 @@ class RemovedBars {
   }
 
  private:
-  void take(const MarkCaptured& mark) {
+  void add(const MarkCaptured& mark) {
     if (flows_.empty()) return;
     MarkCaptured& last = newest_.try_emplace(mark.product, mark).first->second;
     if (const auto flow = flows_.lower_bound(last.at); flow != flows_.end() && *flow < mark.at) kept_.push_back(last);
@@ -185,7 +187,7 @@ void BarArchive::prune(const FlowTimes& flow_times) {
     next = std::max(next, piece.through) + 1;
     if (!piece.entries.empty()) summary = *piece.entries.back();
     for (const EntryPtr& entry : piece.entries)
-      for (const Event& event : entry->events) removed.take(event);
+      for (const Event& event : entry->events) removed.add(event);
   }
   const std::vector<Event> events = std::move(removed).events();
   summary.offset = summary.correlation = head.first;

@@ -1,3 +1,4 @@
+// Polls the broker's time in order to verify this process's clock.
 #include "node/venue/clock_poller.hpp"
 
 #include "actors/host/live/time_authority.hpp"

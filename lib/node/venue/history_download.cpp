@@ -1,3 +1,5 @@
+// Downloads price history from a venue on a background thread. The queries take turns page by page, and temporary failures are
+// retried with back-off.
 #include "node/venue/history_download.hpp"
 
 #include <algorithm>
@@ -65,7 +67,7 @@ void HistoryDownload::run() {
     else
       turns.insert(std::ranges::upper_bound(turns, turn.due, {}, &Turn::due), turn);
   }
-  tape_->more();
+  tape_->more();  // wakes the readers of the bars
 }
 
 // Returns whether the query needs another turn.

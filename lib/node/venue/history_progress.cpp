@@ -1,3 +1,4 @@
+// Detects a history download whose pages barely advance in time. Pages are evaluated in groups, so a few short ones do no harm.
 #include "node/venue/history_progress.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,5 @@
+// Extracts an account's recent orders, fills and positions from its journal, and splits them into pages. A broker process uses
+// the extract to rebuild its own records if they are new or stale.
 #include "node/venue/journal_extract.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Keeps a simulated venue and its accounts in lockstep. show() announces each time step and waits for the accounts to send their
+// orders before the bars are matched. take() receives an account's confirmation that it is ready.
 #include "node/venue/lock_step.hpp"
 
 #include <spdlog/spdlog.h>

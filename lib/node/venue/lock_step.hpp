@@ -21,7 +21,7 @@ class LockStep {
 
   void join(std::uint64_t session, Send send);
   void leave(std::uint64_t session);
-  void take(std::uint64_t session, const venue_protocol::Ready& ready);
+  void take(std::uint64_t session, const venue_protocol::Ready& ready);  // receives an account's response to a step
 
   // Passes the bars to the venue, in lock step if the request specifies that and the venue is simulated.
   Outcome show(ServedVenue& venue, const venue_protocol::Show& request);

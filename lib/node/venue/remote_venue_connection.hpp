@@ -15,8 +15,8 @@ struct RemoteVenueLink::Connection {
     bool doubted = false;  // reported as ambiguous
   };
   std::map<std::uint64_t, Written> in_flight;  // requests awaiting a response. The link's mutex guards this and the members below
-  bool welcome = false;
-  bool over = false;
+  bool welcome = false;                        // the venue has accepted the login
+  bool over = false;                           // the connection has ended
   struct Split {
     Time effective_at{};
     Clock::time_point booked_at{};  // an order queued before this time has a pre-split quantity
@@ -28,13 +28,14 @@ struct RemoteVenueLink::Connection {
   std::optional<VenueStateRequested> question;   // the newest state request that the venue accepted. Reader thread only
   std::uint64_t reported = 0;                    // the request number of the newest state report. Reader thread only
   bool has_state = false;                        // a complete state report has arrived since login. Reader thread only
-  bool has_terms = false;                        // set before `welcome`
-  bool reads_stops = false;                      // set before `welcome`
-  bool extracted = false;                        // this and the next two: writer thread only
+  bool has_terms = false;                        // the broker's terms have arrived. Set before `welcome`
+  bool reads_stops = false;                      // the venue supports stop orders. Set before `welcome`
+  // Whether and when the account's journal extract was sent, and whether it listed all orders. Writer thread only.
+  bool extracted = false;
   Clock::time_point extracted_at{};
   bool extract_is_whole = false;
   Clock::time_point since = Clock::now();
-  End how = End::lost;
+  End how = End::lost;  // how the connection ended
   std::string why = "the connection ended";
 };
 

@@ -1,5 +1,6 @@
 // The reader thread of a RemoteVenueLink. It passes the venue's reports and prices to the account, and ensures that a stock split
-// arrives before the prices that follow it.
+// arrives before the prices that follow it. A fact is a corporate action or a payment that is not a trade. The tape is the stream
+// of bars that strategies read, and a welcome is the venue's acceptance of a login.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -136,10 +137,10 @@ void RemoteVenueLink::take_report(Connection& connection, protocol::Report repor
   Connection::Split* split = nullptr;
   if (const auto* reported = std::get_if<FactReported>(&report.message); reported && reported->fact->kind == FactKind::split) {
     std::lock_guard lock(mutex_);
-    Connection::Split& known = connection.splits[reported->fact->product];
-    if (known.effective_at < reported->fact->effective_at) {
-      known = {reported->fact->effective_at, Clock::time_point::max()};
-      split = &known;
+    Connection::Split& newest_split = connection.splits[reported->fact->product];
+    if (newest_split.effective_at < reported->fact->effective_at) {
+      newest_split = {reported->fact->effective_at, Clock::time_point::max()};
+      split = &newest_split;
     }
   }
   if (revision || fact) await_delivery();  // both look up earlier fills
@@ -250,18 +251,18 @@ void RemoteVenueLink::check_venue(const VenueTraits& traits) const {
 void RemoteVenueLink::welcomed(Connection& connection, Offset end, const VenueTraits& traits) {
   check_venue(traits);
   if (options_.accepted) options_.accepted(traits);
-  bool again = false;
+  bool is_repeated = false;
   {
     std::lock_guard lock(mutex_);
-    again = std::exchange(connection.welcome, true);
+    is_repeated = std::exchange(connection.welcome, true);
     // If the venue's reports end earlier than before, it has lost its records. The reconciliation compares the positions.
-    if (!again) last_report_ = std::min(last_report_.value_or(end), end);
+    if (!is_repeated) last_report_ = std::min(last_report_.value_or(end), end);
   }
   simulated_ = traits.simulated;
   connected_ = true;
   if (options_.tape) options_.tape->await_facts(end);
   if (!may_lack_split(connection)) release_prices(connection);
-  if (!again && options_.welcomed) options_.welcomed(end);  // the venue sends its newest bars before the welcome
+  if (!is_repeated && options_.welcomed) options_.welcomed(end);  // the venue sends its newest bars before the welcome
   spdlog::info("logged in to the venue at {} as node {} for account {}", options_.address, options_.node,
                options_.account.text());
   deliver(RequestReconciliation{fresh_key(), "reconnect"}, 0);

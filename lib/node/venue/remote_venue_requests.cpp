@@ -104,9 +104,9 @@ void RemoteVenueLink::doubt_unanswered(Connection& connection, std::unique_lock<
 // The last check before the write. Returns the reason for a refusal, or an empty string.
 std::string RemoteVenueLink::why_not(const Message& message) {
   if (const auto* order = std::get_if<OrderCommanded>(&message); order && options_.worth) {
-    const auto worth = options_.worth(*order);
-    if (!worth) return "the final pre-send check has no price for the product";
-    if (!cap_.admit(now_ns(), *worth)) return "the send rate limit is reached (ordersPerSecondMax or notionalPerSecondMax)";
+    const auto order_value = options_.worth(*order);
+    if (!order_value) return "the final pre-send check has no price for the product";
+    if (!cap_.admit(now_ns(), *order_value)) return "the send rate limit is reached (ordersPerSecondMax or notionalPerSecondMax)";
   }
   return permitted() ? "" : "this node can no longer confirm that it is the cluster's leader. Check `tally cluster status`";
 }
@@ -230,15 +230,15 @@ void RemoteVenueLink::answered(Connection& connection, std::uint64_t number, boo
 
 // The connection has ended, so the outcome of each request without a response is unknown.
 void RemoteVenueLink::abandon(Connection& connection) {
-  std::map<std::uint64_t, Connection::Written> left;
+  std::map<std::uint64_t, Connection::Written> unanswered_requests;
   bool stopping = false;
   {
     std::lock_guard lock(mutex_);
     connection_ = nullptr;
-    left.swap(connection.in_flight);
+    unanswered_requests.swap(connection.in_flight);
     stopping = stopping_;
   }
-  for (const auto& [number, written] : left) {
+  for (const auto& [number, written] : unanswered_requests) {
     if (written.doubted) continue;
     const Message& message = written.message;
     const auto* order = std::get_if<OrderCommanded>(&message);

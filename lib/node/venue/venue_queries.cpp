@@ -1,3 +1,4 @@
+// Requests history, quotes, market hours and the time from a venue process. Each request has its own connection.
 #include "node/venue/venue_queries.hpp"
 
 #include <chrono>

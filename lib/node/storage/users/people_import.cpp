@@ -1,3 +1,5 @@
+// Converts people.json, in which earlier releases kept users, tokens and sessions, into records of the user log. A record's
+// `clock` is the logical timestamp by which the log is ordered.
 #include "node/storage/users/people_import.hpp"
 
 #include <algorithm>

@@ -9,8 +9,9 @@
 
 namespace tally {
 
-// The users, tokens, sessions and unrecorded events of the file. Ids depend only on the contents and the node, so a repeated
-// import adds nothing. Clocks are the times in the file, so a late import cannot undo a removal or revocation. Throws Damaged.
+// Converts the file's users, tokens, sessions and unrecorded audit events into user log records. Their ids depend only on the
+// contents and the node, so a repeated import adds nothing. They are ordered by the times in the file, so a late import cannot
+// undo a later removal or revocation. Throws Damaged.
 std::vector<UserRecord> records_of_people_file(const std::filesystem::path& file, const std::string& node);
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// Builds the current users, tokens and sessions by applying the replicated user log in logical clock order. A version is the id
+// of the record that set a user's role or password. A record that depends on a superseded version is discarded.
 #include "node/storage/users/user_directory.hpp"
 
 #include <algorithm>

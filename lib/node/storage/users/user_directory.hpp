@@ -1,4 +1,4 @@
-// The users, tokens and sessions that follow from the user log. Pure.
+// The current users, tokens and sessions, computed from the replicated user log without any I/O.
 //
 // Records apply in the order of their clocks, so nodes with the same records agree. Records that were written without knowing of
 // each other, on both sides of a partition or in different people.json files, are reconciled by these rules:
@@ -36,7 +36,7 @@ struct SecondFactor {
 struct StoredUser {
   std::string name{};
   Role role = Role::investor;
-  std::string of{};
+  std::string of{};  // the investor or signal source that the user acts for
   std::string account{};
   Time since{};
   std::optional<Time> last_login{};
@@ -85,7 +85,7 @@ class UserDirectory {
   const std::set<std::string>& second_factor_accounts() const { return second_factor_accounts_; }
   bool requires_second_factor(const StoredUser& user) const;
 
-  const UserRecord* proxy() const { return proxy_; }  // the newest proxy_note, or null
+  const UserRecord* proxy() const { return proxy_; }  // the newest reverse proxy record, or null
 
   const std::vector<const UserRecord*>& ordered() const { return ordered_; }  // by clock, then by id
   bool applied(const UserRecord& record) const { return !discarded_.contains(&record); }

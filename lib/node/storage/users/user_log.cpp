@@ -1,3 +1,5 @@
+// The append-only file of user changes and logins, shared by several processes. "Activity" means login and session records. They
+// are archived once their logical clock is below the activity floor, which bounds the size of the file.
 #include "node/storage/users/user_log.hpp"
 
 #include <fcntl.h>
@@ -93,14 +95,14 @@ UserLog::Contents UserLog::read() {
 UserLog::Contents UserLog::refresh() {
   const std::filesystem::path file = user_log_file(data_);
   const std::scoped_lock lock(mutex_);
-  Stamp found;
+  Stamp stamp;
   if (struct stat status{}; ::stat(file.c_str(), &status) == 0)
-    found = {status.st_ino, status.st_size, status.st_mtim.tv_sec * ns_per_s + status.st_mtim.tv_nsec};
+    stamp = {status.st_ino, status.st_size, status.st_mtim.tv_sec * ns_per_s + status.st_mtim.tv_nsec};
   else if (errno != ENOENT && errno != ENOTDIR)
     throw std::system_error(errno, std::generic_category(), file.string());
-  if (found != seen_) {
-    load(found);
-    seen_ = found;
+  if (stamp != loaded_stamp_) {
+    load(stamp);
+    loaded_stamp_ = stamp;
   }
   if (!damage_.empty())
     throw Damaged(file.string() + " is invalid, so all logins are disabled: " + damage_ +
@@ -110,8 +112,8 @@ UserLog::Contents UserLog::refresh() {
 }
 
 // Reads only the new lines if the file has grown.
-void UserLog::load(const Stamp& found) {
-  if (found == Stamp{}) {
+void UserLog::load(const Stamp& stamp) {
+  if (stamp == Stamp{}) {
     contents_ = empty_user_log();
     header_.clear();
     damage_.clear();
@@ -125,7 +127,8 @@ void UserLog::load(const Stamp& found) {
     damage_ = "its first line is corrupt, or a newer version of Tallystick wrote it";
     return;
   }
-  const bool grown = damage_.empty() && header == header_ && found.inode == seen_.inode && found.size > seen_.size;
+  const bool grown =
+      damage_.empty() && header == header_ && stamp.inode == loaded_stamp_.inode && stamp.size > loaded_stamp_.size;
   const auto next = grown ? std::make_shared<UserLogContents>(*contents_) : empty_user_log();
   std::size_t length = grown ? length_ : header.size() + 1;
   in.seekg(static_cast<std::streamoff>(length));
@@ -196,9 +199,9 @@ void UserLog::write(const std::vector<UserRecord>& records) {
   std::string lines;
   for (const UserRecord& record : records) lines.append(user_record_line(record)).push_back('\n');
   std::unique_lock lock(mutex_);
-  const bool exists = seen_ != Stamp{};
+  const bool exists = loaded_stamp_ != Stamp{};
   const std::size_t complete = length_;
-  const bool torn = static_cast<std::size_t>(seen_.size) > complete;
+  const bool torn = static_cast<std::size_t>(loaded_stamp_.size) > complete;
   lock.unlock();
   if (!exists) {
     write_private_file_atomically(file, fresh_user_log_header() + lines);

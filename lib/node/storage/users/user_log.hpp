@@ -59,7 +59,7 @@ class UserLog {
   };
 
   Contents refresh();
-  void load(const Stamp& found);
+  void load(const Stamp& stamp);
   // These need the WriteLock.
   void migrate();
   void write_new(const std::vector<UserRecord>& records);
@@ -70,7 +70,7 @@ class UserLog {
   const std::size_t activity_max_;
   std::mutex writing_;  // locked before mutex_
   std::mutex mutex_;    // guards what follows
-  Stamp seen_;
+  Stamp loaded_stamp_;
   std::string header_;      // differs each time the file is replaced
   std::size_t length_ = 0;  // bytes in complete lines. A crash may leave a partial line after them
   Contents contents_;

@@ -1,3 +1,5 @@
+// Serializes a record of the user log as one line, which holds a CRC-32C and the JSON. The extension contains the fields that
+// were added after the first version of the format.
 #include "node/storage/users/user_record.hpp"
 
 #include <array>

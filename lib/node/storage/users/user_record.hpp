@@ -31,9 +31,9 @@ BOOST_DESCRIBE_STRUCT(PasswordHash, (), (salt, hash, cost))
 
 struct StoredToken {
   std::string hash;
-  std::string what;
+  std::string what;  // the description that its creator entered
   std::string role;
-  std::string of;
+  std::string of;  // the investor or signal source that the token acts for
   Time made;
   Time expires;
   std::optional<std::string> parent{};  // the id of the token that created this one
@@ -160,7 +160,7 @@ struct UserRecord {
   std::string version;  // login, token_created: the id of the user's newest user_added, role_changed or password_changed
   std::string target;   // the hash of a session or a recovery code, or the id of a token
   std::string role;
-  std::string of;
+  std::string of;  // the investor or signal source that the user acts for
   std::optional<PasswordHash> password;
   std::optional<StoredToken> token;
   std::optional<UserCredential> credential;
