@@ -1,3 +1,5 @@
+// Collects the corporate actions in an account's journal for its strategies. take() applies one journal entry. A dividend counts
+// only if it was recorded by the middle of its ex-date, so that a replay sees no more than the live run did.
 #include "node/strategies/action_log.hpp"
 
 #include <algorithm>
@@ -13,8 +15,8 @@ void ActionLog::take(const Entry& entry, std::vector<Change>& changes) {
     const auto action = recorded ? strategy::corporate_action_of(*recorded->fact) : std::nullopt;
     if (!action) continue;
     if (recorded->status == FactStatus::reversed) {
-      const bool is_ahead = recorded->at <= action->at;
-      if ((is_ahead || action->is_split()) && actions.erase(recorded->number) > 0) changes.push_back({*action, true});
+      const bool is_not_yet_effective = recorded->at <= action->at;
+      if ((is_not_yet_effective || action->is_split()) && actions.erase(recorded->number) > 0) changes.push_back({*action, true});
     } else if (action->is_split() || recorded->at - action->at <= ns_per_day / 2) {
       if (actions.try_emplace(recorded->number, *action).second) changes.push_back({*action, false});
       if (actions.size() > actions_max) actions.erase(actions.begin());

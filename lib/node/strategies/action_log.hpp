@@ -19,7 +19,7 @@ struct ActionLog {
     bool withdrawn = false;
   };
 
-  Offset read = 0;
+  Offset read = 0;                                             // the last journal entry applied
   std::map<std::uint64_t, strategy::CorporateAction> actions;  // keyed by FactRecorded::number
 
   // Applies the entry that follows offset `read`, and appends the resulting changes.

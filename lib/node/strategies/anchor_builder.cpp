@@ -1,3 +1,5 @@
+// Resamples incoming bars into a strategy's base timeframe (its anchor), for each of its roles (named products). take() adds a
+// bar, and pass() advances the time. Both append the anchor bars that they complete.
 #include "node/strategies/anchor_builder.hpp"
 
 #include <algorithm>

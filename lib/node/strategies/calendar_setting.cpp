@@ -1,3 +1,4 @@
+// Builds a strategy's trading hours from its `calendar` setting and from the CSV files of sessions and holidays.
 #include "node/strategies/calendar_setting.hpp"
 
 #include <algorithm>
@@ -19,14 +20,14 @@ std::uint32_t calendar_minute(const std::filesystem::path& file, std::string_vie
 }
 
 void for_rows_of_market(TableFile& rows, const std::filesystem::path& file, const std::string& market,
-                        const std::function<void()>& take) {
+                        const std::function<void()>& visit_row) {
   const auto column = market.empty() ? rows.column("market") : rows.required_column("market");
   std::string selected = market;
   bool found = false;
   while (rows.next()) {
     if (column && selected.empty()) selected = rows.cell(*column);
     if (!column || rows.cell(*column) == selected)
-      found = true, take();
+      found = true, visit_row();
     else if (market.empty())
       throw std::runtime_error(file.string() + " lists several markets. Choose one with calendar.market");
   }
@@ -72,14 +73,14 @@ void add_holidays(const CalendarSetting& setting, std::vector<StrategyHours>& al
   const std::size_t date = rows.required_column("date");
   const auto kind = rows.column("kind");
   for_rows_of_market(rows, setting.holidays, setting.market, [&] {
-    const std::string_view what = kind ? rows.cell(*kind) : "holiday";
-    if (what != "holiday" && what != "early_close" && what != "late_open") return;
+    const std::string_view row_kind = kind ? rows.cell(*kind) : "holiday";
+    if (row_kind != "holiday" && row_kind != "early_close" && row_kind != "late_open") return;
     const std::int64_t day = rows.day_of(date);
     StrategyHours& hours = hours_on(all, {date_text(day), usual.hours_of(day).open, usual.hours_of(day).close});
-    if (what == "holiday")
+    if (row_kind == "holiday")
       hours.open = hours.close = 0;
     else if (hours.close > 0)
-      (what == "late_open" ? hours.open : hours.close) =
+      (row_kind == "late_open" ? hours.open : hours.close) =
           calendar_minute(setting.holidays, rows.cell(rows.required_column("local_time")));
   });
 }

@@ -1,3 +1,6 @@
+// Selects and rolls the futures or option contract for each strategy role (a placeholder for a product) that is bound to an
+// underlying. A role's state is rebuilt from recorded events, called facts. In that state, `wish` is the strategy's latest
+// intent, and `told` is the direction last signalled to the subscribers. A "look" is the daily check for a roll.
 #include "node/strategies/contract_roller.hpp"
 
 #include <algorithm>
@@ -30,6 +33,7 @@ void ContractRoller::add(SignalSourceId strategy, const ContractBinding& binding
 
 // ---- recorded facts
 
+// Whether the intent is for an underlying whose contracts this class selects.
 bool ContractRoller::takes(const StrategyIntent& strategy_intent) const {
   return std::ranges::any_of(roles_, [&](const Role& one) {
     return one.strategy == strategy_intent.strategy && one.binding.underlying == strategy_intent.product;
@@ -57,6 +61,7 @@ void ContractRoller::forget() {
 
 // ---- live operation
 
+// Advances every role as far as possible.
 void ContractRoller::go_on(Time now) {
   for (Role& role : roles_) {
     if (role.checked_at > now + ns_per_day) role.checked_at = now;  // the clock was corrected
@@ -115,6 +120,7 @@ bool ContractRoller::step(Role& role, Time now) {
   return true;
 }
 
+// Records the contract that the rule selects for the time `at`, or why it selects none.
 void ContractRoller::choose(Role& role, Time at, Time now) {
   std::visit([&](const auto& outcome) { record(role, {outcome}, now); }, role.rule->meant(at));
 }

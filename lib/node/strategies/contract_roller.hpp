@@ -1,5 +1,5 @@
-// Contract selection and rolling for strategy roles that trade contracts of an underlying in a running account. It turns strategy
-// intents into facts to record, one step at a time (strategy/engine/contract_role.hpp).
+// Contract selection and rolling for strategy roles (placeholders for products) that trade contracts of an underlying. It turns
+// strategy intents into journal events, called facts, one step at a time (strategy/engine/contract_role.hpp).
 //
 // While a role has a position, it is checked once a day for a roll to another contract.
 #pragma once
@@ -41,7 +41,7 @@ class ContractRoller {
   bool takes(const StrategyIntent& strategy_intent) const;
   // Applies a fact recorded for the strategy. Call in journal order. Unrelated facts are ignored.
   void fold(SignalSourceId strategy, const Message& fact);
-  void forget();
+  void forget();  // resets the state of every role
 
   // ---- live operation
 

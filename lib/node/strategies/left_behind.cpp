@@ -1,3 +1,4 @@
+// Warns about orphaned positions. Their strategy was removed from the profile, so no signal will close them.
 #include "node/strategies/left_behind.hpp"
 
 #include "actors/subscription/subscription.hpp"

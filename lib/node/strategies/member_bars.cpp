@@ -1,4 +1,6 @@
-// The part of StrategyMember that passes bars to its strategy, and tracks whether each product has usable ones.
+// The part of StrategyMember (one running strategy) that passes bars to the strategy, and tracks whether each product has usable
+// ones. An anchor bar has the strategy's base timeframe, and a moment is one time step. Damping is the suppression of entries by
+// a model.
 #include "node/strategies/strategy_member.hpp"
 
 namespace tally {
@@ -14,6 +16,7 @@ std::int64_t length_of_interval(const std::string& interval) {
 
 }  // namespace
 
+// Processes one bar and returns the resulting intents. `learn` supplies warm-up bars, and `record` writes to the journal.
 std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const Learn& learn, const Record& record) {
   std::vector<StrategyIntent> emitted;
   std::vector<AnchorBar> anchors;
@@ -64,8 +67,8 @@ bool StrategyMember::take_anchor(const AnchorBar& anchor, std::vector<StrategyIn
     return was_evaluated;
   }
   if (anchor.closed_at > strategy_.moment()) ++state_.steps;
-  for (std::span<const AnchorBar> left(&anchor, 1); !left.empty();) {
-    left = left.subspan(strategy_.advance(left));
+  for (std::span<const AnchorBar> remaining(&anchor, 1); !remaining.empty();) {
+    remaining = remaining.subspan(strategy_.advance(remaining));
     emitted.insert(emitted.end(), strategy_.intents().begin(), strategy_.intents().end());
     if (strategy_.intents().empty()) break;
   }

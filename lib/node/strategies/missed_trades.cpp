@@ -1,3 +1,6 @@
+// Tracks the hypothetical returns of the entries that a model suppressed. see() records a bar's close, take() opens and closes
+// the hypothetical trades, and of() returns one model's totals. In those, `openings` counts the entries and `moved` sums their
+// returns.
 #include "node/strategies/missed_trades.hpp"
 
 #include <boost/json.hpp>
@@ -9,36 +12,36 @@ namespace json = boost::json;
 
 double number_of(Price price) { return static_cast<double>(price.units()) / 1e9; }
 
-MissedTrades::By by_of(const json::value& row) {
+MissedTrades::By missed_trade_key_in(const json::value& row) {
   return {Symbol(std::string_view(row.at("model").as_string())), row.at("live").as_bool()};
 }
 
 }  // namespace
 
 void MissedTrades::see(const BarObserved& bar) {
-  auto& [last, before] = seen_[bar.product];
+  auto& [last, before] = closes_[bar.product];
   if (bar.closed_at <= last.closed_at) return;
   before = std::exchange(last, {bar.closed_at, number_of(bar.close)});
 }
 
 double MissedTrades::price_at(ProductId product, std::int64_t closed_at) const {
-  const auto seen = seen_.find(product);
-  if (seen == seen_.end()) return 0;
-  const auto& [last, before] = seen->second;
+  const auto closes = closes_.find(product);
+  if (closes == closes_.end()) return 0;
+  const auto& [last, before] = closes->second;
   return last.closed_at.ns > closed_at && before.close != 0 ? before.close : last.close;
 }
 
 void MissedTrades::take(const std::vector<strategy::Missed>& missed) {
-  for (const strategy::Missed& one : missed) {
-    const double price = price_at(one.product, one.closed_at);
-    if (const auto over = open_.find(one.role); over != open_.end()) {
-      const Open& open = over->second;
+  for (const strategy::Missed& change : missed) {
+    const double price = price_at(change.product, change.closed_at);
+    if (const auto ending = open_.find(change.role); ending != open_.end()) {
+      const Open& open = ending->second;
       Sum& sum = sums_[open.by];
       ++sum.openings;
       if (open.price != 0) sum.moved += open.direction * (price / open.price - 1);
-      open_.erase(over);
+      open_.erase(ending);
     }
-    if (one.direction != 0) open_[one.role] = {{one.by, one.live}, one.product, one.direction, price};
+    if (change.direction != 0) open_[change.role] = {{change.by, change.live}, change.product, change.direction, price};
   }
 }
 
@@ -55,9 +58,10 @@ MissedTrades::Sum MissedTrades::of(const By& by) const {
 }
 
 json::value MissedTrades::checkpoint() const {
-  json::array over, open;
+  json::array finished, open;
   for (const auto& [by, sum] : sums_)
-    over.push_back(json::object{{"model", by.model.text()}, {"live", by.live}, {"openings", sum.openings}, {"moved", sum.moved}});
+    finished.push_back(
+        json::object{{"model", by.model.text()}, {"live", by.live}, {"openings", sum.openings}, {"moved", sum.moved}});
   for (const auto& [role, one] : open_)
     open.push_back(json::object{{"role", role},
                                 {"model", one.by.model.text()},
@@ -65,18 +69,19 @@ json::value MissedTrades::checkpoint() const {
                                 {"product", one.product.text()},
                                 {"direction", one.direction},
                                 {"price", one.price}});
-  return json::object{{"over", std::move(over)}, {"open", std::move(open)}};
+  return json::object{{"over", std::move(finished)}, {"open", std::move(open)}};
 }
 
 MissedTrades MissedTrades::resumed(const json::value& state) {
   MissedTrades trades;
   if (state.is_null()) return trades;  // the checkpoint is from a release without models
   for (const json::value& row : state.at("over").as_array())
-    trades.sums_[by_of(row)] = {row.at("openings").to_number<std::uint64_t>(), 0, row.at("moved").to_number<double>()};
+    trades.sums_[missed_trade_key_in(row)] = {row.at("openings").to_number<std::uint64_t>(), 0,
+                                              row.at("moved").to_number<double>()};
   for (const json::value& row : state.at("open").as_array())
     trades.open_[std::string(row.at("role").as_string())] = {
-        by_of(row), ProductId(std::string_view(row.at("product").as_string())), row.at("direction").to_number<int>(),
-        row.at("price").to_number<double>()};
+        missed_trade_key_in(row), ProductId(std::string_view(row.at("product").as_string())),
+        row.at("direction").to_number<int>(), row.at("price").to_number<double>()};
   return trades;
 }
 

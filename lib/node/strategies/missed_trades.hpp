@@ -26,15 +26,14 @@ class MissedTrades {
 
   // Call for every bar, before take() for the same time step.
   void see(const BarObserved& bar);
-  void take(const std::vector<strategy::Missed>& missed);
-
-  Sum of(const By& by) const;
+  void take(const std::vector<strategy::Missed>& missed);  // opens and closes the hypothetical trades
+  Sum of(const By& by) const;                              // the totals for one model and mode
 
   boost::json::value checkpoint() const;
   static MissedTrades resumed(const boost::json::value& state);  // empty if `state` is null. Throws if it is invalid
 
  private:
-  struct Seen {
+  struct BarClose {
     Time closed_at;
     double close = 0;
   };
@@ -46,9 +45,9 @@ class MissedTrades {
   };
   double price_at(ProductId product, std::int64_t closed_at) const;
 
-  std::map<ProductId, std::pair<Seen, Seen>> seen_;  // the last bar, and the one before
-  std::map<std::string, Open> open_;                 // by role
-  std::map<By, Sum> sums_;                           // finished trades only
+  std::map<ProductId, std::pair<BarClose, BarClose>> closes_;  // the last bar, and the one before
+  std::map<std::string, Open> open_;                           // by role
+  std::map<By, Sum> sums_;                                     // finished trades only
 };
 
 }  // namespace tally

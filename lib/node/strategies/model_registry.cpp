@@ -1,3 +1,6 @@
+// The models that filter an account's entry signals. Each model name has a slot with its deployment history and one evaluator
+// (adviser) per product. Advice is the model's confidence for a bar, and strategies read it from the advice book. The state is
+// rebuilt from journal events, called facts. In shadow mode, advice is recorded but has no effect.
 #include "node/strategies/model_registry.hpp"
 
 #include <spdlog/spdlog.h>
@@ -37,7 +40,7 @@ advice::ModelPtr ModelRegistry::load(const ModelHash& hash) const {
 
 void ModelRegistry::forget() {
   book_->forget();
-  named_.clear();
+  slots_.clear();
   keys_.clear();
   known_until_ = newest_ = Time{INT64_MIN};
   unrecorded_.clear();
@@ -47,77 +50,77 @@ void ModelRegistry::known_until(Time closed_at) { known_until_ = std::max(known_
 
 void ModelRegistry::take_fact(const Message& fact) {
   if (const auto* given = std::get_if<AdviceGiven>(&fact)) {
-    ModelSlot& named = named_[given->model];
-    named.known_until = std::max(named.known_until, given->anchor_closed_at);
-    named.said.insert_or_assign(given->product, *given);
-    add_to_book(named, *given);
+    ModelSlot& slot = slots_[given->model];
+    slot.known_until = std::max(slot.known_until, given->anchor_closed_at);
+    slot.latest_advice.insert_or_assign(given->product, *given);
+    add_to_book(slot, *given);
   } else if (const auto* switched = std::get_if<ModelSwitched>(&fact)) {
     keys_.insert(std::string(switched->key.text()));
-    ModelSlot& named = named_[switched->model];
-    named.known_until = std::max(named.known_until, switched->after);
-    named.mode = switched->mode;
-    named.switched_by = switched->by;
-    named.why_switched = switched->reason;
-    if (named.mode == ModelMode::off) named.advisers.clear(), named.kept.clear();
+    ModelSlot& slot = slots_[switched->model];
+    slot.known_until = std::max(slot.known_until, switched->after);
+    slot.mode = switched->mode;
+    slot.switched_by = switched->by;
+    slot.why_switched = switched->reason;
+    if (slot.mode == ModelMode::off) slot.advisers.clear(), slot.kept.clear();
   } else if (const auto* adopted = std::get_if<ModelAdopted>(&fact)) {
     keys_.insert(std::string(adopted->key.text()));
-    ModelSlot& named = named_[adopted->model];
-    named.known_until = std::max(named.known_until, adopted->after);
-    const bool is_new_model = named.adoptions.empty() || named.adoptions.back().hash != adopted->hash;
+    ModelSlot& slot = slots_[adopted->model];
+    slot.known_until = std::max(slot.known_until, adopted->after);
+    const bool is_new_model = slot.adoptions.empty() || slot.adoptions.back().hash != adopted->hash;
     const bool is_rollback =
-        is_new_model && named.adoptions.size() > 1 && named.adoptions[named.adoptions.size() - 2].hash == adopted->hash;
-    if (is_rollback) named.adoptions.pop_back();
-    if (is_rollback || !is_new_model) named.adoptions.pop_back();
-    named.adoptions.push_back(*adopted);
-    if (is_new_model) named.since = adopted->after;
-    named.mode = adopted->mode;
-    named.switched_by = {};
-    named.why_switched.clear();
-    named.sides = has_sides(*adopted);
+        is_new_model && slot.adoptions.size() > 1 && slot.adoptions[slot.adoptions.size() - 2].hash == adopted->hash;
+    if (is_rollback) slot.adoptions.pop_back();
+    if (is_rollback || !is_new_model) slot.adoptions.pop_back();
+    slot.adoptions.push_back(*adopted);
+    if (is_new_model) slot.since = adopted->after;
+    slot.mode = adopted->mode;
+    slot.switched_by = {};
+    slot.why_switched.clear();
+    slot.sides = has_sides(*adopted);
     if (!is_new_model) return;
-    named.advisers.clear();
-    named.kept.clear();
-    named.file = nullptr;
-    look_for_file(named);
+    slot.advisers.clear();
+    slot.kept.clear();
+    slot.file = nullptr;
+    look_for_file(slot);
   }
 }
 
-void ModelRegistry::look_for_file(ModelSlot& named) const {
-  if (named.file || named.adoptions.empty()) return;
-  const ModelHash& hash = named.adoptions.back().hash;
+void ModelRegistry::look_for_file(ModelSlot& slot) const {
+  if (slot.file || slot.adoptions.empty()) return;
+  const ModelHash& hash = slot.adoptions.back().hash;
   try {
-    named.file = load(hash);
-    named.trouble =
-        named.file ? "" : "model file " + (directory_ / (std::string(hash.text()) + ".model")).string() + " was not found";
+    slot.file = load(hash);
+    slot.trouble =
+        slot.file ? "" : "model file " + (directory_ / (std::string(hash.text()) + ".model")).string() + " was not found";
   } catch (const std::exception& error) {
-    named.trouble = error.what();
+    slot.trouble = error.what();
   }
 }
 
 void ModelRegistry::look_for_files() {
-  for (auto& [name, named] : named_) {
-    const bool was_here = named.file != nullptr;
-    const std::string trouble = named.trouble;
-    look_for_file(named);
-    if (!was_here && named.file && !trouble.empty()) spdlog::info("model {}: the model file is now available", name);
-    if (!named.trouble.empty() && named.trouble != trouble)
-      spdlog::warn("model {}: cannot give advice on this node: {}", name, named.trouble);
+  for (auto& [name, slot] : slots_) {
+    const bool was_here = slot.file != nullptr;
+    const std::string trouble = slot.trouble;
+    look_for_file(slot);
+    if (!was_here && slot.file && !trouble.empty()) spdlog::info("model {}: the model file is now available", name);
+    if (!slot.trouble.empty() && slot.trouble != trouble)
+      spdlog::warn("model {}: cannot give advice on this node: {}", name, slot.trouble);
   }
 }
 
 ModelRegistry::State ModelRegistry::state() const {
   State state;
   state.keys.assign(keys_.begin(), keys_.end());
-  for (const auto& [name, named] : named_) {
-    if (named.adoptions.empty()) continue;
-    state.facts.insert(state.facts.end(), named.adoptions.begin(), named.adoptions.end());
-    std::get<ModelAdopted>(state.facts.back()).after = named.since;
-    if (!named.why_switched.empty())
+  for (const auto& [name, slot] : slots_) {
+    if (slot.adoptions.empty()) continue;
+    state.facts.insert(state.facts.end(), slot.adoptions.begin(), slot.adoptions.end());
+    std::get<ModelAdopted>(state.facts.back()).after = slot.since;
+    if (!slot.why_switched.empty())
       state.facts.emplace_back(
-          ModelSwitched{IdempotencyKey("kept"), named.switched_by, name, named.mode, named.why_switched, named.since});
-    for (const auto& [product, said] : named.said) state.facts.emplace_back(said);
-    for (const auto& [product, adviser] : named.advisers) state.advisers.push_back({name, product, adviser.checkpoint()});
-    for (const auto& [product, bytes] : named.kept) state.advisers.push_back({name, product, bytes});
+          ModelSwitched{IdempotencyKey("kept"), slot.switched_by, name, slot.mode, slot.why_switched, slot.since});
+    for (const auto& [product, latest_advice] : slot.latest_advice) state.facts.emplace_back(latest_advice);
+    for (const auto& [product, adviser] : slot.advisers) state.advisers.push_back({name, product, adviser.checkpoint()});
+    for (const auto& [product, bytes] : slot.kept) state.advisers.push_back({name, product, bytes});
   }
   return state;
 }
@@ -125,85 +128,86 @@ ModelRegistry::State ModelRegistry::state() const {
 void ModelRegistry::restore(const State& kept) {
   for (const Message& fact : kept.facts) take_fact(fact);
   keys_ = {kept.keys.begin(), kept.keys.end()};
-  for (const State::AtWork& saved : kept.advisers) named_[saved.model].kept[saved.product] = saved.bytes;
+  for (const State::AtWork& saved : kept.advisers) slots_[saved.model].kept[saved.product] = saved.bytes;
 }
 
 void ModelRegistry::restore(const State::AtWork& adviser) {
-  ModelSlot& named = named_[adviser.model];
-  if (!named.adoptions.empty() && named.mode != ModelMode::off && adviser.bytes.starts_with(named.adoptions.back().hash.text()))
-    named.kept[adviser.product] = adviser.bytes;
+  ModelSlot& slot = slots_[adviser.model];
+  if (!slot.adoptions.empty() && slot.mode != ModelMode::off && adviser.bytes.starts_with(slot.adoptions.back().hash.text()))
+    slot.kept[adviser.product] = adviser.bytes;
 }
 
 // ---- live operation
 
 advice::FeatureSetPtr ModelRegistry::cold_features(const std::string& model, ProductId product) const {
-  const auto found = named_.find(model);
-  if (found == named_.end()) return nullptr;
-  const ModelSlot& named = found->second;
-  const bool has_state = named.advisers.contains(product) || named.kept.contains(product);
-  return named.file && named.mode != ModelMode::off && !has_state ? named.file->features() : nullptr;
+  const auto found = slots_.find(model);
+  if (found == slots_.end()) return nullptr;
+  const ModelSlot& slot = found->second;
+  const bool has_state = slot.advisers.contains(product) || slot.kept.contains(product);
+  return slot.file && slot.mode != ModelMode::off && !has_state ? slot.file->features() : nullptr;
 }
 
-advice::Adviser* ModelRegistry::adviser_of(ModelSlot& named, ProductId product, const Past& past) const {
-  if (!named.file || named.mode == ModelMode::off) return nullptr;
-  const auto known = named.advisers.find(product);
-  if (known != named.advisers.end()) return &known->second;
-  advice::Adviser adviser(named.file);
-  const auto kept = named.kept.find(product);
-  if (kept != named.kept.end()) {
+advice::Adviser* ModelRegistry::adviser_of(ModelSlot& slot, ProductId product, const Past& past) const {
+  if (!slot.file || slot.mode == ModelMode::off) return nullptr;
+  const auto known = slot.advisers.find(product);
+  if (known != slot.advisers.end()) return &known->second;
+  advice::Adviser adviser(slot.file);
+  const auto kept = slot.kept.find(product);
+  if (kept != slot.kept.end()) {
     adviser.resume(kept->second);
-    named.kept.erase(kept);
+    slot.kept.erase(kept);
   } else {
     past([&](const BarObserved& bar) {
-      if (bar.closed_at - bar.opened_at == named.file->features()->anchor_ns())
-        adviser.take(bar.closed_at.ns, bar_of(bar), bar.closed_at > named.since);
+      if (bar.closed_at - bar.opened_at == slot.file->features()->anchor_ns())
+        adviser.take(bar.closed_at.ns, bar_of(bar), bar.closed_at > slot.since);
     });
   }
-  return &named.advisers.emplace(product, std::move(adviser)).first->second;
+  return &slot.advisers.emplace(product, std::move(adviser)).first->second;
 }
 
+// Evaluates a model on a bar. `past` supplies warm-up bars, and `all_known` means that the backlog has been evaluated.
 void ModelRegistry::take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known) {
-  const auto found = named_.find(model);
-  if (found == named_.end() || found->second.adoptions.empty()) return;
-  ModelSlot& named = found->second;
-  advice::Adviser* const adviser = adviser_of(named, bar.product, past);
+  const auto found = slots_.find(model);
+  if (found == slots_.end() || found->second.adoptions.empty()) return;
+  ModelSlot& slot = found->second;
+  advice::Adviser* const adviser = adviser_of(slot, bar.product, past);
   std::optional<Ratio> confidence;
   if (adviser) {
     const bool another_strategy_reads_it_too = bar.closed_at.ns <= adviser->closed_at();
     if (another_strategy_reads_it_too || bar.closed_at - bar.opened_at != adviser->model().features()->anchor_ns()) return;
-    confidence = adviser->take(bar.closed_at.ns, bar_of(bar), bar.closed_at > named.since);
+    confidence = adviser->take(bar.closed_at.ns, bar_of(bar), bar.closed_at > slot.since);
   }
-  if (!adviser) named.kept.erase(bar.product);  // the saved state has missed this bar
-  if (bar.closed_at <= std::max(known_until_, named.known_until)) return;
-  if (!adviser && named.mode != ModelMode::off && !all_known) return;
-  emit_advice(named, bar, confidence);
-  if (adviser && named.mode == ModelMode::live) demote_if_degraded(named, bar);
+  if (!adviser) slot.kept.erase(bar.product);  // the saved state has missed this bar
+  if (bar.closed_at <= std::max(known_until_, slot.known_until)) return;
+  if (!adviser && slot.mode != ModelMode::off && !all_known) return;
+  emit_advice(slot, bar, confidence);
+  if (adviser && slot.mode == ModelMode::live) demote_if_degraded(slot, bar);
 }
 
-void ModelRegistry::emit_advice(ModelSlot& named, const BarObserved& bar, std::optional<Ratio> confidence) {
-  const ModelAdopted& adopted = named.adoptions.back();
+void ModelRegistry::emit_advice(ModelSlot& slot, const BarObserved& bar, std::optional<Ratio> confidence) {
+  const ModelAdopted& adopted = slot.adoptions.back();
   const AdviceGiven given{
-      adopted.model, adopted.hash, adopted.features, bar.product, bar.closed_at, confidence, named.mode != ModelMode::live};
-  const auto last = named.said.find(bar.product);
-  const bool silent = last == named.said.end() || !last->second.confidence;
+      adopted.model, adopted.hash, adopted.features, bar.product, bar.closed_at, confidence, slot.mode != ModelMode::live};
+  const auto last = slot.latest_advice.find(bar.product);
+  const bool silent = last == slot.latest_advice.end() || !last->second.confidence;
   if (silent && !confidence) return;
   if (!silent && confidence == last->second.confidence && given.shadow == last->second.shadow && given.hash == last->second.hash)
     return;
-  named.said.insert_or_assign(bar.product, given);
-  add_to_book(named, given);
+  slot.latest_advice.insert_or_assign(bar.product, given);
+  add_to_book(slot, given);
   book_->forget_before(bar.closed_at.ns - book_kept_ns);
   unrecorded_.emplace_back(given);
 }
 
-void ModelRegistry::add_to_book(const ModelSlot& named, const AdviceGiven& given) {
+void ModelRegistry::add_to_book(const ModelSlot& slot, const AdviceGiven& given) {
   book_->write(given.model, given.product,
-               {given.anchor_closed_at.ns, given.confidence, !given.shadow, named.sides, strategy::short_name(given.hash)});
+               {given.anchor_closed_at.ns, given.confidence, !given.shadow, slot.sides, strategy::short_name(given.hash)});
 }
 
-void ModelRegistry::demote_if_degraded(ModelSlot& named, const BarObserved& bar) {
-  const auto doubt = named.advisers.at(bar.product).doubt();
+void ModelRegistry::demote_if_degraded(ModelSlot& slot, const BarObserved& bar) {
+  const auto doubt = slot.advisers.at(bar.product).doubt();
   if (!doubt) return;
-  const ModelAdopted& adopted = named.adoptions.back();
+  const ModelAdopted& adopted = slot.adoptions.back();
   ModelSwitched switched;
   switched.key =
       IdempotencyKey("doubt-" + std::string(strategy::short_name(adopted.hash).text()) + '-' + std::to_string(bar.closed_at.ns));
@@ -218,16 +222,16 @@ void ModelRegistry::demote_if_degraded(ModelSlot& named, const BarObserved& bar)
 
 // ---- operator requests
 
-const ModelRegistry::ModelSlot& ModelRegistry::named(const std::string& model) const {
-  const auto found = named_.find(model);
-  if (found != named_.end() && !found->second.adoptions.empty()) return found->second;
+const ModelRegistry::ModelSlot& ModelRegistry::slot(const std::string& model) const {
+  const auto found = slots_.find(model);
+  if (found != slots_.end() && !found->second.adoptions.empty()) return found->second;
   throw NotFound("no model has been adopted under the name '" + model + "'. Check the name, or adopt a model first");
 }
 
 // Denies live mode for a model that would fall back to shadow mode at the next bar.
-void ModelRegistry::refuse_doubtful(const ModelSlot& named, const ModelHash& hash) const {
-  if (named.adoptions.back().hash != hash) return;
-  for (const auto& [product, adviser] : named.advisers)
+void ModelRegistry::deny_if_degraded(const ModelSlot& slot, const ModelHash& hash) const {
+  if (slot.adoptions.back().hash != hash) return;
+  for (const auto& [product, adviser] : slot.advisers)
     if (const auto doubt = adviser.doubt())
       throw Denied("DOUBTFUL: the model would immediately fall back to shadow mode: " + *doubt + " (" +
                    std::string(product.text()) + ")");
@@ -254,53 +258,55 @@ ModelAdopted ModelRegistry::adoption(const ModelRequest& request) const {
     throw Denied("NO_EDGE: " + (facts.why.empty() ? "the model did no better than chance on out-of-sample bars" : facts.why));
   if (const auto& columns = model->features()->definition().columns; !columns.empty())
     throw Denied("NEEDS_COLUMN: the model reads column '" + columns.front() + "', which is not available on a running node");
-  if (const auto known = named_.find(request.model);
-      request.mode == ModelMode::live && known != named_.end() && !known->second.adoptions.empty())
-    refuse_doubtful(known->second, model->hash());
+  if (const auto known = slots_.find(request.model);
+      request.mode == ModelMode::live && known != slots_.end() && !known->second.adoptions.empty())
+    deny_if_degraded(known->second, model->hash());
   return {request.key,           request.by,   request.model,  model->hash(), model->features()->hash(),
           model->label().text(), request.mode, request.reason, newest_};
 }
 
 ModelSwitched ModelRegistry::switching(const ModelRequest& request) const {
-  const ModelSlot& named = this->named(request.model);
-  if (request.mode == ModelMode::live) refuse_doubtful(named, named.adoptions.back().hash);
+  const ModelSlot& slot = this->slot(request.model);
+  if (request.mode == ModelMode::live) deny_if_degraded(slot, slot.adoptions.back().hash);
   const std::string reason = request.reason.empty() ? "switched manually" : request.reason;
   return {request.key, request.by, request.model, request.mode, reason, newest_};
 }
 
 ModelAdopted ModelRegistry::rollback(const ModelRequest& request) const {
-  const ModelSlot& named = this->named(request.model);
-  if (named.adoptions.size() < 2) throw Denied("NO_MODEL_BEFORE: '" + request.model + "' has no previous model to roll back to");
-  ModelAdopted before = named.adoptions[named.adoptions.size() - 2];
+  const ModelSlot& slot = this->slot(request.model);
+  if (slot.adoptions.size() < 2) throw Denied("NO_MODEL_BEFORE: '" + request.model + "' has no previous model to roll back to");
+  ModelAdopted before = slot.adoptions[slot.adoptions.size() - 2];
   before.key = request.key;
   before.by = request.by;
-  before.mode = named.mode;
+  before.mode = slot.mode;
   before.after = newest_;
-  before.reason = "rolled back from " + std::string(strategy::short_name(named.adoptions.back().hash).text()) +
+  before.reason = "rolled back from " + std::string(strategy::short_name(slot.adoptions.back().hash).text()) +
                   (request.reason.empty() ? "" : ": " + request.reason);
   return before;
 }
 
+// Returns the status of every deployed model.
 std::vector<ModelStatus> ModelRegistry::standing() const {
   std::vector<ModelStatus> all;
-  for (const auto& [name, named] : named_) {
-    if (named.adoptions.empty()) continue;
+  for (const auto& [name, slot] : slots_) {
+    if (slot.adoptions.empty()) continue;
     ModelStatus row;
-    row.adopted = named.adoptions.back();
-    row.adopted.mode = named.mode;
-    if (named.adoptions.size() > 1) row.before = named.adoptions[named.adoptions.size() - 2].hash;
-    row.switched_by = named.switched_by;
-    row.why_switched = named.why_switched;
-    row.file = named.file;
-    row.trouble = named.trouble;
+    row.adopted = slot.adoptions.back();
+    row.adopted.mode = slot.mode;
+    if (slot.adoptions.size() > 1) row.before = slot.adoptions[slot.adoptions.size() - 2].hash;
+    row.switched_by = slot.switched_by;
+    row.why_switched = slot.why_switched;
+    row.file = slot.file;
+    row.trouble = slot.trouble;
     std::set<ProductId> products;
-    for (const auto& [product, said] : named.said) products.insert(product);
-    for (const auto& [product, adviser] : named.advisers) products.insert(product);
+    for (const auto& [product, latest_advice] : slot.latest_advice) products.insert(product);
+    for (const auto& [product, adviser] : slot.advisers) products.insert(product);
     for (const ProductId product : products) {
-      const auto said = named.said.find(product);
-      const auto adviser = named.advisers.find(product);
-      row.products.push_back({product, said == named.said.end() ? std::nullopt : std::optional(said->second),
-                              adviser == named.advisers.end() ? nullptr : &adviser->second});
+      const auto latest_advice = slot.latest_advice.find(product);
+      const auto adviser = slot.advisers.find(product);
+      row.products.push_back({product,
+                              latest_advice == slot.latest_advice.end() ? std::nullopt : std::optional(latest_advice->second),
+                              adviser == slot.advisers.end() ? nullptr : &adviser->second});
     }
     all.push_back(std::move(row));
   }

@@ -59,9 +59,9 @@ class ModelRegistry {
   // Visits the bars of a product that were already processed, in order.
   using Past = std::function<void(const std::function<void(const BarObserved&)>& visit)>;
   struct State {                 // for a checkpoint
-    std::vector<Message> facts;  // equivalent to all recorded facts
+    std::vector<Message> facts;  // journal events that reproduce the current state
     std::vector<std::string> keys;
-    struct AtWork {
+    struct AtWork {  // the saved state of one model for one product
       std::string model;
       ProductId product;
       std::string bytes;  // Adviser::checkpoint()
@@ -75,7 +75,7 @@ class ModelRegistry {
   const std::shared_ptr<strategy::AdviceBook>& book() const { return book_; }
 
   // ---- recovery from the journal
-  void forget();
+  void forget();                        // clears all state
   void take_fact(const Message& fact);  // ModelAdopted, ModelSwitched, AdviceGiven, in their order
   void known_until(Time closed_at);     // marks the advice up to this bar as already recorded
   void restore(const State& kept);
@@ -90,7 +90,7 @@ class ModelRegistry {
   void take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known);
   // The features of `model` if it is evaluated here and has no state for the product yet. Otherwise null.
   advice::FeatureSetPtr cold_features(const std::string& model, ProductId product) const;
-  void warm_up(const std::string& model, ProductId product, const Past& past) { adviser_of(named_.at(model), product, past); }
+  void warm_up(const std::string& model, ProductId product, const Past& past) { adviser_of(slots_.at(model), product, past); }
   // Facts to record, in order. Call forget_told() after recording them.
   const std::vector<Message>& told() const { return unrecorded_; }
   void forget_told() { unrecorded_.clear(); }
@@ -101,7 +101,7 @@ class ModelRegistry {
   ModelAdopted rollback(const ModelRequest& request) const;
   bool was_done(const IdempotencyKey& key) const { return keys_.contains(std::string(key.text())); }
 
-  std::vector<ModelStatus> standing() const;
+  std::vector<ModelStatus> standing() const;  // the status of every deployed model
 
  private:
   struct ModelSlot {
@@ -117,21 +117,21 @@ class ModelRegistry {
     std::string trouble;
     std::map<ProductId, advice::Adviser> advisers;
     std::map<ProductId, std::string> kept;  // adviser checkpoints that are not resumed yet
-    std::map<ProductId, AdviceGiven> said;  // the latest advice
+    std::map<ProductId, AdviceGiven> latest_advice;
   };
-  const ModelSlot& named(const std::string& model) const;
-  void refuse_doubtful(const ModelSlot& named, const ModelHash& hash) const;
+  const ModelSlot& slot(const std::string& model) const;
+  void deny_if_degraded(const ModelSlot& slot, const ModelHash& hash) const;
   advice::ModelPtr load(const ModelHash& hash) const;
-  void look_for_file(ModelSlot& named) const;
-  advice::Adviser* adviser_of(ModelSlot& named, ProductId product, const Past& past) const;
-  void emit_advice(ModelSlot& named, const BarObserved& bar, std::optional<Ratio> confidence);
-  void add_to_book(const ModelSlot& named, const AdviceGiven& given);
-  void demote_if_degraded(ModelSlot& named, const BarObserved& bar);
+  void look_for_file(ModelSlot& slot) const;
+  advice::Adviser* adviser_of(ModelSlot& slot, ProductId product, const Past& past) const;
+  void emit_advice(ModelSlot& slot, const BarObserved& bar, std::optional<Ratio> confidence);
+  void add_to_book(const ModelSlot& slot, const AdviceGiven& given);
+  void demote_if_degraded(ModelSlot& slot, const BarObserved& bar);
 
   std::filesystem::path directory_;
   std::filesystem::path bundled_;
   std::shared_ptr<strategy::AdviceBook> book_ = std::make_shared<strategy::AdviceBook>();
-  std::map<std::string, ModelSlot> named_;
+  std::map<std::string, ModelSlot> slots_;
   std::set<std::string> keys_;
   Time known_until_{INT64_MIN};
   Time newest_{INT64_MIN};  // close of the last bar taken

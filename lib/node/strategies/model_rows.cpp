@@ -1,3 +1,4 @@
+// The status of an account's signal-filtering models as JSON, for the CLI and the API.
 #include "node/strategies/model_rows.hpp"
 
 #include <boost/json.hpp>
@@ -10,6 +11,7 @@ namespace {
 
 namespace json = boost::json;
 
+// The calibration table. For each bucket, "said" is the predicted probability and "came" is the observed frequency.
 json::array rows_of(const std::vector<advice::Reliability>& tenths) {
   json::array rows;
   for (const advice::Reliability& tenth : tenths)
@@ -63,20 +65,20 @@ json::object row_of(const ModelAtWork& product_state) {
 
 // The entries of one strategy that the current model suppressed, or would have suppressed in live mode.
 json::object row_of(const StrategyMember& member, Symbol model) {
-  const MissedTrades::Sum withheld = member.missed().of({model, true}), would = member.missed().of({model, false});
-  return {{"strategy", member.name().text()},  {"least", member.damper()->least.text()}, {"withheld", withheld.openings},
-          {"withheld_open", withheld.open},    {"withheld_moved", withheld.moved},       {"would_withhold", would.openings},
-          {"would_withhold_open", would.open}, {"would_withhold_moved", would.moved}};
+  const MissedTrades::Sum withheld = member.missed().of({model, true}), shadow = member.missed().of({model, false});
+  return {{"strategy", member.name().text()},   {"least", member.damper()->least.text()}, {"withheld", withheld.openings},
+          {"withheld_open", withheld.open},     {"withheld_moved", withheld.moved},       {"would_withhold", shadow.openings},
+          {"would_withhold_open", shadow.open}, {"would_withhold_moved", shadow.moved}};
 }
 
 }  // namespace
 
 json::array model_rows(const ModelRegistry& registry, const std::vector<const StrategyMember*>& strategies) {
   json::array rows;
-  for (const ModelStatus& standing : registry.standing()) {
-    const ModelAdopted& adopted = standing.adopted;
+  for (const ModelStatus& status : registry.standing()) {
+    const ModelAdopted& adopted = status.adopted;
     json::array products, damped;
-    for (const ModelAtWork& product_state : standing.products) products.push_back(row_of(product_state));
+    for (const ModelAtWork& product_state : status.products) products.push_back(row_of(product_state));
     for (const StrategyMember* member : strategies)
       if (member->damper() && member->damper()->model == adopted.model)
         damped.push_back(row_of(*member, strategy::short_name(adopted.hash)));
@@ -87,15 +89,15 @@ json::array model_rows(const ModelRegistry& registry, const std::vector<const St
                      {"mode", shape::enumerator_name(adopted.mode)},
                      {"by", adopted.by.text()},
                      {"reason", adopted.reason},
-                     {"here", standing.file != nullptr},
-                     {"trouble", standing.trouble},
+                     {"here", status.file != nullptr},
+                     {"trouble", status.trouble},
                      {"products", std::move(products)},
                      {"strategies", std::move(damped)}};
     if (adopted.after.ns != INT64_MIN) row["after"] = adopted.after.ns;
-    if (standing.before) row["before"] = standing.before->text();
-    if (!standing.why_switched.empty())
-      row["switched"] = json::object{{"by", standing.switched_by.text()}, {"why", standing.why_switched}};
-    if (standing.file) row["trained"] = trained(*standing.file);
+    if (status.before) row["before"] = status.before->text();
+    if (!status.why_switched.empty())
+      row["switched"] = json::object{{"by", status.switched_by.text()}, {"why", status.why_switched}};
+    if (status.file) row["trained"] = trained(*status.file);
     rows.push_back(std::move(row));
   }
   return rows;

@@ -1,3 +1,5 @@
+// Nets a backlog of strategy intents to at most one signal per product, and computes when an entry signal expires. `signalled`
+// holds the direction last sent for each product with a position. The result flags the intents to send.
 #include "node/strategies/net_signals.hpp"
 
 #include <algorithm>

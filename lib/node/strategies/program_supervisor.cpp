@@ -1,3 +1,4 @@
+// Restarts a strategy's external program with exponential back-off, and raises alerts if it fails or is not deterministic.
 #include "node/strategies/program_supervisor.hpp"
 
 #include <spdlog/spdlog.h>

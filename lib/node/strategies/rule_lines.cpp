@@ -1,3 +1,5 @@
+// Finds the line number of each rule in a strategy's YAML file, by role (the strategy's name for a product). The role "*" applies
+// to every role without rules of its own.
 #include "node/strategies/rule_lines.hpp"
 
 #include <yaml-cpp/yaml.h>
@@ -17,8 +19,8 @@ RuleLines rule_lines(const std::string& text) {
         for (const auto& rule : keys)
           if (rule.first.Scalar() != "exits") of_role[rule.first.Scalar()] = static_cast<std::size_t>(rule.first.Mark().line) + 1;
     }
-    if (const auto every = lines.extract("*"); every && root["universe"].IsDefined())
-      for (const auto& role : root["universe"]) lines.try_emplace(role.Scalar(), every.mapped());
+    if (const auto wildcard = lines.extract("*"); wildcard && root["universe"].IsDefined())
+      for (const auto& role : root["universe"]) lines.try_emplace(role.Scalar(), wildcard.mapped());
   } catch (const YAML::Exception&) {  // the file may be half written. Its errors are reported elsewhere
     return {};
   }

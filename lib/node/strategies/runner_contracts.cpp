@@ -1,4 +1,5 @@
-// The part of StrategyWorker that connects futures and option contract rolling (contract_roller.hpp) to the account.
+// The part of StrategyWorker that connects futures and option contract rolling (contract_roller.hpp) to the account. A slot holds
+// one strategy's state, and facts are the events that it records in the journal.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -21,7 +22,7 @@ void StrategyWorker::create_roller(const std::vector<StrategySetting>& settings)
               decided != slot.contract_intents.end() && decided->second.intent.anchor_closed_at == from)
             add_signal_price(*signal, decided->second.close, facts);
         }
-        throw_if_not_recorded(recorded(std::move(facts), strategy_producer(strategy)));
+        throw_if_not_recorded(record_and_wait(std::move(facts), strategy_producer(strategy)));
       },
       [this](SignalSourceId strategy) { return subscribers(strategy); },
       [this](ProductId product, Time now) {
@@ -53,7 +54,8 @@ void StrategyWorker::trade_contracts() {
   const Time now = ports_.now();
   std::string why;
   try {
-    if (const auto look = roller_->next_look(); look && *look <= now && !is_checking_clock()) roller_->look(now);
+    if (const auto roll_check_at = roller_->next_look(); roll_check_at && *roll_check_at <= now && !is_checking_clock())
+      roller_->look(now);
     roller_->go_on(now);
   } catch (const OutcomeUnknown& error) {
     start_over(error.what());

@@ -1,5 +1,8 @@
-// The part of StrategyWorker that supplies past bars: for the warm-up of strategy versions and models, and to fill gaps in the
-// tape (the venue's journal of bars). Downloads run in the background, and wake the workers when they end.
+// The part of StrategyWorker that supplies past bars, to warm up strategy versions and models and to fill gaps in the tape (the
+// venue's journal of bars). Downloads run in the background, and wake the workers when they end.
+//
+// A slot holds one strategy (its `member`) and that strategy's progress. The anchor is the strategy's base timeframe, and its
+// damper is the setting that lets a model suppress entries.
 #include <algorithm>
 
 #include "files/time_text.hpp"

@@ -1,4 +1,5 @@
-// The part of StrategyWorker that writes intents, signals, advice and alerts to the account's journal.
+// The part of StrategyWorker that writes intents, signals, model advice and alerts to the account's journal. A slot holds one
+// strategy (its `member`) and its queued intents. `models_.told()` is the advice that is not recorded yet.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -132,13 +133,13 @@ void StrategyWorker::record_alerts(Slot& slot) {
       raise(slot, warning.code, Severity::warning, "the strategy " + warning.text);
   std::erase_if(slot.member.supervisor().alerts(), [&](AlertTriggered alert) {
     alert.at = ports_.now();
-    return recorded({std::move(alert)}, strategy_producer(slot.member.name())).accepted;
+    return record_and_wait({std::move(alert)}, strategy_producer(slot.member.name())).accepted;
   });
 }
 
 // Throws if the outcome is unknown, so that the state is rebuilt from the journal.
 bool StrategyWorker::try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject) {
-  const Outcome outcome = recorded(std::move(messages), producer);
+  const Outcome outcome = record_and_wait(std::move(messages), producer);
   if (outcome.unknown) throw OutcomeUnknown(subject + " may or may not have been recorded (" + outcome.refusal + ")");
   if (!outcome.accepted) refusal_ = "the account refused " + subject + ": " + outcome.refusal;
   return outcome.accepted;
@@ -152,7 +153,7 @@ Outcome StrategyWorker::submit(std::vector<Message> messages, const std::string&
   return response.get();
 }
 
-Outcome StrategyWorker::recorded(std::vector<Message> messages, const std::string& producer) {
+Outcome StrategyWorker::record_and_wait(std::vector<Message> messages, const std::string& producer) {
   Outcome outcome = submit(std::move(messages), producer);
   worker_.beat();
   if (outcome.accepted) facts_ = outcome.offset;

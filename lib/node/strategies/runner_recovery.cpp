@@ -1,7 +1,8 @@
 // The part of StrategyWorker that saves the strategies' state and recovers it.
 //
 // A strategy starts from its newest valid checkpoint in the account's journal, or else from this node's cached one, or else from
-// its first version. It then replays the later bars and recorded facts.
+// its first version. It then replays the later bars and its own journal events, called facts. A slot holds one strategy (its
+// `member`) and that strategy's progress.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -38,9 +39,9 @@ bool StrategyWorker::begin() {
     set_pause_reason("the venue has not yet reported its bars. Check that the venue or broker process is running");
     return false;
   }
-  if (!settled_log_) settled_log_ = ports_.journal->end(ports_.account);
-  if (ports_.journal->committed(ports_.account) < *settled_log_) return false;
-  settled_log_.reset();
+  if (!awaited_commit_) awaited_commit_ = ports_.journal->end(ports_.account);
+  if (ports_.journal->committed(ports_.account) < *awaited_commit_) return false;
+  awaited_commit_.reset();
   known_end_ = tape_end_ = *end;
   const auto cached = cached_checkpoint();
   const bool is_cached = cached && recover(&*cached, FactLookback::all);
@@ -54,14 +55,14 @@ bool StrategyWorker::begin() {
   adopt_first();
   for (const auto& slot : slots_)
     if (const auto version = ports_.live && ports_.files_at_start ? slot->member.replacement_version() : std::nullopt) {
-      const Outcome outcome = recorded({*version}, strategy_producer(version->strategy));
+      const Outcome outcome = record_and_wait({*version}, strategy_producer(version->strategy));
       if (outcome.unknown) throw_if_not_recorded(outcome);
       if (outcome.accepted) slot->member.take_fact(*version);
     }
   restore_roller();
   cached_at_ = is_cached ? std::min(cached->taken, *end) : 0;
   refusal_.clear();
-  begun_ = true;
+  is_recovered_ = true;
   return true;
 }
 
@@ -270,7 +271,8 @@ void StrategyWorker::record_checkpoint(Slot& slot) {
     return;
   }
   checkpoint.actions = actions_.digest(member.version(), checkpoint.actions_until);
-  if (recorded({checkpoint}, strategy_producer(member.name())).accepted) slot.checkpointed_positions = checkpoint.positions;
+  if (record_and_wait({checkpoint}, strategy_producer(member.name())).accepted)
+    slot.checkpointed_positions = checkpoint.positions;
 }
 
 }  // namespace tally

@@ -1,4 +1,5 @@
-// The part of StrategyWorker that serves operators: the kill switch, models, reloads and the status.
+// The part of StrategyWorker that serves operators: switching strategies on and off, model changes, reloads and the status. A
+// slot holds one strategy (its `member`), a fact is a journal event, and the tape is the venue's journal of bars.
 #include <algorithm>
 #include <boost/json.hpp>
 
@@ -31,7 +32,7 @@ bool StrategyWorker::switch_strategy(SignalSourceId strategy, bool running, cons
 
 // Requires `mutex_` and `switch_mutex_`. Recovery may already have applied a pending on/off switch from the journal.
 void StrategyWorker::apply_switches(Slot& slot) {
-  if (!begun_) return;
+  if (!is_recovered_) return;
   for (StrategySwitched& fact : std::exchange(slot.switches.pending, {})) {
     if (slot.stage != Slot::Stage::current) {
       slot.member.take_fact(fact);  // after the facts that were recorded before it
@@ -54,14 +55,14 @@ void StrategyWorker::change_model(ModelChange change, const ModelRequest& reques
   const std::unique_lock lock(mutex_, std::chrono::system_clock::now() + std::chrono::seconds(3));
   if (!lock) throw TryAgain("BUSY: " + name_ + " is evaluating bars. Try again in a moment");
   worker_.wake();  // the worker may have to recover or warm up the model
-  if (!begun_ || !follow_journal() ||
+  if (!is_recovered_ || !follow_journal() ||
       std::ranges::any_of(slots_, [](const auto& slot) { return slot->stage != Slot::Stage::current; }))
     throw TryAgain("the model history is still loading. Try again in a moment");
   if (models_.was_done(request.key)) return;
   const Message fact = change == ModelChange::adopt         ? Message(models_.adoption(request))
                        : change == ModelChange::switch_over ? Message(models_.switching(request))
                                                             : Message(models_.rollback(request));
-  const Outcome outcome = recorded({fact}, models_producer);
+  const Outcome outcome = record_and_wait({fact}, models_producer);
   if (outcome.unknown) start_over("a model change may or may not have been recorded");
   throw_if_not_recorded(outcome);
   models_.take_fact(fact);
@@ -79,7 +80,7 @@ void StrategyWorker::request_reload() {
     if (is_settled())
       for (const auto& slot : slots_) slot->member.between_bars(slot->learn, slot->record);
   } catch (...) {
-    begun_ = false;
+    is_recovered_ = false;
     throw;
   }
   publish();
@@ -91,11 +92,11 @@ void StrategyWorker::await_reload(Clock::time_point deadline) {
   reported_.wait_until(lock, deadline, [this] { return !report()->is_updating; });
 }
 
-void StrategyWorker::poll_files(bool as_filed) {
+void StrategyWorker::poll_files(bool is_reload) {
   polled_at_ = std::chrono::steady_clock::now();
   for (const auto& slot : slots_) {
-    slot->member.poll(as_filed);
-    if (as_filed) slot->warm_up_due = Time{INT64_MIN};
+    slot->member.poll(is_reload);
+    if (is_reload) slot->warm_up_due = Time{INT64_MIN};
   }
   models_.look_for_files();
   if (roller_) roller_->reload();
@@ -123,9 +124,9 @@ StrategyProgress StrategyWorker::progress_of(const Slot& slot) const {
   progress.products = member.products();
   for (auto& product : progress.products) product.last_bar = std::max(product.last_bar, started_at_);
 
-  if (!begun_ && !ports_.bars->end()) return in_state(State::catching_up, "waiting for the venue's bars");
+  if (!is_recovered_ && !ports_.bars->end()) return in_state(State::catching_up, "waiting for the venue's bars");
   if (!pause_reason_.empty()) return in_state(State::paused, pause_reason_);
-  if (!begun_) return in_state(State::catching_up, "loading its state");
+  if (!is_recovered_) return in_state(State::catching_up, "loading its state");
   if (!member.program_failure().empty()) return in_state(State::paused, member.program_failure());
   const BarProgress venue = ports_.bars->progress();
   if (venue.phase != BarPhase::live)

@@ -1,3 +1,5 @@
+// Chooses the folder in which a strategy program runs. The operator's own folder is preferred if its files match the deployed
+// version. Otherwise the program runs in the node's unpacked copy.
 #include "node/strategies/strategy_file_source.hpp"
 
 namespace tally {

@@ -1,3 +1,5 @@
+// A cached index of the journal events (facts) that an account's strategies have recorded, so that recovery can start from a
+// recent checkpoint instead of reading the whole journal. Advice is a model's recorded output for a bar.
 #include "node/strategies/strategy_index.hpp"
 
 #include <algorithm>
@@ -33,6 +35,7 @@ struct IndexedStrategy {
   // kept.
   std::map<std::pair<std::string, Symbol>, Offset> contract_facts{};
 
+  // Keeps the newest checkpoint, and thins the older ones to at least half a day apart.
   void add_checkpoint(RecoveryStart start) {
     constexpr std::size_t checkpoints_max = 64;
     const std::size_t count = checkpoints.size();

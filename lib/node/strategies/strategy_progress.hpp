@@ -38,7 +38,7 @@ struct StrategyProgress {
   bool on = true;
   bool has_position = false;
   Time evaluated_through{INT64_MIN};
-  std::int64_t anchor_ns = 0;
+  std::int64_t anchor_ns = 0;  // the length of the strategy's base timeframe
   std::vector<Product> products{};
   std::shared_ptr<const strategy::Program> program{};                 // null until it has started
   std::optional<std::chrono::steady_clock::time_point> down_since{};  // when its program or worker failed

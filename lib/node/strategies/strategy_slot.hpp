@@ -58,10 +58,10 @@ struct StrategyWorker::Slot : StrategyCursor {
 
   Slot(const StrategySetting& setting, StrategyWorker& runner);
 
-  StrategyMember member;
+  StrategyMember member;  // the running strategy
   const std::uint32_t entry_expiry_bars;
-  const StrategyMember::Learn learn;
-  const StrategyMember::Record record;
+  const StrategyMember::Learn learn;    // supplies the warm-up bars for a version
+  const StrategyMember::Record record;  // writes an event to the account's journal
   WarmUpSources history;
   std::optional<HistoryDownload> gap_download;
   std::vector<BarQuery> gap_queries;

@@ -1,4 +1,5 @@
-// The main loop of StrategyWorker, which reads the tape (the venue's journal of bars). Its other parts are in runner_*.cpp.
+// The main loop of StrategyWorker, which reads the tape (the venue's journal of bars) and evaluates strategies on it. A slot
+// holds one strategy (its `member`) and its position in the tape. The other parts of the class are in runner_*.cpp.
 #include "node/strategies/strategy_worker.hpp"
 
 #include <spdlog/spdlog.h>
@@ -51,7 +52,7 @@ StrategyWorker::Slot::Slot(const StrategySetting& setting, StrategyWorker& runne
         return bars;
       }),
       record([this, &runner](const Message& fact) {
-        throw_if_not_recorded(runner.recorded({fact}, strategy_producer(member.name())));
+        throw_if_not_recorded(runner.record_and_wait({fact}, strategy_producer(member.name())));
       }),
       history(runner.ports_.has_history ? runner.ports_.bars : nullptr, setting.history) {}
 
@@ -112,8 +113,8 @@ StrategyWorker::Slot* StrategyWorker::slot_of(SignalSourceId strategy) {
 }
 
 void StrategyWorker::start_over(const std::string& why) {
-  begun_ = false;
-  settled_log_.reset();
+  is_recovered_ = false;
+  awaited_commit_.reset();
   set_pause_reason(why);
 }
 
@@ -132,8 +133,8 @@ void StrategyWorker::run() {
     behind_since_.compare_exchange_strong(up_to_date, Clock::now());
     try {
       const std::lock_guard lock(mutex_);
-      const bool reloads = begun_ && reload_requested_.exchange(false);
-      if (reloads || (begun_ && Clock::now() - polled_at_ >= strategy_poll_interval / 2)) poll_files(reloads);
+      const bool reloads = is_recovered_ && reload_requested_.exchange(false);
+      if (reloads || (is_recovered_ && Clock::now() - polled_at_ >= strategy_poll_interval / 2)) poll_files(reloads);
     } catch (const std::exception& error) {  // the strategies keep their versions
       spdlog::warn("{}: cannot check the strategy files for changes: {}", name_, error.what());
     }
@@ -159,7 +160,8 @@ bool StrategyWorker::is_waiting(Slot& slot) const {
 }
 
 void StrategyWorker::set_timer() {
-  if (begun_ ? !refusal_.empty() || reload_requested_ : settled_log_.has_value()) return worker_.wake_after(record_retry_delay);
+  if (is_recovered_ ? !refusal_.empty() || reload_requested_ : awaited_commit_.has_value())
+    return worker_.wake_after(record_retry_delay);
   if (!is_settled() || !pause_reason_.empty() || ports_.bars->progress().phase != BarPhase::live || awaits_backlog_ ||
       is_checking_clock() || (roller_ && (roller_->waits() || !roller_error_.empty())) ||
       std::ranges::any_of(slots_, [this](const auto& slot) { return is_waiting(*slot); }))
@@ -181,7 +183,7 @@ void StrategyWorker::correct_start() {
 }
 
 bool StrategyWorker::is_settled() const {
-  return begun_ && std::ranges::all_of(slots_, [](const auto& slot) {
+  return is_recovered_ && std::ranges::all_of(slots_, [](const auto& slot) {
            return slot->stage == Slot::Stage::current && slot->intents.empty() && slot->gap.empty();
          });
 }
@@ -206,18 +208,18 @@ bool StrategyWorker::step() {
   worker_.beat();
   bool has_more = false;
   try {
-    const bool had_begun = begun_;
+    const bool was_recovered = is_recovered_;
     const std::optional<Offset> from = prepare();
     if (from && *from <= tape_end_) {
       const std::uint64_t generation = generation_;
       lock.unlock();
       const BarTape::Piece piece = ports_.bars->read(*from);
       lock.lock();
-      has_more = !begun_ || generation != ports_.bars->generation() || !follow_journal() || take_piece(piece, *from);
+      has_more = !is_recovered_ || generation != ports_.bars->generation() || !follow_journal() || process_chunk(piece, *from);
     } else {
-      has_more = from ? finish_backlog() : had_begun && !begun_;
+      has_more = from ? finish_backlog() : was_recovered && !is_recovered_;
     }
-    if (begun_) set_pause_reason(refusal_);
+    if (is_recovered_) set_pause_reason(refusal_);
   } catch (const TapeUnavailable& error) {  // nothing has changed, or take() has requested a recovery
     if (!lock) lock.lock();
     set_pause_reason(error.what());
@@ -237,11 +239,11 @@ bool StrategyWorker::step() {
 std::optional<Offset> StrategyWorker::prepare() {
   correct_start();
   if (switch_in_doubt_.exchange(false)) start_over("a strategy switch may or may not have been recorded");
-  if (begun_ && generation_ != ports_.bars->generation()) {
+  if (is_recovered_ && generation_ != ports_.bars->generation()) {
     cache_checkpoint();
     start_over("the venue's journal was replaced, so the strategies resume by bar time");
   }
-  if (!begun_ && !begin()) return std::nullopt;
+  if (!is_recovered_ && !begin()) return std::nullopt;
   const bool must_record = !ports_.live || models_.told().size() >= waiting_advice_max;
   if (!ports_.live && !record_intents()) return std::nullopt;
   if (must_record && !record_advice()) return std::nullopt;
@@ -262,11 +264,11 @@ std::optional<Offset> StrategyWorker::prepare() {
     from = std::min(from.value_or(slot->next), slot->next);
   }
   if (!ports_.live) trade_contracts();
-  return begun_ ? from : std::nullopt;
+  return is_recovered_ ? from : std::nullopt;
 }
 
 // Another thread may have processed part of the chunk in the meantime. Returns false if the account refused an intent.
-bool StrategyWorker::take_piece(const BarTape::Piece& piece, Offset from) {
+bool StrategyWorker::process_chunk(const BarTape::Piece& piece, Offset from) {
   if (ports_.bars->progress().phase != BarPhase::live) return false;
   const auto reads = [&](const Slot& slot, Offset offset) { return slot.is_reading && from <= slot.next && slot.next <= offset; };
   tape_end_ = std::max(tape_end_, piece.through);
@@ -318,7 +320,7 @@ void StrategyWorker::take(Slot& slot, const BarObserved& bar, const std::optiona
       slot.add_intent(intent, slot.member.completed_at(intent));
     }
   } catch (...) {
-    begun_ = false;  // the bar was only partly applied, so recover from the journal
+    is_recovered_ = false;  // the bar was only partly applied, so recover from the journal
     throw;
   }
 }

@@ -24,8 +24,8 @@ class StrategyWorker {
     std::vector<StrategyStatus> strategies{};
     boost::json::array models{};
     std::set<std::string> used_models{};
-    std::string trouble{};
-    Offset judged = 0;  // the tape is fully evaluated up to this offset
+    std::string trouble{};  // why evaluation is paused; empty if it is not
+    Offset judged = 0;      // the tape is fully evaluated up to this offset
     bool runs_program = false;
     bool is_updating = false;  // a new version or a warm-up waits for history
   };
@@ -55,7 +55,7 @@ class StrategyWorker {
   void change_model(ModelChange change, const ModelRequest& request);
 
  private:
-  struct Slot;  // strategy_slot.hpp
+  struct Slot;  // one strategy and its progress (strategy_slot.hpp)
 
   void run();
   void restart();
@@ -66,7 +66,7 @@ class StrategyWorker {
   std::chrono::milliseconds wait_left() const;
   bool step();
   std::optional<Offset> prepare();
-  bool take_piece(const BarTape::Piece& piece, Offset from);
+  bool process_chunk(const BarTape::Piece& piece, Offset from);
   void take(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place);
   bool finish_backlog();
   void close_steps(Slot& slot);
@@ -115,7 +115,7 @@ class StrategyWorker {
   void raise(Slot& slot, Code rule, Severity severity, const std::string& text);
   void record_alerts(Slot& slot);
   bool try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject);
-  Outcome recorded(std::vector<Message> messages, const std::string& producer);
+  Outcome record_and_wait(std::vector<Message> messages, const std::string& producer);
   Outcome submit(std::vector<Message> messages, const std::string& producer) const;
   Time expiry_of(const Slot& slot, ProductId product, Time bar_end) const;
 
@@ -126,7 +126,7 @@ class StrategyWorker {
   std::vector<strategy::Subscriber> subscribers(SignalSourceId strategy);
 
   // runner_requests.cpp
-  void poll_files(bool as_filed);
+  void poll_files(bool is_reload);
   StrategyProgress progress_of(const Slot& slot) const;
   StrategyStatus status_of(Slot& slot) const;
   void publish();
@@ -151,11 +151,11 @@ class StrategyWorker {
   mutable std::timed_mutex mutex_;  // guards the members below
   ModelRegistry models_;
   std::vector<std::unique_ptr<Slot>> slots_;
-  bool begun_ = false;                 // it has recovered from the journal
-  std::optional<Offset> settled_log_;  // the recovery waits until the journal is committed up to here
-  Offset facts_ = 0;                   // its state reflects the journal up to here
-  std::uint64_t generation_ = 0;       // the tape generation to which the offsets below belong
-  Offset known_end_ = 0;               // the tape's end at recovery
+  bool is_recovered_ = false;             // it has recovered from the journal
+  std::optional<Offset> awaited_commit_;  // the recovery waits until the journal is committed up to here
+  Offset facts_ = 0;                      // its state reflects the journal up to here
+  std::uint64_t generation_ = 0;          // the tape generation to which the offsets below belong
+  Offset known_end_ = 0;                  // the tape's end at recovery
   Offset tape_end_ = 0;
   bool awaits_backlog_ = false;  // the venue has announced bars that are not on the tape yet
   Offset cached_at_ = 0;

@@ -1,3 +1,5 @@
+// Computes how much history a strategy needs for its warm-up, and whether it got enough. `needed` is the minimum number of bars,
+// and `wanted` the preferred number. The anchor is the strategy's base timeframe, and a `coarser` stream is a higher one.
 #include "node/strategies/warm_up_bars.hpp"
 
 #include <algorithm>

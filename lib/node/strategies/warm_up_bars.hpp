@@ -11,12 +11,12 @@ namespace tally {
 struct WarmUpRequest {
   std::string key{};  // requests with the same key share one download
   std::set<ProductId> products{};
-  std::string anchor{};
+  std::string anchor{};      // the base timeframe, such as "1h"
   Time until{};              // the bars close no later than this
   std::int64_t span_ns = 0;  // the trading time that they should cover
 };
 
-enum class WarmUpDepth : std::uint8_t { needed, wanted };  // see strategy::HistoryNeed
+enum class WarmUpDepth : std::uint8_t { needed, wanted };  // the minimum history, or the preferred one
 
 // The trading time whose bars a program reads, or 0 if it reads only the current bar. It is bounded by warm_up_bars_max.
 inline constexpr std::int64_t warm_up_bars_max = 2'000'000;  // total over all products

@@ -1,3 +1,8 @@
+// Downloads the broker's history for a strategy's warm-up, in up to four rounds:
+// 1. anchor: bars of the strategy's base timeframe (its anchor), or daily bars if that is longer.
+// 2. live_length: bars of the live feed's length, if round 1 returned none.
+// 3. earlier: older bars, if the market was closed for much of the time.
+// 4. unfinished: the shorter bars that make up the current, unfinished anchor bar.
 #include "node/strategies/warm_up_download.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Merges a strategy's warm-up bars from the broker's history, the recorded bars and the user's price files, in that order of
+// precedence. The strategy applies the journal's stock splits itself, so any price adjustment for those is undone.
 #include "node/strategies/warm_up_sources.hpp"
 
 #include <algorithm>
@@ -39,8 +41,8 @@ WarmUpFile read_warm_up_file(const std::string& file, ProductId product, const W
   }
   WarmUpFile read{file, {newest.begin(), newest.end()}};
   if (!PriceHistory::has_action_columns(rows.table())) return read;
-  BarRows again(file, std::nullopt);
-  for (const AccountFact& fact : PriceHistory(again, false, length).actions())
+  BarRows second_pass(file, std::nullopt);
+  for (const AccountFact& fact : PriceHistory(second_pass, false, length).actions())
     if (const auto action = strategy::corporate_action_of(fact); action && action->is_split()) read.splits.push_back(*action);
   return read;
 }
@@ -120,10 +122,10 @@ void check_file_fits(const WarmUpFile& file, const WarmUpSeries& series, const W
   const auto close_of = [&](const WarmUpSeries& bars) {
     return std::ranges::min_element(bars, {}, [&](const BarObserved& bar) { return std::abs(bar.closed_at - common); })->close;
   };
-  const Price filed = close_of(file.bars), traded = close_of(series);
-  if (std::abs(static_cast<double>(filed.units()) / static_cast<double>(traded.units()) - 1) > difference_max)
-    throw TextFileError(file.name + " has a close of " + filed.text() + " on " + iso_date(common + -1) + ", but the venue has " +
-                        traded.text() + ". It may be of another product, or lack a split");
+  const Price file_close = close_of(file.bars), traded = close_of(series);
+  if (std::abs(static_cast<double>(file_close.units()) / static_cast<double>(traded.units()) - 1) > difference_max)
+    throw TextFileError(file.name + " has a close of " + file_close.text() + " on " + iso_date(common + -1) +
+                        ", but the venue has " + traded.text() + ". It may be of another product, or lack a split");
 }
 
 // `splits` are the splits in the journal. Any other split that the file lists is applied here, to both the file's and the
@@ -161,38 +163,39 @@ WarmUpBars WarmUpSources::take(const WarmUpRequest& request, std::span<const Bar
     if (bar.closed_at - bar.opened_at < too_long_ns) recorded_series[bar.product].push_back(bar);
   const auto download = downloads_.find(request.key);
   const bool has_download = download != downloads_.end() && download->second.poll();
-  WarmUpBars all;
+  WarmUpBars merged;
   for (const ProductId product : request.products) {
     const auto splits = splits_newest_first(actions, product);
     WarmUpSeries series;
     if (has_download) {
       const HistoryReply& reply = download->second.replies().at(product);
       series = reply.bars;
-      if (reply.adjusted) all.adjusted_at = download->second.started_at();
+      if (reply.adjusted) merged.adjusted_at = download->second.started_at();
       for (const auto& split : splits)
-        if (reply.adjusted && split.at <= all.adjusted_at)
+        if (reply.adjusted && split.at <= merged.adjusted_at)
           undo_adjustment(std::span(series).first(bars_before_split(series, split)), split);
-      if (reply.status != QueryStatus::ok && !all.has_bad_file) all.problem = std::string(product.text()) + ": " + reply.error;
-      if (reply.status == QueryStatus::ok && !reply.error.empty() && all.flaws.size() < flaws_bytes_max)
-        all.flaws.append(all.flaws.empty() ? "" : "; ").append(product.text()).append(": ").append(reply.error);
-      all.is_temporary = all.is_temporary || reply.status == QueryStatus::try_again;
+      if (reply.status != QueryStatus::ok && !merged.has_bad_file)
+        merged.problem = std::string(product.text()) + ": " + reply.error;
+      if (reply.status == QueryStatus::ok && !reply.error.empty() && merged.flaws.size() < flaws_bytes_max)
+        merged.flaws.append(merged.flaws.empty() ? "" : "; ").append(product.text()).append(": ").append(reply.error);
+      merged.is_temporary = merged.is_temporary || reply.status == QueryStatus::try_again;
     }
     extend_series(series, recorded_series[product]);
     try {
       if (const auto file = files_.find(product); file != files_.end())
         extend_by_file(series, read_warm_up_file(file->second, product, request), request, splits);
     } catch (const std::exception& error) {  // a missing file must not stop the exits of open positions
-      all.problem = error.what();
-      all.has_bad_file = true;
+      merged.problem = error.what();
+      merged.has_bad_file = true;
     }
     const bool is_adjusted = has_download && download->second.replies().at(product).adjusted && !files_.contains(product);
-    if (has_any() && request.span_ns > 0 && !is_adjusted && all.price_jump.empty())
-      all.price_jump = unexplained_jump(series, splits);
-    all.bars.insert(all.bars.end(), series.begin(), series.end());
+    if (has_any() && request.span_ns > 0 && !is_adjusted && merged.price_jump.empty())
+      merged.price_jump = unexplained_jump(series, splits);
+    merged.bars.insert(merged.bars.end(), series.begin(), series.end());
   }
   if (has_download) downloads_.erase(download);
-  std::ranges::stable_sort(all.bars, {}, &BarObserved::closed_at);
-  return all;
+  std::ranges::stable_sort(merged.bars, {}, &BarObserved::closed_at);
+  return merged;
 }
 
 void WarmUpSources::discard_unused() {

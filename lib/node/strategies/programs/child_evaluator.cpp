@@ -1,3 +1,5 @@
+// Runs a strategy program as a child process and sends it batches of time steps. Batches are sized by the measured response time.
+// If a batch times out, a new process gets its steps one at a time.
 #include "node/strategies/programs/child_evaluator.hpp"
 
 #include <fstream>
@@ -60,14 +62,14 @@ class ChildEvaluator final : public strategy::Evaluator {
   EvaluatorFailure evaluate(std::span<const strategy::TimeStep> steps, std::vector<strategy::ProgramSignal>& signals) override {
     for (std::size_t done = 0, singly_until = 0; done < steps.size();) {
       const auto part = steps.subspan(done, done < singly_until ? 1 : std::min(request_steps_, steps.size() - done));
-      const std::size_t known = signals.size();
+      const std::size_t first_new = signals.size();
       if (auto failure = evaluate_part(part, signals)) {
         if (!timed_out_ || part.size() == 1) return failure;
         if (auto relaunch_failure = launch()) return relaunch_failure;
         singly_until = done + part.size();
         continue;
       }
-      for (strategy::ProgramSignal& signal : std::span(signals).subspan(known)) signal.step += done;
+      for (strategy::ProgramSignal& signal : std::span(signals).subspan(first_new)) signal.step += done;
       done += part.size();
     }
     return std::nullopt;
@@ -114,7 +116,7 @@ class ChildEvaluator final : public strategy::Evaluator {
   }
 
   EvaluatorFailure request(const std::string& line, std::chrono::milliseconds timeout,
-                           const std::function<void(std::string_view)>& take) {
+                           const std::function<void(std::string_view)>& parse_response) {
     const PipeResponse response = process_->request(line, timeout);
     timed_out_ = response.outcome == PipeOutcome::timed_out;
     if (timed_out_ && owner_.stop.stop_requested()) throw strategy::ProgramFailed("the node is stopping");
@@ -132,7 +134,7 @@ class ChildEvaluator final : public strategy::Evaluator {
     }
     if (logs_) log_output(response.errors);
     try {
-      take(response.output);
+      parse_response(response.output);
     } catch (const program_wire::InvalidResponse& invalid) {
       return "the program's response is invalid: " + std::string(invalid.what());
     }

@@ -1,3 +1,4 @@
+// Checks that a strategy program is deterministic, by running it several times in ways that must not change its signals.
 #include "node/strategies/programs/determinism.hpp"
 
 #include <cmath>
@@ -72,9 +73,9 @@ std::vector<ProgramSignal> signals_of_run(const strategy::Program& program, std:
   std::vector<ProgramSignal> signals;
   for (std::size_t from = 0, until = 0; from < steps.size(); from = until) {
     until = std::min(from + run.batch, from < run.restart_at ? run.restart_at : steps.size());
-    const std::size_t known = signals.size();
+    const std::size_t first_new = signals.size();
     require(evaluator->evaluate(steps.subspan(from, until - from), signals));
-    for (ProgramSignal& signal : std::span(signals).subspan(known)) signal.step += from;
+    for (ProgramSignal& signal : std::span(signals).subspan(first_new)) signal.step += from;
     if (until != run.restart_at) continue;
     std::string state;
     require(evaluator->save(state));

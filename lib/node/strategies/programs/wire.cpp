@@ -1,3 +1,5 @@
+// Encodes and decodes the JSON lines between the node and a strategy program. A role is the strategy's name for one of its
+// products, and evidence is the set of values that explains a signal.
 #include "node/strategies/programs/wire.hpp"
 
 #include <boost/json.hpp>
