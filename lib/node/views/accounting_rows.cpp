@@ -1,3 +1,5 @@
+// Accounting queries for the API and the command line: facts (corporate actions and non-trade payments), fees, transfers,
+// subscription groups and closed periods.
 #include "node/views/accounting_rows.hpp"
 
 #include <algorithm>

@@ -61,8 +61,8 @@ struct GroupRow {
   GroupId group;
   InvestorId investor;
   SignalSourceId source;
-  std::int64_t slots = 1;
-  Money pool;  // the group's part of the investor's free cash
+  std::int64_t slots = 1;  // the maximum number of simultaneous positions
+  Money pool;              // the group's part of the investor's free cash
   std::vector<ProductId> products;
   std::vector<ProductId> held;
   bool same_open = false;

@@ -1,3 +1,4 @@
+// Opens an account's archive of bars for reading. There is none unless tallyd runs the account's broker process.
 #include "node/views/archived_bars.hpp"
 
 #include "node/account/access/node_access.hpp"

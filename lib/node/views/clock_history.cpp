@@ -1,3 +1,6 @@
+// Detects journal entries that were timestamped by a clock that ran ahead, and corrects their times for reports. If the time
+// steps back, the earlier entries count as wrong if the new time is verified or undoes an unverified forward jump. Entries of a
+// closed (sealed) accounting period keep their times.
 #include "node/views/clock_history.hpp"
 
 #include <algorithm>
@@ -38,6 +41,7 @@ Time corrected_time(const std::vector<ClockCorrection>& corrections, const Entry
   return at;
 }
 
+// Processes the next journal entry. Returns whether it revealed a clock error.
 bool ClockHistory::fold(const Entry& entry) {
   bool verified = false;
   for (const Event& event : entry.events) {

@@ -26,8 +26,8 @@ struct ClockHistory {
   std::vector<std::pair<Time, Time>> jumps{};  // the newest and the longest unverified forward jumps, oldest first
   Time previous{};                             // the time of the last entry
   Time latest{};                               // the latest time that is not known to be wrong
-  Offset sealed = 0;
-  std::uint16_t rules = 1;
+  Offset sealed = 0;                           // the last journal entry of the last closed period
+  std::uint16_t rules = 1;                     // the version of the journal's decision rules
 
   // Returns whether the entry added a correction.
   bool fold(const Entry& entry);

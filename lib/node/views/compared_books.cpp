@@ -1,3 +1,5 @@
+// Rebuilds the account's books for one period, for comparison with a broker statement. Late bookings count at their effective
+// date. A fact is a corporate action or a payment that is not a trade.
 #include "node/views/compared_books.hpp"
 
 #include <algorithm>
@@ -44,17 +46,17 @@ class BrokerTrades {
     return true;
   }
 
-  void add_to(const ComparedPeriod& period, AccountBooks& then, ComparedBooks& books) const {
+  void add_to(const ComparedPeriod& period, AccountBooks& at_period_end, ComparedBooks& books) const {
     const auto add = [&](ProductId product, Quantity quantity, Price price, Money fee) {
       books.trades[product].add(quantity, notional(price, quantity, multiplier_of(present_.products.at(product))), fee);
     };
     for (const auto& [id, fill] : fills_) {
       books.histories[fill.batch.product].fills.push_back({fill.execution, fill.at, fill.change()});
-      if (fill.at < period.to) then.fold(Message(fill));
+      if (fill.at < period.to) at_period_end.fold(Message(fill));
       if (period.contains(fill.at)) add(fill.batch.product, fill.change(), fill.last_price, fill.fee);
     }
     for (const auto& [number, drift] : drifts_) {
-      if (drift.at < period.to) then.fold(Message(drift));
+      if (drift.at < period.to) at_period_end.fold(Message(drift));
       const bool is_trade = drift.kind == DriftKind::position && drift.price != Price{};
       if (is_trade && period.contains(drift.at)) add(drift.product, drift.quantity, drift.price, {});
     }
@@ -89,11 +91,11 @@ LedgerVisitor history_recorder(ComparedBooks& books) {
   const auto add = [&books](const accounting::DatedChange& change, Time) {
     if (change.quantity != Quantity{}) books.histories[change.product].changes[change.at] += change.quantity;
   };
-  const auto see = [&books](const PeriodMark& mark) {
+  const auto record_mark = [&books](const PeriodMark& mark) {
     if (mark.price != Price{})
       books.histories[mark.product].marks[Time{(mark.at.ns + ns_per_day - 1) / ns_per_day * ns_per_day}] = mark.price;
   };
-  return {add, see};
+  return {add, record_mark};
 }
 
 void record_transfer(const InvestorLedgerUpdated& moved, Time at, std::vector<BookedTransfer>& transfers) {
@@ -108,9 +110,9 @@ void record_transfer(const InvestorLedgerUpdated& moved, Time at, std::vector<Bo
 ComparedBooks books_for_period(const Journal& journal, Symbol account, const ComparedPeriod& period) {
   const AccountBooks present = account_books(journal, account, {});
   ComparedBooks books{present.account.currency, present.account.minimum_unit, present.products, {}, {}, {}, {}};
-  AccountBooks then;
-  then.account = present.account;
-  then.products = present.products;
+  AccountBooks at_period_end;
+  at_period_end.account = present.account;
+  at_period_end.products = present.products;
   std::map<std::uint64_t, Money> broker_cash;
   BrokerTrades trades(present);
   DatedLedger ledger;
@@ -118,17 +120,17 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
   for_each_entry(journal, account, 1, present.offset, [&](const Entry& entry) {
     ledger.take(entry, record);
     for (const Event& event : entry.events) {
-      if (!trades.take(event.body) && broker_time_of(event.body, entry, present) < period.to) then.fold(event.body);
+      if (!trades.take(event.body) && broker_time_of(event.body, entry, present) < period.to) at_period_end.fold(event.body);
       if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
       if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
         record_transfer(*moved, broker_time_of(event.body, entry, present), books.transfers);
     }
   });
-  trades.add_to(period, then, books);
-  books.positions = then.positions;
+  trades.add_to(period, at_period_end, books);
+  books.positions = at_period_end.positions;
   std::erase_if(books.positions, [&](const auto& position) { return !books.products.contains(position.first); });
-  books.cash = then.foreign_cash;
-  books.cash[books.currency] = then.cash;
+  books.cash = at_period_end.foreign_cash;
+  books.cash[books.currency] = at_period_end.cash;
   for (const auto& [number, recorded] : present.facts)
     books.facts.push_back(
         {*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number], number, recorded.by == venue_as_operator});

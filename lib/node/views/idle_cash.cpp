@@ -1,3 +1,5 @@
+// Finds the cash in an investor's subscriptions and groups that no position needs, and builds the commands that release it for a
+// withdrawal without selling anything.
 #include "node/views/idle_cash.hpp"
 
 #include <algorithm>
@@ -20,10 +22,10 @@ struct IdleCash {
 // so the lower amount counts.
 Money idle_cash_in(const Subscription::State& state, const SubscriptionStatement& line) {
   if (state.slot || state.withdrawal) return {};
-  const Money known = virtual_capital(state, state.price);
+  const Money last_equity = virtual_capital(state, state.price);
   Money idle = free_cash(state);
   if (line.mark) idle = std::min(idle, free_cash(state, abs(state.position), *line.mark, state.terms.leverage_max));
-  return line.loss_limit ? std::min(idle, std::min(known, line.virtual_capital) - *line.loss_limit) : idle;
+  return line.loss_limit ? std::min(idle, std::min(last_equity, line.virtual_capital) - *line.loss_limit) : idle;
 }
 
 // Returns the idle cash in the order in which it is released: flat subscriptions and group pools first.

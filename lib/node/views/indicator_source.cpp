@@ -1,14 +1,16 @@
+// Produces the rows of the indicator tables from the venue's recorded bars (the tape). The first call resumes from a cached
+// state, and later calls process only new bars. `latest_` selects the table of latest values instead of the history.
 #include "node/views/indicator_source.hpp"
 
 namespace tally {
 namespace {
 
-struct KeptIndicators {
+struct CachedIndicatorState {
   BarsPlace bars;
   std::string tables;
   std::vector<tables::IndicatorLatest> rows;
 };
-BOOST_DESCRIBE_STRUCT(KeptIndicators, (), (bars, tables, rows))
+BOOST_DESCRIBE_STRUCT(CachedIndicatorState, (), (bars, tables, rows))
 
 }  // namespace
 
@@ -44,27 +46,27 @@ Offset IndicatorSource::advance(BarTape& tape, const Visit& visit) {
 template <class R>
 void IndicatorSource::begin(const OpenedJournal& opened, BarTape& tape, const char* name, const NewestRows<R>& newest,
                             const Visit& visit) {
-  const auto resume = [&](const KeptIndicators& kept) {
+  const auto resume = [&](const CachedIndicatorState& cached) {
     IndicatorTables resumed(settings_);
     try {
-      resumed.resume(kept.tables);
+      resumed.resume(cached.tables);
     } catch (const indicators::StateError& error) {
       throw StoredError(error.what());
     }
     tables_ = std::move(resumed);
-    next_ = kept.bars.next;
-    last_ = kept.bars.last;
-    for (const tables::IndicatorLatest& row : kept.rows) {
+    next_ = cached.bars.next;
+    last_ = cached.bars.last;
+    for (const tables::IndicatorLatest& row : cached.rows) {
       newest_.emplace(std::tuple(row.symbol, row.timeframe, row.indicator), row);
       visit({tables::Change::What::upserted, row});
     }
   };
   const auto state = [&] {
-    KeptIndicators kept{place_in(tape, next_, last_), tables_.state(), {}};
-    for (const auto& [key, row] : newest_) kept.rows.push_back(row);
-    return kept;
+    CachedIndicatorState cached{place_in(tape, next_, last_), tables_.state(), {}};
+    for (const auto& [key, row] : newest_) cached.rows.push_back(row);
+    return cached;
   };
-  read_bar_table<KeptIndicators>(
+  read_bar_table<CachedIndicatorState>(
       opened, bars_, tape, name, settings_, newest, visit, resume, [&](const Visit& take) { return advance(tape, take); }, state);
 }
 

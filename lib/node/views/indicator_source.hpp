@@ -24,7 +24,7 @@ class IndicatorSource final : public TableSource {
   const bool latest_;
   VenueBars bars_;
   IndicatorTables tables_;
-  Offset next_ = 1, last_ = 0;
+  Offset next_ = 1, last_ = 0;  // offsets of the next bar entry to read, and of the last one processed
   std::map<std::tuple<ProductId, std::string, std::string>, tables::IndicatorLatest> newest_;
 };
 

@@ -1,3 +1,4 @@
+// Describes what caused an intent (the trade that a subscription requests), for the output of `tally trace`.
 #include "node/views/intent_cause.hpp"
 
 #include "actors/tables/exit_reason.hpp"

@@ -1,3 +1,5 @@
+// Finds the journal entry that created an intent (a subscription's requested trade), by binary search over that subscription's
+// entries, and traces the intent from there.
 #include "node/views/intent_place.hpp"
 
 #include "node/views/account_books.hpp"

@@ -1,3 +1,5 @@
+// The current rows of an account's keyed tables. take() applies a change. known() exports all rows for the cache, and know()
+// restores them.
 #include "node/views/latest_rows.hpp"
 
 namespace tally {
@@ -17,17 +19,17 @@ void LatestRows::take(const tables::Change& change) {
 }
 
 LatestRows::Known LatestRows::known() const {
-  Known known;
+  Known saved;
   for_each([&]<class R>(const R& row) {
     const auto add = [&]<class Other>(std::vector<Other>& rows) {
       if constexpr (std::same_as<R, Other>) rows.push_back(row);
     };
-    add(known.signals), add(known.lots), add(known.positions), add(known.realized), add(known.unrealized);
+    add(saved.signals), add(saved.lots), add(saved.positions), add(saved.realized), add(saved.unrealized);
   });
-  return known;
+  return saved;
 }
 
-void LatestRows::know(Known known) {
+void LatestRows::know(Known saved) {
   tables_ = {};
   const auto add = [this]<class R>(std::vector<R>& rows) {
     for (R& row : rows) {
@@ -35,7 +37,7 @@ void LatestRows::know(Known known) {
       std::get<Table<R>>(tables_).insert_or_assign(key, std::move(row));
     }
   };
-  add(known.signals), add(known.lots), add(known.positions), add(known.realized), add(known.unrealized);
+  add(saved.signals), add(saved.lots), add(saved.positions), add(saved.realized), add(saved.unrealized);
 }
 
 }  // namespace tally

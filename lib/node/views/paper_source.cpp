@@ -1,3 +1,5 @@
+// Produces the paper trading tables, which simulate each strategy on the venue's recorded bars (the tape) and the account's
+// signals. The two streams are merged by time, and only complete days are processed. The first call resumes from a cache.
 #include "node/views/account_books.hpp"
 #include "node/views/paper_source.hpp"
 
@@ -8,14 +10,14 @@ namespace {
 
 constexpr std::int64_t settled_after_ns = 10 * ns_per_s;
 
-struct KeptPaper {
+struct CachedPaperState {
   BarsPlace bars;
   Offset next_of_account = 1;
   PaperBook::Known book;
   std::vector<tables::StrategyPerfLatest> results;
   std::vector<tables::StrategyWeightsLatest> weights;
 };
-BOOST_DESCRIBE_STRUCT(KeptPaper, (), (bars, next_of_account, book, results, weights))
+BOOST_DESCRIBE_STRUCT(CachedPaperState, (), (bars, next_of_account, book, results, weights))
 
 // Iterates over entries from a given offset. `read` returns the next chunk and the last offset that it covers.
 class EntryCursor {
@@ -44,7 +46,7 @@ class EntryCursor {
   std::size_t at_ = 0;
 };
 
-BarTape::Piece piece_of(const Journal& journal, Symbol shard, Offset from, std::optional<ClockHistory>& clock) {
+BarTape::Piece read_corrected_chunk(const Journal& journal, Symbol shard, Offset from, std::optional<ClockHistory>& clock) {
   BarTape::Piece piece{journal.read(shard, from, 256), from - 1};
   if (!clock) clock = account_books(journal, shard, {}).clock;
   for (EntryPtr& entry : piece.entries)  // a wrongly dated entry would block all later ones in the merge
@@ -58,7 +60,7 @@ BarTape::Piece piece_of(const Journal& journal, Symbol shard, Offset from, std::
 }
 
 // The time of the tape's last entry.
-Time newest_of(BarTape& tape) {
+Time last_tape_entry_time(BarTape& tape) {
   constexpr Offset piece = 256;
   for (Offset to = tape.end().value_or(0); to > 0;) {
     const Offset from = to > piece ? to - piece + 1 : 1;
@@ -82,7 +84,7 @@ void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   if (bars_.was_replaced()) next_of_venue_ = 1;
   const Journal& journal = *opened.journal;
   const Offset end = journal.committed(opened.account);
-  Time newest = newest_of(tape);
+  Time newest = last_tape_entry_time(tape);
   if (newest.ns <= settled_after_ns) return;
   newest.ns -= settled_after_ns;
   if (bars_.elsewhere()) newest = std::min(newest, end > 0 ? journal.read(opened.account, end, 1).at(0)->at : Time{});
@@ -101,7 +103,8 @@ Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time unt
   const Offset before = next_of_venue_ + next_of_account_;
   EntryCursor venue([&](Offset from) { return tape.read(from); }, next_of_venue_, tape.end().value_or(0));
   std::optional<ClockHistory> clock;
-  EntryCursor account([&](Offset from) { return piece_of(journal, opened.account, from, clock); }, next_of_account_, end);
+  EntryCursor account([&](Offset from) { return read_corrected_chunk(journal, opened.account, from, clock); }, next_of_account_,
+                      end);
   std::vector<tables::Change> changes;
   const auto emit = [&] {
     for (const tables::Change& change : changes) {
@@ -110,10 +113,10 @@ Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time unt
     }
     changes.clear();
   };
-  const auto early = [&](const Entry* entry) { return entry && entry->at < until ? entry : nullptr; };
+  const auto if_before_cutoff = [&](const Entry* entry) { return entry && entry->at < until ? entry : nullptr; };
   for (;;) {
-    const Entry* const bar = early(venue.peek());
-    const Entry* const account_entry = early(account.peek());
+    const Entry* const bar = if_before_cutoff(venue.peek());
+    const Entry* const account_entry = if_before_cutoff(account.peek());
     if (!bar && !account_entry) break;
     if (bar && (!account_entry || bar->at <= account_entry->at)) {
       book_.take_venue(*bar, changes);
@@ -140,30 +143,30 @@ void PaperSource::note(const tables::Change& change) {
 template <class R>
 void PaperSource::begin(const OpenedJournal& opened, BarTape& tape, Time until, const char* name, const NewestRows<R>& newest,
                         const Visit& visit) {
-  const auto resume = [&](KeptPaper kept) {
-    if (kept.next_of_account > opened.journal->committed(opened.account) + 1)
+  const auto resume = [&](CachedPaperState cached) {
+    if (cached.next_of_account > opened.journal->committed(opened.account) + 1)
       throw StoredError("the cache is ahead of the journal");
     PaperBook book(settings_);
-    book.know(std::move(kept.book));
+    book.know(std::move(cached.book));
     book_ = std::move(book);
-    next_of_venue_ = kept.bars.next;
-    last_of_venue_ = kept.bars.last;
-    next_of_account_ = kept.next_of_account;
+    next_of_venue_ = cached.bars.next;
+    last_of_venue_ = cached.bars.last;
+    next_of_account_ = cached.next_of_account;
     const auto emit = [&](const auto& row) {
       const tables::Change change{tables::Change::What::upserted, row};
       note(change);
       visit(change);
     };
-    for (const auto& row : kept.results) emit(row);
-    for (const auto& row : kept.weights) emit(row);
+    for (const auto& row : cached.results) emit(row);
+    for (const auto& row : cached.weights) emit(row);
   };
   const auto state = [&] {
-    KeptPaper kept{place_in(tape, next_of_venue_, last_of_venue_), next_of_account_, book_.known(), {}, {}};
-    for (const auto& [strategy, row] : results_) kept.results.push_back(row);
-    for (const auto& [strategy, row] : weights_) kept.weights.push_back(row);
-    return kept;
+    CachedPaperState cached{place_in(tape, next_of_venue_, last_of_venue_), next_of_account_, book_.known(), {}, {}};
+    for (const auto& [strategy, row] : results_) cached.results.push_back(row);
+    for (const auto& [strategy, row] : weights_) cached.weights.push_back(row);
+    return cached;
   };
-  read_bar_table<KeptPaper>(
+  read_bar_table<CachedPaperState>(
       opened, bars_, tape, name, settings_, newest, visit, resume,
       [&](const Visit& take) { return advance(opened, tape, until, take); }, state);
 }

@@ -1,3 +1,4 @@
+// Queries about investment plans (model portfolios): who follows them, who needs a rebalance, and which terms to suggest.
 #include "node/views/plan_rows.hpp"
 
 #include <algorithm>
@@ -83,6 +84,7 @@ std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std:
   return rows;
 }
 
+// Derives the parts and weights of a plan from an investor's current portfolio.
 std::vector<PlanPart> parts_like(ShardReading& reading, Symbol account, InvestorId investor,
                                  std::span<const MarkCaptured> marks) {
   const Investor::State& state = reading.state<Investor>(investor.symbol());

@@ -1,3 +1,5 @@
+// Finds the subscriptions whose position differs from their signal source's direction, and explains why. `state.heard` is the
+// last signal that a subscription received, and unwanted() means that its position is due to be closed.
 #include "node/views/position_mismatches.hpp"
 
 #include <algorithm>

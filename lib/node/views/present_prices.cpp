@@ -1,3 +1,5 @@
+// Fetches each product's newest price for read-only views. It queries the running node, or else reads the venue's recorded bars
+// (the tape).
 #include "node/views/present_prices.hpp"
 
 #include <boost/json.hpp>
@@ -15,7 +17,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr Offset price_lookback_entries = 65'536;
-constexpr Offset piece = 256;
+constexpr Offset price_chunk_entries = 256;
 
 // Returns nullopt if no node responds, or if the node is too old to support the request.
 std::optional<std::vector<MarkCaptured>> prices_of_node(const OpenedJournal& opened, const Where& where) {
@@ -37,7 +39,7 @@ std::vector<MarkCaptured> last_prices(BarTape& tape, std::set<ProductId> product
   const Offset end = tape.end().value_or(0);
   const Offset oldest = end > price_lookback_entries ? end - price_lookback_entries : 0;
   for (Offset to = end; to > oldest && !products.empty();) {
-    const Offset from = to > piece ? to - piece + 1 : 1;
+    const Offset from = to > price_chunk_entries ? to - price_chunk_entries + 1 : 1;
     std::map<ProductId, MarkCaptured> found;  // the newest marks in this chunk
     for (Offset at = from; at <= to;) {
       const BarTape::Piece read = tape.read(at);
@@ -63,9 +65,9 @@ std::vector<MarkCaptured> last_prices(BarTape& tape, std::set<ProductId> product
 
 std::vector<MarkCaptured> present_prices(const OpenedJournal& opened, const Where& where, const std::set<ProductId>& products) {
   if (products.empty()) return {};
-  if (auto seen = prices_of_node(opened, where)) {
-    std::erase_if(*seen, [&](const MarkCaptured& mark) { return !products.contains(mark.product); });
-    return std::move(*seen);
+  if (auto node_prices = prices_of_node(opened, where)) {
+    std::erase_if(*node_prices, [&](const MarkCaptured& mark) { return !products.contains(mark.product); });
+    return std::move(*node_prices);
   }
   if (const auto archive = open_bar_archive(where, opened.account)) return last_prices(*archive, products);
   if (!opened.venue.empty()) {

@@ -1,3 +1,5 @@
+// Produces the rows of the price history table from the venue's recorded bars (the tape). The first call resumes from a cached
+// state, and later calls process only new bars.
 #include "node/views/price_source.hpp"
 
 #include "files/wall_time.hpp"

@@ -1,3 +1,4 @@
+// The view of protective stops and margin close-out at current prices, for each open position and investor.
 #include "node/views/protection.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,4 @@
+// Lists the recent bookings that the treasury retains for `tally undo`, newest first. An empty filter matches everything.
 #include "node/views/recent_bookings.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Measures how much of the risk limits and of each signal source's budget is in use.
 #include "node/views/risk_usage.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Totals over an account statement, by subscription, product, signal source and account. `virtual_capital` is equity,
+// in_account() converts to the account's currency, and a drift is a reconciliation break.
 #include "node/views/statement_sums.hpp"
 
 #include "actors/capital.hpp"

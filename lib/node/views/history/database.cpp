@@ -1,3 +1,4 @@
+// A thin wrapper around SQLite for the history index, with a checksum on every page.
 #include "node/views/history/database.hpp"
 
 #include <sqlite3.h>

@@ -1,3 +1,5 @@
+// The SQLite index of an account's history (fills, orders, signals and so on). It is a cache that is extended from the journal on
+// demand, and rebuilt if it is corrupt. It also stores snapshots for viewing the account at a past time.
 #include "node/views/history/history_index.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,4 @@
+// Pagination cursors for the account's history, and the search for the journal entries in a time range.
 #include "node/views/history/query.hpp"
 
 #include <charconv>

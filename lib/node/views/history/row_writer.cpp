@@ -1,3 +1,5 @@
+// Converts journal entries into the rows of the SQLite history index. An intent is the trade that one subscription requests, a
+// fact is a corporate action or non-trade payment, and a drift is a reconciliation break.
 #include "node/views/history/row_writer.hpp"
 
 #include <set>

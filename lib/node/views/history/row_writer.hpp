@@ -1,4 +1,4 @@
-// The fold that turns journal entries into the rows of a history index. Internal to node/views/history.
+// Converts journal entries into the rows of the history index. Internal to node/views/history.
 #pragma once
 
 #include <span>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// `entries` continue the index without a gap. The caller holds a transaction. All state of the fold is in the database, so any
+// `entries` must continue the index without a gap, and the caller must hold a transaction. All state is in the database, so any
 // process can continue where another one stopped.
 void write_history_rows(IndexDatabase& database, std::span<const EntryPtr> entries);
 

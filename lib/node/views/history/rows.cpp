@@ -1,3 +1,5 @@
+// Builds the history rows of intents (the trades that subscriptions request) and derives the outcomes of signals. A released
+// quantity is one that will not be traded.
 #include "node/views/history/rows.hpp"
 
 #include "messages/stored.hpp"

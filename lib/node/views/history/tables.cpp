@@ -1,3 +1,5 @@
+// The SQL schema and queries of the history index. Each list's table holds the search keys of its rows, and `revisions` holds
+// every version of a row's body. `entries` holds the time and fingerprint (`mark`) of each indexed journal entry.
 #include "node/views/history/tables.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Builds the rows of the price history table from bars, optionally resampled to one timeframe. take() adds a bar and returns the
+// rows that it completes. advance_to() returns unfinished rows that have waited longer than the freshness bound.
 #include "node/views/indicator_tables/price_table.hpp"
 
 #include "strategy/indicators/state.hpp"

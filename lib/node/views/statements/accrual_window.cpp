@@ -1,4 +1,5 @@
-// The rules by which an accrual window recognizes corrections and the day's last fills.
+// An accrual window identifies events that are booked just after a day's end but belong to that day. This file has its rules for
+// corrections, which do not belong to the day, and for the day's last fills, which do.
 #include "node/views/statements/accrual_window.hpp"
 
 #include "market/lots/ledger_changes.hpp"
@@ -20,7 +21,8 @@ bool AccrualWindow::is_correction(const Entry& entry) const {
   return corrects;
 }
 
-// A fill must not overtake another change of a position, because lots are matched in order.
+// Returns whether the event is a fill of the day that has ended. After any other change of a position, no more fills are
+// accepted, because lots are matched in order.
 bool AccrualWindow::take_fill(const Message& event) {
   if (const auto* fill = std::get_if<FillSplit>(&event); fill && fill->at < day_end_) return true;
   for_each_ledger_change(event, [this](const LedgerChange& change) {

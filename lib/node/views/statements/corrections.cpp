@@ -1,3 +1,5 @@
+// Collects the corrections that changed each investor's books, with the operators' reasons, for their statements. take()
+// processes one journal entry. A fact is a corporate action or a payment that is not a trade.
 #include "node/views/statements/corrections.hpp"
 
 #include <algorithm>

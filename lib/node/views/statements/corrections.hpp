@@ -12,7 +12,7 @@ namespace tally {
 
 class CorrectionLog {
  public:
-  void take(const Entry& entry, Time at);
+  void take(const Entry& entry, Time at);  // records the corrections in a journal entry
   std::vector<StatementCorrection> of(InvestorId investor) const;
 
  private:

@@ -1,3 +1,6 @@
+// Builds the equity and time-weighted return history by applying (folding) journal entries in order and sampling valuations.
+// There is one book for the account (index 0), and one for each investor and signal source. A flow is a deposit or withdrawal,
+// and the tape is the venue's recorded bars. Amounts that are booked late restate the earlier returns.
 #include "node/views/statements/equity_history.hpp"
 
 #include <algorithm>
@@ -330,17 +333,18 @@ std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) co
     double price = 0;
   };
   std::vector<Valuation> chosen;
-  const auto take = [&](const Valuation& one) {
+  const auto add_valuation = [&](const Valuation& one) {
     if (query.to && one.at > *query.to) return;
     if (query.from && one.at <= *query.from) chosen.clear();
     chosen.push_back(one);
   };
   const auto take_sample = [&](const EquitySample& one) {
-    if (index < one.books.size()) take({one.at, one.books[index], price_in(one.prices)});
+    if (index < one.books.size()) add_valuation({one.at, one.books[index], price_in(one.prices)});
   };
   const Time opened_at = std::max(first.at, started_at_);
   const double deposit = sampled_units(first.amount);
-  if (deposit > 0) take({opened_at, {sampled_units(first.equity) + deposit, deposit, 1}, price_in(all_[index].first_prices)});
+  if (deposit > 0)
+    add_valuation({opened_at, {sampled_units(first.equity) + deposit, deposit, 1}, price_in(all_[index].first_prices)});
   for (const EquitySample& one : samples_.all())
     if (one.at > opened_at && one.at < latest_->at) take_sample(one);
   if (!chosen.empty() && chosen.back().at == latest_->at) chosen.pop_back();

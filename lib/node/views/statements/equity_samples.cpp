@@ -1,3 +1,4 @@
+// Equity samples on a time grid that gets coarser with age, which bounds their number. Month ends are always kept.
 #include "node/views/statements/equity_samples.hpp"
 
 #include <algorithm>
@@ -10,7 +11,8 @@ namespace {
 constexpr std::size_t samples_between_thinnings = 32;
 constexpr std::int64_t day_end_age_max_ns = 31 * ns_per_day;
 
-// Each step divides the next, so a coarser grid is a part of the finer one.
+// The sampling interval for an age. The table holds pairs of maximum age and interval. Each interval divides the next, so a
+// coarser grid is a subset of the finer one.
 std::int64_t sample_step(std::int64_t age_ns) {
   constexpr std::int64_t minute = 60 * ns_per_s, hour = 60 * minute, day = 24 * hour;
   constexpr std::pair<std::int64_t, std::int64_t> steps[] = {

@@ -1,4 +1,5 @@
-// Closed statements are hashed with the texts in this file, so changing one needs a new statement_layout.
+// The step-by-step fee calculation shown on an investor's statement. Closed statements are hashed with the texts in this file, so
+// changing a text needs a new statement_layout.
 #include "node/views/statements/fee_steps.hpp"
 
 #include <algorithm>

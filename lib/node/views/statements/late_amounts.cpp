@@ -1,4 +1,6 @@
-// The restatement of past valuations for amounts that were booked after they were earned.
+// The restatement of past valuations for amounts that were booked after they were earned. For each journal event, the caller runs
+// begin(), then take() for each ledger change, then finish(). A fact is a corporate action or non-trade payment, a drift is a
+// reconciliation break, and a flow is a deposit or withdrawal with the valuation at that time.
 #include "node/views/statements/late_amounts.hpp"
 
 #include <algorithm>
@@ -16,10 +18,10 @@ constexpr std::size_t first_bookings_max = 4'096;
 
 // Returns the first booking under `number`, and records `present` if there is none. Returns a default if the number is too old to
 // be kept.
-FirstBooking first_booking(FirstBookings& known, std::uint64_t number, const FirstBooking& present) {
-  known.try_emplace(number, present);
-  if (known.size() > first_bookings_max) known.erase(known.begin());
-  return known.contains(number) ? known.at(number) : FirstBooking{};
+FirstBooking first_booking(FirstBookings& bookings, std::uint64_t number, const FirstBooking& present) {
+  bookings.try_emplace(number, present);
+  if (bookings.size() > first_bookings_max) bookings.erase(bookings.begin());
+  return bookings.contains(number) ? bookings.at(number) : FirstBooking{};
 }
 
 // Backdates the provider's profit share on a late gain. That share accrues only at the next assessment, mixed with the share on
@@ -274,9 +276,9 @@ void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
     book->restate(earned, [&](Time) { return one.second; });
   }
   for (std::size_t i = 1; amends_ && i < basis.rows.size(); i += 2) {
-    const FeeBasis &was = basis.rows[i - 1], &is = basis.rows[i];
-    const bool is_pair = was.investor == is.investor && was.kind == is.kind;
-    if (is_pair && is.kind == FactKind::performance_fee && was.rate == Ratio{}) estimate_added_fee(basis, is);
+    const FeeBasis &old_basis = basis.rows[i - 1], &new_basis = basis.rows[i];
+    const bool is_pair = old_basis.investor == new_basis.investor && old_basis.kind == new_basis.kind;
+    if (is_pair && new_basis.kind == FactKind::performance_fee && old_basis.rate == Ratio{}) estimate_added_fee(basis, new_basis);
   }
 }
 

@@ -1,3 +1,5 @@
+// The series of prices that past valuations used, so that a position that is corrected later can be valued at them. `at_bound`
+// marks a period boundary, and `horizon` is the last journal entry whose stock splits the price reflects.
 #include "node/views/statements/past_prices.hpp"
 
 #include <algorithm>

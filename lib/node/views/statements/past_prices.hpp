@@ -12,8 +12,8 @@ struct PastPrice {
   Time used_at{INT64_MIN};  // the price applies from this time until the next point
   Price price{};            // adjusted for later splits
   Time quoted_at{};
-  Offset horizon = 0;  // the price anticipates the splits up to this entry
-  bool at_bound = false;
+  Offset horizon = 0;     // the price anticipates the splits up to this entry
+  bool at_bound = false;  // used at a period boundary
 };
 BOOST_DESCRIBE_STRUCT(PastPrice, (), (used_at, price, quoted_at, horizon, at_bound))
 

@@ -1,3 +1,4 @@
+// Parses report periods such as 2026-03, 2026-Q1 or a range of days, in the account's time zone.
 #include "node/views/statements/period.hpp"
 
 #include <algorithm>

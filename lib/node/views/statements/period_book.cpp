@@ -1,3 +1,6 @@
+// An investor's portfolio, and the valuations between which returns are measured. A flow is a deposit or withdrawal with the
+// equity just before it, and a bound is the valuation at a period's start or end. An amount that is booked late restates the
+// valuations since it was earned.
 #include "node/views/statements/period_book.hpp"
 
 #include <algorithm>
@@ -91,10 +94,10 @@ std::optional<std::size_t> insert_dated_flow(PeriodBook& book, const InvestorLed
   std::vector<CashFlow>& flows = book.flows;
   auto place =
       std::ranges::find_if(flows, [&](const CashFlow& flow) { return flow.at >= moved.value_at && flow.is_valuation(); });
-  const auto is_short = [&](Money equity) { return moved.amount < Money{} && equity < -moved.amount; };
+  const auto cannot_cover = [&](Money equity) { return moved.amount < Money{} && equity < -moved.amount; };
   for (auto flow = place; flow != flows.end(); ++flow) {
-    if (flow->role == FlowRole::last || is_short(flow->equity)) place = flow;
-    if (is_short(flow->equity + flow->invested())) place = flow + 1;
+    if (flow->role == FlowRole::last || cannot_cover(flow->equity)) place = flow;
+    if (cannot_cover(flow->equity + flow->invested())) place = flow + 1;
   }
   if (place == flows.end()) return std::nullopt;
   for (PeriodBound* bound : {&book.period, &book.year, &book.end})

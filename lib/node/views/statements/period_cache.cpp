@@ -1,7 +1,7 @@
-// A PeriodLedger's state at the end of a closed period, in the journal's cache. The state depends only on what that close has
-// recorded and on the value dates before it, so a report gives the same bytes with and without it.
-//
-// Returns since inception also cache their state in a ReportCache. It is used only if nothing since then changes its past.
+// Caches the state of a PeriodLedger, so that a statement need not replay the whole journal. There are two caches:
+// - The state at the end of each closed period. It depends only on that close and on the value dates before it, so a report is
+//   identical with and without it.
+// - The "running" state, for returns since inception. It is used only if no later booking has changed its past.
 #include <algorithm>
 
 #include "node/views/statements/period_ledger.hpp"
@@ -166,8 +166,8 @@ std::string PeriodLedger::running_cache_name() const {
 
 bool PeriodLedger::resume_running() {
   const std::string name = running_cache_name();
-  const auto take = [this](const kept_fold::Row& row) { return row.offset <= through_ && restore_running(row); };
-  return !name.empty() && ReportCache{source_, name, index_.value_dates}.resume(take);
+  const auto try_restore = [this](const kept_fold::Row& row) { return row.offset <= through_ && restore_running(row); };
+  return !name.empty() && ReportCache{source_, name, index_.value_dates}.resume(try_restore);
 }
 
 bool PeriodLedger::restore_running(const kept_fold::Row& row) {

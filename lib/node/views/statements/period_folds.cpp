@@ -1,4 +1,5 @@
-// The part of PeriodLedger that applies each journal event to its books.
+// The part of PeriodLedger, the builder of investor statements, that applies (folds) each journal event to its books. A fact is a
+// corporate action or non-trade payment, a flow is a deposit or withdrawal, and a layout is a version of the statement format.
 #include <algorithm>
 
 #include "actors/capital.hpp"
