@@ -1,4 +1,5 @@
-// The parameters that all history lists share, and their pages from the history index.
+// Filtering and paging for the API's history lists (orders, fills, payments and others). Their rows come from the history index,
+// which is built from the account's journal.
 #pragma once
 
 #include "app/gateway/reads/read.hpp"
@@ -8,13 +9,13 @@ namespace tally {
 // Returns `filters` with the parameters `from` and `to` appended.
 std::vector<Parameter> history_parameters(std::vector<Parameter> filters);
 
-// One history read. The constructor unlocks the account mirror, so that other readers do not wait for the index or the journal.
-// The read must not use `QueryContext::account` afterwards.
+// One request for a history list. The constructor unlocks the account mirror (the console's copy of the account's state), so that
+// other readers do not wait for the index or the journal. The read must not use `QueryContext::account` afterwards.
 struct HistoryRequest {
   // Throws BadRequest. An investor is limited to their own rows, and a signal provider to their own source.
   explicit HistoryRequest(QueryContext& query, std::size_t default_limit = page_rows_default);
 
-  // Also sets the cursor of the next page.
+  // Returns the requested page, and stores the cursor of the next page in `context`.
   template <class Row>
   std::vector<Row> rows() const {
     HistoryPage<Row> page = index->page<Row>(filter);
@@ -38,7 +39,7 @@ struct EventRange {
   static std::string cursor_before(Offset offset) { return RowPosition{offset, RowPosition::rows_max - 1}.cursor(); }
 
   EntryRange entries;
-  RowPosition after;
+  RowPosition after;  // the last row of the previous page
 };
 
 // The key that identifies a row in WebSocket updates.

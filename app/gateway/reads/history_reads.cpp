@@ -1,4 +1,5 @@
-// The histories of payments, bookings and alerts.
+// API reads (GET endpoints) that list an account's payments, bookings and alerts. A booking is an investor's share of a dividend
+// or a charge, or a payment of a fee.
 #include "app/gateway/reads/history_query.hpp"
 
 namespace tally {

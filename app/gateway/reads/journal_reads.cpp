@@ -35,7 +35,7 @@ struct EntryStory {
 };
 BOOST_DESCRIBE_STRUCT(EntryStory, (), (events, causes, followed, events_in_all, more_followed))
 
-constexpr std::size_t events_max = 200, followed_max = 100;
+constexpr std::size_t events_max = 200, related_entries_max = 100;
 constexpr std::size_t scanned_events_max = 50'000;  // per page. At this limit, a short page is returned with a cursor.
 constexpr Offset effect_search_entries = 1'024;     // how far to search for an entry's effects, which follow it closely
 
@@ -60,9 +60,9 @@ EventRow row_of(const Principal& who, const Entry& entry, std::uint32_t number) 
 std::vector<EntryPtr> read_entries(const HistoryRequest& request, Offset from, Offset to) {
   std::vector<EntryPtr> all;
   while (from <= to) {
-    const auto piece = request.context.node.read(request.account, from, to - from + 1);
-    if (piece.empty()) break;
-    all.insert(all.end(), piece.begin(), piece.end());
+    const auto chunk = request.context.node.read(request.account, from, to - from + 1);
+    if (chunk.empty()) break;
+    all.insert(all.end(), chunk.begin(), chunk.end());
     from = all.back()->offset + 1;
   }
   return all;
@@ -89,8 +89,8 @@ Keyed<EventRow> entries(QueryContext& query) {
   for (std::size_t scanned = 0, count = 8; to >= range.entries.first && limit > 0;
        count = std::min<std::size_t>(count * 2, 512)) {
     const Offset from = to - std::min<Offset>(count - 1, to - range.entries.first);
-    const std::vector<EntryPtr> piece = read_entries(request, from, to);
-    for (const EntryPtr& entry : std::views::reverse(piece)) {
+    const std::vector<EntryPtr> chunk = read_entries(request, from, to);
+    for (const EntryPtr& entry : std::views::reverse(chunk)) {
       const std::size_t rows_before = rows.size();
       for (std::uint32_t number = range.first_event(*entry); number < entry->events.size(); ++number) {
         if (topics && !topics->takes(entry->events[number].body)) continue;
@@ -120,7 +120,7 @@ EntryPtr entry_at(const HistoryRequest& request, Offset offset) {
 // Follows the causal chain backwards. An entry may have many events, and is represented by its first.
 std::vector<EventRow> causes_of(const HistoryRequest& request, const Entry& entry) {
   std::vector<EventRow> causes;
-  for (Offset offset = entry.causation; offset != 0 && causes.size() < followed_max;) {
+  for (Offset offset = entry.causation; offset != 0 && causes.size() < related_entries_max;) {
     const EntryPtr cause = entry_at(request, offset);
     if (!cause || cause->events.empty()) break;
     causes.insert(causes.begin(), row_of(request.context.who, *cause, 0));
@@ -144,7 +144,7 @@ Keyed<EntryStory> story(QueryContext& query) {
   story.causes = causes_of(request, *entry);
   for (const EntryPtr& later : read_entries(request, offset + 1, std::min(last, offset + effect_search_entries))) {
     if (later->causation != offset || later->events.empty()) continue;
-    story.more_followed = story.followed.size() == followed_max;
+    story.more_followed = story.followed.size() == related_entries_max;
     if (story.more_followed) break;
     story.followed.push_back(row_of(query.who, *later, 0));
   }

@@ -1,3 +1,4 @@
+// Cursor-based paging for API lists that are built completely in memory.
 #include "app/gateway/reads/paging.hpp"
 
 #include <algorithm>

@@ -26,7 +26,8 @@ std::optional<EquityQuery> performance_subject(QueryContext& query) {
   return subject;
 }
 
-// Unlocks the account mirror first (see HistoryRequest), because the equity history may still be loading.
+// Calls `visit` with the equity history and the query for it. HistoryRequest first unlocks the account's state, because the
+// history may still be loading.
 template <class Visit>
 void visit_equity_history(QueryContext& query, Visit visit) {
   std::optional<EquityQuery> subject = performance_subject(query);
@@ -68,8 +69,8 @@ Keyed<EquityChartPoint> listed_source_equity(QueryContext& query) {
   return rows;
 }
 
-Read performance_read(std::string path, std::string what, Visibility seen) {
-  return read_of<PerformanceReport>(std::move(path), std::move(what), seen, false, shown_performance)
+Read performance_read(std::string path, std::string summary, Visibility visibility) {
+  return read_of<PerformanceReport>(std::move(path), std::move(summary), visibility, false, shown_performance)
       .polled_each(performance_poll_ms);
 }
 

@@ -1,3 +1,5 @@
+// Common code of the API's read endpoints: parsing of request parameters (Named), the restriction of investors and signal
+// providers to their own data, and the table of all reads. `who.of` is the investor or signal source that the caller represents.
 #include "app/gateway/reads/read.hpp"
 
 #include <charconv>
@@ -17,13 +19,13 @@ bool Named::flag(const std::string& name) const {
   throw BadRequest("the parameter '" + name + "' must be true or false");
 }
 
-std::uint64_t Named::number(const std::string& name, std::uint64_t otherwise, std::uint64_t most) const {
+std::uint64_t Named::number(const std::string& name, std::uint64_t fallback, std::uint64_t maximum) const {
   const std::string& value = text(name);
-  if (value.empty()) return otherwise;
+  if (value.empty()) return fallback;
   std::uint64_t number = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  if (error != std::errc() || end != value.data() + value.size() || number > most)
-    throw BadRequest("the parameter '" + name + "' must be an integer from 0 to " + std::to_string(most));
+  if (error != std::errc() || end != value.data() + value.size() || number > maximum)
+    throw BadRequest("the parameter '" + name + "' must be an integer from 0 to " + std::to_string(maximum));
   return number;
 }
 
@@ -33,18 +35,18 @@ std::optional<std::string> Named::given(const std::string& name) const {
 }
 
 std::optional<std::string> QueryContext::investor() const {
-  auto named_one = named.given("investor");
-  if (who.role != Role::investor) return named_one;
-  if (named_one && *named_one != who.of)
-    throw NotFound("investor '" + *named_one + "' not found. You can see only investor " + who.of);
+  auto requested = named.given("investor");
+  if (who.role != Role::investor) return requested;
+  if (requested && *requested != who.of)
+    throw NotFound("investor '" + *requested + "' not found. You can see only investor " + who.of);
   return who.of;
 }
 
 std::optional<std::string> QueryContext::source() const {
-  auto named_one = named.given("source");
-  if (who.role != Role::provider) return named_one;
-  if (named_one && *named_one != who.of)
-    throw NotFound("signal source '" + *named_one + "' not found. You can see only source " + who.of);
+  auto requested = named.given("source");
+  if (who.role != Role::provider) return requested;
+  if (requested && *requested != who.of)
+    throw NotFound("signal source '" + *requested + "' not found. You can see only source " + who.of);
   return who.of;
 }
 
@@ -58,9 +60,9 @@ std::optional<std::string> QueryContext::followed_source() const {
 }
 
 bool may_read(const Read& read, Role role) {
-  const auto seen = static_cast<std::uint8_t>(read.seen);
-  if (role == Role::investor) return (seen & static_cast<std::uint8_t>(Visibility::by_investors)) != 0;
-  if (role == Role::provider) return (seen & static_cast<std::uint8_t>(Visibility::by_providers)) != 0;
+  const auto allowed_roles = static_cast<std::uint8_t>(read.seen);
+  if (role == Role::investor) return (allowed_roles & static_cast<std::uint8_t>(Visibility::by_investors)) != 0;
+  if (role == Role::provider) return (allowed_roles & static_cast<std::uint8_t>(Visibility::by_providers)) != 0;
   return true;
 }
 

@@ -1,5 +1,6 @@
-// Table of account reads. Each read has a path, the roles that may see it, and a function that builds its rows from an account
-// mirror. HTTP requests and WebSocket watches use the same table.
+// The table of the API's read endpoints for an account. Each read has a path, the roles that may see it, and a function that
+// builds its rows from an account mirror (the console's copy of the account's state). HTTP requests and WebSocket subscriptions
+// ("watches") use the same table.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -28,7 +29,7 @@ class Named {
   void set(const std::string& name, std::string value) { values_[name] = std::move(value); }
   const std::string& text(const std::string& name) const;  // empty if the parameter is absent
   bool flag(const std::string& name) const;                // "true" or "false"; throws BadRequest
-  std::uint64_t number(const std::string& name, std::uint64_t otherwise, std::uint64_t most) const;  // throws BadRequest
+  std::uint64_t number(const std::string& name, std::uint64_t fallback, std::uint64_t maximum) const;  // throws BadRequest
   // Returns a string, not a Symbol: interning unknown names from requests would grow memory without bound.
   std::optional<std::string> given(const std::string& name) const;
   const std::map<std::string, std::string>& all() const { return values_; }
@@ -70,7 +71,7 @@ using Keyed = std::vector<std::pair<std::string, Row>>;  // rows before serializ
 
 struct Parameter {
   std::string name;
-  std::string what;
+  std::string what;  // the description for OpenAPI
 };
 
 // The roles that may use a read in addition to operators and auditors, who see everything.
@@ -91,6 +92,7 @@ struct Read {
   std::size_t default_limit = 0;  // the page size of a list that does not page itself. 0 means all rows.
   bool polled = false;            // its data may lag behind the mirror, so a watch refreshes it even if nothing has changed
 
+  // Builder methods, which set the options above.
   Read paged() && {
     pages_itself = true;
     return std::move(*this);

@@ -1,3 +1,5 @@
+// Access filters for API responses: which entities and events a user may see, and the redaction of free text that was written for
+// operators and may reveal other investors' data.
 #include "app/gateway/reads/reader_text.hpp"
 
 #include <algorithm>
@@ -12,10 +14,10 @@
 namespace tally {
 namespace {
 
-bool names_command_line(std::string_view part) {
+bool mentions_command_line(std::string_view part) {
   const std::string text = ' ' + std::string(part);
-  constexpr auto signs = std::to_array<std::string_view>({" tally ", " tallyd", "`tally", "(tally ", " --", "`--"});
-  return std::ranges::any_of(signs, [&](std::string_view sign) { return text.find(sign) != std::string::npos; });
+  constexpr auto needles = std::to_array<std::string_view>({" tally ", " tallyd", "`tally", "(tally ", " --", "`--"});
+  return std::ranges::any_of(needles, [&](std::string_view needle) { return text.find(needle) != std::string::npos; });
 }
 
 template <class Field>
@@ -70,16 +72,16 @@ EntityRef visible_actor(const Principal& who, AccountMirror& account, const std:
 }
 
 std::string without_command_advice(std::string text) {
-  if (!names_command_line(text)) return text;
+  if (!mentions_command_line(text)) return text;
   for (std::size_t open = text.find(" ("); open != std::string::npos; open = text.find(" (", open + 1)) {
     const std::size_t close = text.find(')', open);
-    if (close != std::string::npos && names_command_line(text.substr(open, close - open))) text.erase(open, close + 1 - open);
+    if (close != std::string::npos && mentions_command_line(text.substr(open, close - open))) text.erase(open, close + 1 - open);
   }
   std::string kept;
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find(". ", begin), text.size());
     const std::string sentence = text.substr(begin, end - begin);
-    if (!names_command_line(sentence)) kept.append(kept.empty() ? "" : ". ").append(sentence);
+    if (!mentions_command_line(sentence)) kept.append(kept.empty() ? "" : ". ").append(sentence);
     begin = end + 2;
   }
   return kept.empty() ? "ask the account's manager for help" : kept;
@@ -92,7 +94,7 @@ std::string reason_for_reader(const Principal& who, RuleId rule, const std::stri
 }
 
 Message for_reader(const Principal& who, Message message) {
-  if (auto* closing = std::get_if<ClosePeriod>(&message)) closing->secret.clear();
+  if (auto* period_close = std::get_if<ClosePeriod>(&message)) period_close->secret.clear();
   if (sees_everything(who)) return message;
   if (auto* updated = std::get_if<TransferUpdated>(&message)) updated->transfer = for_reader(who, std::move(updated->transfer));
   visit_message(

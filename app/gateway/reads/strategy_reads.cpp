@@ -16,8 +16,8 @@ struct StrategySource {
   std::string file;
   std::string text;
   std::uint64_t version = 0;    // the running version
-  bool taken = true;            // false if the text has errors and was not loaded
-  std::vector<FiredRow> fired;  // the last decision of each role
+  bool taken = true;            // whether the node loaded this text; false if it has errors
+  std::vector<FiredRow> fired;  // the last decision for each role (the strategy's placeholder for a product)
 };
 BOOST_DESCRIBE_STRUCT(StrategySource, (), (file, text, version, taken, fired))
 

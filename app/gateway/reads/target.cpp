@@ -1,3 +1,4 @@
+// Resolves the URL of an API read request to a Target (endpoint, account, parameters and as-of time), and executes it.
 #include "app/gateway/reads/target.hpp"
 
 #include <algorithm>
@@ -31,23 +32,24 @@ std::vector<std::string_view> parts_of(std::string_view path) {
 
 // Matches path segments against the read's pattern and stores the {placeholders} in `named`. A slash in a name arrives as %2F.
 bool matches(const Read& read, const std::vector<std::string_view>& given, Named& named) {
-  const std::vector<std::string_view> wanted = parts_of(read.path);
-  if (wanted.size() != given.size()) return false;
-  for (std::size_t i = 0; i < wanted.size(); ++i)
-    if (!wanted[i].starts_with('{') && wanted[i] != given[i]) return false;
-  for (std::size_t i = 0; i < wanted.size(); ++i)
-    if (wanted[i].starts_with('{')) named.set(std::string(wanted[i].substr(1, wanted[i].size() - 2)), unescaped(given[i]));
+  const std::vector<std::string_view> pattern = parts_of(read.path);
+  if (pattern.size() != given.size()) return false;
+  for (std::size_t i = 0; i < pattern.size(); ++i)
+    if (!pattern[i].starts_with('{') && pattern[i] != given[i]) return false;
+  for (std::size_t i = 0; i < pattern.size(); ++i)
+    if (pattern[i].starts_with('{')) named.set(std::string(pattern[i].substr(1, pattern[i].size() - 2)), unescaped(given[i]));
   return true;
 }
 
-void take_query(std::string_view query, Target& target) {
+void apply_query_string(std::string_view query, Target& target) {
   const Named given = query_parameters(query);
   for (const auto& entry : given.all()) {
     const std::string& name = entry.first;
-    const bool known =
+    const bool is_supported =
         name == "at" || (target.read->list && (name == "limit" || name == "cursor")) ||
         std::ranges::any_of(target.read->parameters, [&](const Parameter& parameter) { return parameter.name == name; });
-    if (!known) throw BadRequest("unknown query parameter '" + name.substr(0, 48) + "'. See /v1/openapi.json for the parameters");
+    if (!is_supported)
+      throw BadRequest("unknown query parameter '" + name.substr(0, 48) + "'. See /v1/openapi.json for the parameters");
     if (name == "at")
       target.moment = as_of(entry.second);
     else
@@ -117,7 +119,7 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
   for (const Read& read : reads())
     if (may_read(read, who.role) && matches(read, parts, target.named)) {
       target.read = &read;
-      take_query(query, target);
+      apply_query_string(query, target);
       return target;
     }
   throw missing();

@@ -1,4 +1,5 @@
-// API reads of the history of signals, intents, orders and fills.
+// API reads of the history of signals, intents (the trades that subscriptions request), orders and fills, and of the trace that
+// follows one intent through the journal.
 #include <algorithm>
 #include <ranges>
 
@@ -44,11 +45,11 @@ std::pair<std::string, OrderRow> keyed_order(const OrderView& one, std::string c
 
 // Open orders come from the account mirror, which holds all of them, so this read never waits for the history index.
 Keyed<OrderRow> open_venue_orders(QueryContext& query) {
-  const std::vector<OrderFold::Known> known = query.account.orders().known();
+  const std::vector<OrderFold::Known> orders = query.account.orders().known();
   const HistoryQuery filter = HistoryRequest(query).filter;
   const RowPosition end = filter.cursor.empty() ? RowPosition{filter.upto + 1, 0} : RowPosition::of_cursor(filter.cursor);
   Keyed<OrderRow> rows;
-  for (const OrderFold::Known& one : std::views::reverse(known)) {
+  for (const OrderFold::Known& one : std::views::reverse(orders)) {
     const OrderView& order = one.view;
     const RowPosition position{order.offset, static_cast<std::uint32_t>(one.number % RowPosition::rows_max)};
     if (!is_open(order) || position >= end || (filter.product && *filter.product != order.batch.product.text()) ||
@@ -132,7 +133,7 @@ IntentTrace own_trace(const IntentRow& intent, const std::string& cause, const s
       {"S01",
        "execution intent",
        {{intent.offset, intent.at, "IntentCreated", wanted + ", sized at " + intent.price.text() + ", " + cause, "", {}}}});
-  TraceStage got{"S05", "provider event", {}};
+  TraceStage fill_stage{"S05", "provider event", {}};
   for (const FillRow& fill : std::views::reverse(newest_fills)) {
     std::string text = fill.quantity < Quantity{} ? "sold " : "bought ";
     text.append(abs(fill.quantity).text())
@@ -142,9 +143,9 @@ IntentTrace own_trace(const IntentRow& intent, const std::string& cause, const s
         .append(money_text(fill.fee, unit));
     trace.fees += fill.fee;
     trace.cash += fill.cash;
-    got.records.push_back({fill.offset, fill.at, "FillSplit", std::move(text), "", {}});
+    fill_stage.records.push_back({fill.offset, fill.at, "FillSplit", std::move(text), "", {}});
   }
-  trace.stages.push_back(std::move(got));
+  trace.stages.push_back(std::move(fill_stage));
   if (!intent.rule.empty())
     trace.stages.push_back({"S06",
                             "reconciliation",
@@ -157,7 +158,7 @@ IntentTrace own_trace(const IntentRow& intent, const std::string& cause, const s
   return trace;
 }
 
-// Whether the trace has been reconciled, and every drift in it is resolved.
+// Whether the trace has been reconciled, and every drift (reconciliation break) in it is resolved.
 bool is_settled(const IntentTrace& trace) {
   std::map<std::string, int> count;
   for (const TraceStage& stage : trace.stages)

@@ -1,3 +1,4 @@
+// The API read of the supervision tree: the cluster's nodes and an account's actors, with their restart counts.
 #include "app/gateway/reads/tree_reads.hpp"
 
 #include <boost/json.hpp>

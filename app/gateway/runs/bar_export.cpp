@@ -1,3 +1,5 @@
+// Writes the price files for a console backtest. Bars come from the account's recording or from price files, are resampled to the
+// backtest's timeframe, and are extended backwards with history for the strategy's warm-up.
 #include "app/gateway/runs/bar_export.hpp"
 
 #include <spdlog/spdlog.h>
@@ -18,6 +20,7 @@ namespace {
 constexpr int export_node_timeout_seconds = 20;
 constexpr std::size_t exported_bars_max = 2'000'000;  // total over all products
 
+// A bar source without recorded bars. It only forwards history queries to the broker, through the account's leader.
 class LeaderHistoryTape final : public BarTape {
  public:
   LeaderHistoryTape(std::shared_ptr<RemoteJournal> node, std::string account, std::string live_interval = {})
@@ -43,7 +46,8 @@ class LeaderHistoryTape final : public BarTape {
   BarProgress progress_;
 };
 
-// Extends the last bar of `series` or begins the next.
+// Resamples `bar` into `series`: extends the last bar or begins the next. A bar belongs to the period that contains its midpoint.
+// Bars longer than 1.5 periods are ignored.
 void combine_into(std::deque<BarObserved>& series, BarObserved bar, const bars::Timeframe& timeframe) {
   const std::int64_t length = bar.closed_at - bar.opened_at;
   const Time middle = bar.opened_at + length / 2;
@@ -60,6 +64,7 @@ void combine_into(std::deque<BarObserved>& series, BarObserved bar, const bars::
   }
 }
 
+// The open of the first bar that has enough complete bars before it in every timeframe of `needs`.
 std::optional<Time> first_warm_bar(const std::deque<BarObserved>& series, const WarmUpNeeds& needs, const std::string& zone) {
   std::optional<Time> first;
   for (const auto& [name, needed] : needs) {
@@ -138,7 +143,7 @@ class BarExporter {
       next = piece.through + 1;
       for (const EntryPtr& entry : piece.entries)
         for (const Event& event : entry->events)
-          if (const auto* bar = std::get_if<BarObserved>(&event.body)) take(*bar);
+          if (const auto* bar = std::get_if<BarObserved>(&event.body)) add_bar(*bar);
     }
   }
 
@@ -147,10 +152,10 @@ class BarExporter {
     options.product = one.product.text();
     BarRows rows(folder_ / one.source, std::nullopt, options);
     for (BarRow row; !cancelled_() && rows.next(row);)
-      if (row.priced) take(bar_of_price_row(row, one.product, one.source_bar_ns));
+      if (row.priced) add_bar(bar_of_price_row(row, one.product, one.source_bar_ns));
   }
 
-  void take(const BarObserved& bar) {
+  void add_bar(const BarObserved& bar) {
     const auto found = series_.find(bar.product);
     if (found == series_.end() || bar.closed_at > plan_.until) return;
     std::deque<BarObserved>& series = found->second;

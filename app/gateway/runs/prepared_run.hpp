@@ -1,5 +1,5 @@
-// A run whose inputs the console has assembled. They are stored in the run's folder, so a queued run survives a restart and is
-// not affected by later changes of the account's configuration.
+// A run (a background job, such as a backtest) whose input files the console has assembled. They are stored in the run's folder,
+// so a queued run survives a restart and is not affected by later changes of the account's configuration.
 #pragma once
 
 #include <boost/json.hpp>

@@ -15,7 +15,7 @@ namespace tally {
 
 enum class RunKind : std::uint8_t {
   backtest,
-  drill,
+  drill,    // a failure drill on a temporary cluster
   replay,   // replays every recorded input and verifies the decisions
   journal,  // verifies every journal entry and the hash chain
   play      // sends price files to an account whose clock is driven by bars
@@ -56,7 +56,7 @@ struct Run {
   std::string id;
   RunKind kind = RunKind::backtest;
   std::string title;
-  std::string by;
+  std::string by;  // the user who started the run
   RunState state = RunState::waiting;
   std::string outcome;             // how it ended, in a sentence
   std::vector<RunFigure> figures;  // backtest only: the key statistics shown in the list of runs

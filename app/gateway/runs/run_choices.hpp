@@ -7,8 +7,8 @@ namespace tally {
 
 struct ConfigOffered {
   std::string name;
-  std::string what;
-  std::string text;
+  std::string what;  // a one-sentence description
+  std::string text;  // the YAML
 };
 BOOST_DESCRIBE_STRUCT(ConfigOffered, (), (name, what, text))
 

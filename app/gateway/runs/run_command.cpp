@@ -1,3 +1,4 @@
+// Validates a request for a run (a background job of the console, such as a backtest), and builds its `tally` command line.
 #include "app/gateway/runs/run_command.hpp"
 
 #include <algorithm>
@@ -23,15 +24,15 @@ std::string title_of_config(const std::string& text) {
 }
 
 std::string title_of_drill(const RunAsked& request, const std::vector<DrillOffered>& drills) {
-  const auto named = std::ranges::find(drills, *request.drill, &DrillOffered::name);
-  if (named == drills.end())
+  const auto drill = std::ranges::find(drills, *request.drill, &DrillOffered::name);
+  if (drill == drills.end())
     throw NotFound("drill '" + request.drill->substr(0, 64) + "' not found. Run tally drill list to see the drills");
-  if (!named->missing.empty()) throw BadRequest("drill " + named->name + " cannot run on this machine: " + named->missing);
-  const std::int32_t nodes = request.nodes.value_or(named->nodes);
-  if (nodes < named->nodes || nodes > nodes_max)
-    throw BadRequest("$.nodes: " + named->name + " needs " + std::to_string(named->nodes) + " to " + std::to_string(nodes_max) +
+  if (!drill->missing.empty()) throw BadRequest("drill " + drill->name + " cannot run on this machine: " + drill->missing);
+  const std::int32_t nodes = request.nodes.value_or(drill->nodes);
+  if (nodes < drill->nodes || nodes > nodes_max)
+    throw BadRequest("$.nodes: " + drill->name + " needs " + std::to_string(drill->nodes) + " to " + std::to_string(nodes_max) +
                      " nodes");
-  return named->name;
+  return drill->name;
 }
 
 }  // namespace

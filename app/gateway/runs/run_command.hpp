@@ -14,7 +14,7 @@ struct DrillOffered {
   std::string name;
   std::int32_t nodes = 1;  // the minimum number of nodes
   std::string missing;     // why the drill cannot run on this machine; empty if it can
-  std::string what;
+  std::string what;        // a description
 };
 BOOST_DESCRIBE_STRUCT(DrillOffered, (), (name, nodes, missing, what))
 

@@ -1,3 +1,4 @@
+// Derives the progress, final state and one-sentence summary of a console background job from its exit code and output.
 #include "app/gateway/runs/run_outcome.hpp"
 
 #include <algorithm>
@@ -14,9 +15,9 @@ namespace {
 namespace json = boost::json;
 
 // Exit codes of a run: success, a mismatch was found, stopped with partial results, and the program could not be executed.
-constexpr int run_succeeded = 0, difference = 6, interrupted = 8, no_program = 127;
+constexpr int run_succeeded = 0, run_found_mismatch = 6, run_interrupted = 8, run_not_executable = 127;
 
-constexpr const char* figures_of_list[] = {"total_return", "sharpe", "max_drawdown_daily_close", "trades"};
+constexpr const char* listed_run_statistics[] = {"total_return", "sharpe", "max_drawdown_daily_close", "trades"};
 
 std::optional<std::int32_t> percent_of(std::string_view line) {
   line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
@@ -26,18 +27,18 @@ std::optional<std::int32_t> percent_of(std::string_view line) {
   return std::clamp(percent, 0, 100);
 }
 
-template <class Take>
-void each_line(std::string_view text, Take take) {
+template <class Visit>
+void each_line(std::string_view text, Visit visit) {
   while (!text.empty()) {
     const std::size_t end = text.find('\n');
-    if (const std::string_view line = text.substr(0, end); !line.empty()) take(line);
+    if (const std::string_view line = text.substr(0, end); !line.empty()) visit(line);
     if (end == std::string_view::npos) return;
     text.remove_prefix(end + 1);
   }
 }
 
 std::string run_failure_reason(const RunEnd& end) {
-  if (end.code == no_program)
+  if (end.code == run_not_executable)
     return "The tally executable was not found in the console's program directory. Reinstall Tallystick";
   if (end.code < 0)
     return "The run was killed by signal " + std::to_string(-end.code) + ", possibly because memory ran out. Try a smaller run";
@@ -49,17 +50,17 @@ std::string run_failure_reason(const RunEnd& end) {
 
 // The member `name`, or null if it is missing or `value` is not an object. These accessors never throw, so that results written
 // by another version are shown as far as possible.
-const json::value& in(const json::value& value, const char* name) {
+const json::value& result_member(const json::value& value, const char* name) {
   static const json::value nothing;
   const json::value* found = value.is_object() ? value.get_object().if_contains(name) : nullptr;
   return found ? *found : nothing;
 }
 std::string text_in(const json::value& value, const char* name) {
-  const json::value& found = in(value, name);
+  const json::value& found = result_member(value, name);
   return found.is_string() ? std::string(found.get_string()) : std::string();
 }
 std::int64_t count_in(const json::value& value, const char* name) {
-  const json::value& found = in(value, name);
+  const json::value& found = result_member(value, name);
   return found.is_int64() ? found.get_int64() : 0;
 }
 const json::array& rows_in(const json::value& value) {
@@ -91,8 +92,8 @@ void summarize_backtest_run(const json::value& result, RunOutcome& outcome) {
   if (!currency.empty())
     outcome.sentence = "Equity went from " + rounded_amount_in(result, "initial_equity") + " to " +
                        rounded_amount_in(result, "final_equity") + ' ' + currency;
-  for (const char* name : figures_of_list)
-    if (const std::string text = figure_text(in(in(result, "statistics"), name)); !text.empty())
+  for (const char* name : listed_run_statistics)
+    if (const std::string text = figure_text(result_member(result_member(result, "statistics"), name)); !text.empty())
       outcome.figures.push_back({name, text});
 }
 
@@ -103,7 +104,7 @@ void summarize_drill_run(const json::value& result, RunOutcome& outcome) {
   }
   std::size_t held = 0;
   std::string broken;
-  for (const json::value& verdict : rows_in(in(result, "verdicts"))) {
+  for (const json::value& verdict : rows_in(result_member(result, "verdicts"))) {
     const std::string finding = text_in(verdict, "finding");
     held += finding == "held";
     if (finding == "broken") broken += (broken.empty() ? "Safety checks that failed: " : "; ") + text_in(verdict, "claim");
@@ -121,7 +122,7 @@ void summarize_replay_run(const json::value& result, RunOutcome& outcome) {
 
 void summarize_journal_run(const json::value& result, RunOutcome& outcome) {
   std::int64_t entries = 0;
-  for (const json::value& shard : rows_in(in(result, "shards"))) entries += count_in(shard, "end");
+  for (const json::value& shard : rows_in(result_member(result, "shards"))) entries += count_in(shard, "end");
   outcome.sentence = std::to_string(entries) + (entries == 1 ? " journal entry is intact" : " journal entries are intact");
 }
 
@@ -148,11 +149,11 @@ RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
   boost::system::error_code unreadable;
   const json::value result = json::parse(end.result_json, unreadable);
   RunOutcome outcome;
-  if (end.code != run_succeeded && end.code != difference && end.code != interrupted) {
+  if (end.code != run_succeeded && end.code != run_found_mismatch && end.code != run_interrupted) {
     if (end.was_stopped) return {RunState::stopped, "The run was stopped", {}};
     return {RunState::failed, run_failure_reason(end), {}};
   }
-  if (end.code == difference) outcome.state = RunState::found;
+  if (end.code == run_found_mismatch) outcome.state = RunState::found;
   if (unreadable) return {end.was_stopped ? RunState::stopped : RunState::failed, run_failure_reason(end), {}};
   switch (kind) {
     case RunKind::backtest:
@@ -172,8 +173,8 @@ RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
       summarize_journal_run(result, outcome);
       break;
   }
-  if (end.code == difference && kind != RunKind::drill) outcome.sentence = run_failure_reason(end);
-  if (end.code == interrupted) {
+  if (end.code == run_found_mismatch && kind != RunKind::drill) outcome.sentence = run_failure_reason(end);
+  if (end.code == run_interrupted) {
     outcome.state = RunState::stopped;
     outcome.sentence = "The run was stopped early, so these results are partial";
   }

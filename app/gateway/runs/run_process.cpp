@@ -1,3 +1,4 @@
+// Starts the child process of a console background job (a "run"), with a minimal environment and low priority.
 #include "app/gateway/runs/run_process.hpp"
 
 #include <fcntl.h>

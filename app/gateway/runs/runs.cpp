@@ -1,3 +1,5 @@
+// The queue of the console's background jobs ("runs"), such as backtests. One worker thread executes them in order, each as a
+// child process with its own folder. The queue is stored on disk and survives a restart.
 #include "app/gateway/runs/runs.hpp"
 
 #include <fcntl.h>
@@ -31,7 +33,7 @@ constexpr auto run_process_timeout = 20s;                     // a stopped backt
 bool is_run_finished(const Run& run) { return run.state != RunState::waiting && run.state != RunState::running; }
 
 // Creates a directory that only its owner can access. The owner may be another user, even if this process runs as root.
-void make_closed_directory(const fs::path& directory) {
+void make_owner_only_directory(const fs::path& directory) {
   fs::create_directories(directory);
   fs::permissions(directory, fs::perms::owner_all, fs::perm_options::replace);
 }
@@ -43,7 +45,7 @@ std::string text_of_file(const fs::path& file) {
   return missing || size > result_max ? std::string() : read_if_there(file).value_or("");
 }
 
-std::string end_of_file(const fs::path& file) {
+std::string read_output_tail(const fs::path& file) {
   std::ifstream in(file, std::ios::binary | std::ios::ate);
   if (!in) return {};
   const auto size = static_cast<std::uintmax_t>(in.tellg());
@@ -70,7 +72,7 @@ std::vector<RunFile> files_of(const RunFolder& folder) {
 
 void write_run_inputs(const PreparedRun& prepared, const RunFolder& folder) {
   if (prepared.files.empty()) return;
-  make_closed_directory(folder.inputs());
+  make_owner_only_directory(folder.inputs());
   for (const auto& [name, content] : prepared.files) write_private_file_atomically(folder.inputs() / name, content);
   for (const auto& [name, source] : prepared.copies) {
     if (!fs::exists(source)) throw TryAgain(source.filename().string() + " is not on this node. Try again, or upload it again");
@@ -101,7 +103,7 @@ Runs::Runs(const DataDirectory& data, const RunSettings& settings)
       on_failure_(settings.on_failure) {
   const AsOwnerOf owner(data_);
   make_private_directory(directory_.parent_path());
-  make_closed_directory(directory_);
+  make_owner_only_directory(directory_);
   lock_file_ = OpenFile(directory_ / "lock", O_RDWR | O_CREAT);
   owns_directory_ = lock_file_.try_lock();
   if (!owns_directory_) return;
@@ -110,7 +112,7 @@ Runs::Runs(const DataDirectory& data, const RunSettings& settings)
 }
 
 Runs::~Runs() {
-  closing_ = true;
+  shutting_down_ = true;
   {
     const Lock lock(mutex_);
     changed_.notify_all();
@@ -129,7 +131,7 @@ void Runs::load_saved_runs() {
     int number = 0;
     const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
     if (error != std::errc() || end != name.data() + name.size() || number <= 0) continue;
-    last_ = std::max(last_, number);
+    last_number_ = std::max(last_number_, number);
     try {
       StoredRun stored;
       json_codec::read(boost::json::parse(read_file(folder(number).record())), JsonPath(), stored);
@@ -151,11 +153,11 @@ const std::vector<DrillOffered>& Runs::drills() {
   const Lock lock(drills_mutex_);
   if (!drills_.empty()) return drills_;
   const RunFolder scratch{directory_ / "drills"};
-  make_closed_directory(scratch.path);
+  make_owner_only_directory(scratch.path);
   RunProcess list({places_.program.string(), "drill", "list", "--json"}, scratch.path, {scratch.json_output(), scratch.output()});
   for (const auto until = std::chrono::steady_clock::now() + run_process_timeout; !list.ended(); std::this_thread::sleep_for(2ms))
     if (std::chrono::steady_clock::now() > until) throw TryAgain("cannot list the drills: tally drill list timed out. Try again");
-  if (list.code() != 0) throw Failure("cannot list the drills: " + end_of_file(scratch.output()));
+  if (list.code() != 0) throw Failure("cannot list the drills: " + read_output_tail(scratch.output()));
   drills_ = drills_in(read_file(scratch.json_output()));
   return drills_;
 }
@@ -164,14 +166,14 @@ RunChoices Runs::choices() {
   return {configs_in(places_.examples), files_below(places_.data_files), !places_.data_files.empty(), drills()};
 }
 
-Run Runs::start(const RunAsked& asked, const std::string& by, const std::string& key) {
-  const std::string title = checked_title(asked, asked.drill ? drills() : std::vector<DrillOffered>());
+Run Runs::start(const RunAsked& request, const std::string& by, const std::string& key) {
+  const std::string title = checked_title(request, request.drill ? drills() : std::vector<DrillOffered>());
   const Lock lock = locked();
   const QueuedRun* queued = with_key(by, key);
-  if (queued && queued->stored.asked != asked)
+  if (queued && queued->stored.asked != request)
     throw Denied("this idempotency key was already used for a different request (run " + queued->stored.run.id +
                  "). Use a new key");
-  return queued ? with_progress(*queued) : enqueue({asked, title}, by, key);
+  return queued ? with_progress(*queued) : enqueue({request, title}, by, key);
 }
 
 Run Runs::start_prepared(const PreparedRun& prepared, const std::string& by, const std::string& key) {
@@ -192,14 +194,14 @@ Run Runs::enqueue(const PreparedRun& prepared, const std::string& by, const std:
   if (static_cast<std::size_t>(std::ranges::count_if(runs_, waits)) >= waiting_max)
     throw TryAgain(std::to_string(waiting_max) + " runs are already queued. Wait for one to finish, or stop one");
   const AsOwnerOf owner(data_);
-  const int number = last_ + 1;
+  const int number = last_number_ + 1;
   const RunFolder run_folder = folder(number);
   fs::remove_all(run_folder.path);  // left over from a failed attempt
-  make_closed_directory(run_folder.path);
+  make_owner_only_directory(run_folder.path);
   write_run_inputs(prepared, run_folder);
   if (asked.config) write_private_file_atomically(run_folder.config(), *asked.config);
   QueuedRun& queued = runs_[number];
-  last_ = number;
+  last_number_ = number;
   queued.stored.run.id = std::to_string(number);
   queued.stored.run.kind = kind_of(asked);
   queued.stored.run.title = prepared.title;
@@ -215,7 +217,7 @@ Run Runs::enqueue(const PreparedRun& prepared, const std::string& by, const std:
 void Runs::work() {
   const AsOwnerOf owner(data_);
   Lock lock(mutex_);
-  while (!closing_) {
+  while (!shutting_down_) {
     drop_oldest();
     const auto next = std::ranges::find(runs_, RunState::waiting, [](const auto& each) { return each.second.stored.run.state; });
     if (next == runs_.end()) {
@@ -252,22 +254,23 @@ void Runs::execute(int number, QueuedRun& queued, Lock& lock) {
   save(queued);
 }
 
-RunOutcome Runs::run_process(int number, const RunAsked& asked, const std::atomic<bool>& stop_requested) {
+RunOutcome Runs::run_process(int number, const RunAsked& request, const std::atomic<bool>& stop_requested) {
   const RunFolder run_folder = folder(number);
-  const RunKind kind = kind_of(asked);
+  const RunKind kind = kind_of(request);
   if (const auto plan = read_if_there(run_folder.inputs() / PreparedRun::export_file))
-    export_bars(parse_run_input<BarExport>(*plan), data_, run_folder.inputs(), [&] { return stop_requested || closing_; });
-  std::vector<std::string> command = command_of(asked, places_, run_folder);
+    export_bars(parse_run_input<BarExport>(*plan), data_, run_folder.inputs(), [&] { return stop_requested || shutting_down_; });
+  std::vector<std::string> command = command_of(request, places_, run_folder);
   if (const auto arguments = read_if_there(run_folder.inputs() / PreparedRun::arguments_file))
     std::ranges::copy(parse_run_input<std::vector<std::string>>(*arguments), std::back_inserter(command));
   RunProcess process(command, run_folder.path,
                      {kind == RunKind::drill ? run_folder.output() : run_folder.json_output(), run_folder.output()});
-  while (!process.ended() && !stop_requested && !closing_) std::this_thread::sleep_for(10ms);
+  while (!process.ended() && !stop_requested && !shutting_down_) std::this_thread::sleep_for(10ms);
   const bool was_stopped = !process.ended();
-  if (was_stopped) process.stop(closing_ ? 1s : run_process_timeout);
-  if (closing_ && was_stopped)
+  if (was_stopped) process.stop(shutting_down_ ? 1s : run_process_timeout);
+  if (shutting_down_ && was_stopped)
     return {RunState::lost, "The console was stopped during the run, so there is no result. Start the run again", {}};
-  return outcome_of(kind, {process.code(), was_stopped, text_of_file(run_folder.result(kind)), end_of_file(run_folder.output())});
+  return outcome_of(kind,
+                    {process.code(), was_stopped, text_of_file(run_folder.result(kind)), read_output_tail(run_folder.output())});
 }
 
 void Runs::save(const QueuedRun& queued) const {
@@ -292,7 +295,7 @@ void Runs::drop_oldest() {
     drop(std::ranges::find_if(runs_, ended));
 }
 
-std::map<int, Runs::QueuedRun>::iterator Runs::named(const std::string& id) {
+std::map<int, Runs::QueuedRun>::iterator Runs::require_run(const std::string& id) {
   const auto found = std::ranges::find(runs_, id, [](const auto& each) { return each.second.stored.run.id; });
   if (found == runs_.end()) throw NotFound("run " + id.substr(0, 20) + " not found. Only the newest 40 finished runs are kept");
   return found;
@@ -300,7 +303,7 @@ std::map<int, Runs::QueuedRun>::iterator Runs::named(const std::string& id) {
 
 Run Runs::with_progress(const QueuedRun& queued) const {
   Run run = queued.stored.run;
-  if (run.state == RunState::running) run.percent = percent_in(end_of_file(RunFolder{directory_ / run.id}.output()));
+  if (run.state == RunState::running) run.percent = percent_in(read_output_tail(RunFolder{directory_ / run.id}.output()));
   return run;
 }
 
@@ -314,9 +317,10 @@ std::vector<Run> Runs::all(std::string_view key_prefix) {
 
 RunDetail Runs::detail(const std::string& id) {
   const Lock lock = locked();
-  const QueuedRun& queued = named(id)->second;
+  const QueuedRun& queued = require_run(id)->second;
   const RunFolder run_folder{directory_ / id};
-  RunDetail detail{with_progress(queued), queued.stored.asked, lines_in(end_of_file(run_folder.output()), lines_shown), {}, {}};
+  RunDetail detail{
+      with_progress(queued), queued.stored.asked, lines_in(read_output_tail(run_folder.output()), lines_shown), {}, {}};
   if (const auto tested = read_if_there(run_folder.inputs() / PreparedRun::tested_file))
     detail.tested = parse_run_input<TestedStrategy>(*tested);
   if (!is_run_finished(detail.run)) return detail;
@@ -329,7 +333,7 @@ RunDetail Runs::detail(const std::string& id) {
 
 void Runs::stop(const std::string& id) {
   const Lock lock = locked();
-  QueuedRun& queued = named(id)->second;
+  QueuedRun& queued = require_run(id)->second;
   if (is_run_finished(queued.stored.run)) return;
   queued.stop_requested = true;
   if (queued.stored.run.state == RunState::running) return;
@@ -341,19 +345,19 @@ void Runs::stop(const std::string& id) {
 
 void Runs::remove(const std::string& id) {
   const Lock lock = locked();
-  const auto run = named(id);
+  const auto run = require_run(id);
   if (run->second.stored.run.state != RunState::running) return drop(run);
   run->second.stop_requested = run->second.remove_when_finished = true;
 }
 
 std::string Runs::input(const std::string& id, const std::string& name) {
   const Lock lock = locked();
-  return read_file(folder(named(id)->first).inputs() / name);
+  return read_file(folder(require_run(id)->first).inputs() / name);
 }
 
 std::string Runs::content(const std::string& id, const std::string& name) {
   const Lock lock = locked();
-  const RunFolder run_folder{directory_ / named(id)->second.stored.run.id};
+  const RunFolder run_folder{directory_ / require_run(id)->second.stored.run.id};
   const std::vector<RunFile> files = files_of(run_folder);
   const auto file = std::ranges::find(files, name, &RunFile::name);
   if (file == files.end()) throw NotFound("run " + id + " has no file of that name. Open the run to see its files");

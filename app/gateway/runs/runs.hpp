@@ -29,7 +29,7 @@ struct RunSettings {
 struct StoredRun {  // the contents of run.json
   Run run;
   RunAsked asked;
-  std::string key;
+  std::string key;  // the idempotency key
 };
 BOOST_DESCRIBE_STRUCT(StoredRun, (), (run, asked, key))
 
@@ -47,7 +47,7 @@ class Runs {
 
   RunChoices choices();
   // Queues a run. A repeated idempotency key returns the earlier run, or throws Denied if the request differs.
-  Run start(const RunAsked& asked, const std::string& by, const std::string& key);
+  Run start(const RunAsked& request, const std::string& by, const std::string& key);
   // The same for a run that the console has prepared. A repeated key always returns the earlier run.
   Run start_prepared(const PreparedRun& prepared, const std::string& by, const std::string& key);
   std::vector<Run> all(std::string_view key_prefix = {});  // newest first
@@ -74,11 +74,11 @@ class Runs {
   Run enqueue(const PreparedRun& prepared, const std::string& by, const std::string& key);
   void work();
   void execute(int number, QueuedRun& queued, Lock& lock);
-  RunOutcome run_process(int number, const RunAsked& asked, const std::atomic<bool>& stop_requested);
+  RunOutcome run_process(int number, const RunAsked& request, const std::atomic<bool>& stop_requested);
   void save(const QueuedRun& queued) const;
   void drop(std::map<int, QueuedRun>::iterator run);
   void drop_oldest();
-  std::map<int, QueuedRun>::iterator named(const std::string& id);
+  std::map<int, QueuedRun>::iterator require_run(const std::string& id);
   const std::vector<DrillOffered>& drills();
   RunFolder folder(int number) const { return {directory_ / std::to_string(number)}; }
   Run with_progress(const QueuedRun& queued) const;
@@ -92,9 +92,9 @@ class Runs {
   std::mutex mutex_, drills_mutex_;
   std::condition_variable changed_;
   std::map<int, QueuedRun> runs_;  // by number, which is their id and order
-  int last_ = 0;
+  int last_number_ = 0;
   std::vector<DrillOffered> drills_;
-  std::atomic<bool> closing_{false};
+  std::atomic<bool> shutting_down_{false};
   std::thread worker_;
 };
 

@@ -1,3 +1,6 @@
+// Builds the status that every console screen shows: leader, age of the data and current problems of each account. It combines
+// the node's health report, whose `hosted` part comes from the account's leader, with the mirror (the console's copy of the
+// account).
 #include "app/gateway/status/console_status.hpp"
 
 #include <algorithm>

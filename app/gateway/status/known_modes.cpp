@@ -1,3 +1,4 @@
+// A file-backed cache of each account's trading mode, which is used while the account has no leader to report it.
 #include "app/gateway/status/known_modes.hpp"
 
 #include <spdlog/spdlog.h>
@@ -16,13 +17,14 @@ KnownModes::KnownModes(std::filesystem::path file) : file_(std::move(file)) {
     if (mode == "paper" || mode == "real" || mode == "dry_run") modes_[account] = mode;
 }
 
+// Stores the modes that `health` reports, and fills in the missing ones from the cache.
 void KnownModes::complete(NodeHealth& health) {
   bool changed = false;
   for (AccountHealth& account : health.accounts) {
-    std::string& known = modes_[account.account];
-    if (account.hosted.venue.empty()) account.hosted.mode = known;  // a leader always names its venue
-    changed = changed || known != account.hosted.mode;
-    known = account.hosted.mode;
+    std::string& cached_mode = modes_[account.account];
+    if (account.hosted.venue.empty()) account.hosted.mode = cached_mode;  // a leader always names its venue
+    changed = changed || cached_mode != account.hosted.mode;
+    cached_mode = account.hosted.mode;
   }
   if (!changed) return;
   std::string lines;

@@ -1,3 +1,4 @@
+// Polls the node's health report for the console, on a background thread.
 #include "app/gateway/status/node_monitor.hpp"
 
 #include <spdlog/spdlog.h>
@@ -7,7 +8,7 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds node_poll_interval{250}, resting_node_poll_interval{10'000};
+constexpr std::chrono::milliseconds node_poll_interval{250}, idle_node_poll_interval{10'000};
 constexpr int node_health_timeout_seconds = 3;  // after this, a hung node counts as unreachable
 
 }  // namespace
@@ -16,12 +17,12 @@ NodeMonitor::NodeMonitor(std::filesystem::path control_socket)
     : socket_(std::move(control_socket)), modes_(socket_.parent_path() / "console" / "modes") {
   worker_.start({.name = "node-monitor",
                  .step = [this] { poll(); },
-                 .interval = resting_node_poll_interval,
+                 .interval = idle_node_poll_interval,
                  .consequence = "the console's status is out of date"});
 }
 
 void NodeMonitor::resume(std::chrono::milliseconds timeout) {
-  rests_ = false;
+  console_idle_ = false;
   if (latest().health->cluster.empty()) worker_.flush(timeout);
 }
 
@@ -54,7 +55,7 @@ void NodeMonitor::poll() {
   if (health) status_ = {true, std::move(health), std::chrono::steady_clock::now()};
   if (!client_) status_.reachable = false;
   // A cluster is polled frequently even while the console is idle, because its report may take too long to fetch on demand.
-  if (!rests_ || !status_.reachable || !status_.health->cluster.empty()) worker_.wake_after(node_poll_interval);
+  if (!console_idle_ || !status_.reachable || !status_.health->cluster.empty()) worker_.wake_after(node_poll_interval);
 }
 
 }  // namespace tally

@@ -32,7 +32,7 @@ class NodeMonitor {
   std::filesystem::path data_directory() const { return std::filesystem::absolute(socket_).parent_path(); }
 
   // rest() slows the polling of a standalone node while the console is idle. resume() restores it and waits for a fresh report.
-  void rest() { rests_ = true; }
+  void rest() { console_idle_ = true; }
   void resume(std::chrono::milliseconds timeout);
 
  private:
@@ -42,7 +42,7 @@ class NodeMonitor {
   mutable std::mutex mutex_;
   NodeStatus status_;
   std::string console_;
-  std::atomic<bool> rests_{false};
+  std::atomic<bool> console_idle_{false};
   std::optional<ControlClient> client_;
   KnownModes modes_;
   Worker worker_;

@@ -1,3 +1,5 @@
+// Status messages for WebSocket clients. A frame's `condition` is its text without the fields that change constantly. A frame is
+// sent when its condition changes, and otherwise repeated at a fixed interval.
 #include "app/gateway/status/status_frames.hpp"
 
 #include <boost/json.hpp>

@@ -1,3 +1,4 @@
+// Extracts an account's halts, stopped actors and newest price time for the console's status display.
 #include "app/gateway/status/trading_state.hpp"
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -14,7 +15,7 @@ bool ActiveHalt::concerns(const Principal& who) const {
 
 TradingState trading_state_of(AccountMirror& mirror) {
   const RiskState& risk = mirror.states().state<RiskAuthority>(mirror.account());
-  TradingState state{risk.armed};
+  TradingState state{risk.armed};  // the risk checks are armed once the account is reconciled
   for (const auto& [rule, halt] : risk.halts) state.halts.push_back({{}, std::string(halt.by.text()), halt.reason});
   for (const auto& [scope, halt] : risk.scoped_halts) {
     ActiveHalt& active = state.halts.emplace_back(ActiveHalt{scope, std::string(halt.by.text()), halt.reason});

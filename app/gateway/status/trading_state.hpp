@@ -1,5 +1,5 @@
 // A snapshot of an account's halts, stopped actors and reconciliation state for the console's status. It is copied from the
-// account's mirror, so that building the status never waits for the mirror.
+// mirror (the console's replica of the account), so that building the status never waits for the mirror's lock.
 #pragma once
 
 #include <optional>
