@@ -1,3 +1,5 @@
+// Finds a common start time for backtests that compare versions of a strategy: the first time at which every version has enough
+// bars for its warm-up. A strategy's `anchor` is its base timeframe.
 #include "app/gateway/strategies/common_start.hpp"
 
 #include "actors/host/live/time_authority.hpp"
@@ -47,8 +49,8 @@ BarExport bars_of_version(const ConfigSnapshot& config, const CompiledDraft& ver
 std::optional<Time> common_start(const ConfigSnapshot& config, const DataDirectory& data, const BacktestScope& scope,
                                  std::initializer_list<const CompiledDraft*> versions) {
   static std::mutex running;  // one request at a time, so that signals always find a free worker
-  const std::unique_lock turn(running, std::try_to_lock);
-  if (!turn) throw TryAgain("another comparison is being prepared. Try again in a moment");
+  const std::unique_lock lock(running, std::try_to_lock);
+  if (!lock) throw TryAgain("another comparison is being prepared. Try again in a moment");
   const auto deadline = std::chrono::steady_clock::now() + common_start_timeout;
   const auto is_late = [deadline] { return std::chrono::steady_clock::now() > deadline; };
   std::optional<Time> start = scope.from;

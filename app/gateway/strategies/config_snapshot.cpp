@@ -1,3 +1,4 @@
+// The console's access to one version of an account's configuration. It reads the files from the node and submits edits to it.
 #include "app/gateway/strategies/config_snapshot.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,3 +1,5 @@
+// Builds the configuration edits that deploy, roll back or remove a strategy. A ProfileItem is the strategy's entry in the YAML
+// profile. Its `bind` maps the strategy's roles (placeholders) to products, and its `history` names the warm-up files.
 #include "app/gateway/strategies/deployment.hpp"
 
 #include <spdlog/spdlog.h>

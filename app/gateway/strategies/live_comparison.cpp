@@ -1,3 +1,5 @@
+// Compares a strategy's live P&L with a backtest of the same period, bars and capital. The backtest is queued as a background job
+// (a Run). The live figures come from the mirror, which is the console's copy of the account's state.
 #include "app/gateway/strategies/live_comparison.hpp"
 
 #include <spdlog/spdlog.h>
@@ -248,8 +250,8 @@ class ComparisonRuns {
 
 LiveComparison live_comparison(const RequestContext& context, const std::string& strategy) {
   static std::timed_mutex mutex;  // another request could delete the run that this one reads
-  const std::unique_lock turn(mutex, std::chrono::seconds(1));
-  if (!turn) throw TryAgain("another comparison is being prepared. Try again in a moment");
+  const std::unique_lock lock(mutex, std::chrono::seconds(1));
+  if (!lock) throw TryAgain("another comparison is being prepared. Try again in a moment");
   const ComparisonRuns runs(context, strategy);
   try {
     runs.update();

@@ -1,3 +1,4 @@
+// Upload, validation and summary of the CSV price files that the console uses for backtests.
 #include "app/gateway/strategies/price_files.hpp"
 
 #include <spdlog/spdlog.h>
@@ -130,7 +131,7 @@ PriceFileSummary price_file_summary(const ConfigSnapshot& config, ProductId prod
   const BundleFile* file = config.file(name->second);
   if (!file || file->hash.empty()) throw BadRequest(name->second + " is missing or larger than 8 MiB. Upload the prices again");
   const std::lock_guard lock(mutex);
-  if (const auto known = cache.find({file->hash, product}); known != cache.end()) return known->second;
+  if (const auto cached = cache.find({file->hash, product}); cached != cache.end()) return cached->second;
   if (cache.size() >= price_summaries_max) cache.clear();
   const ImportedPrices read = import_prices(config.path_of(name->second), product, {});
   return cache[{content_hash(read.content), product}] = read.summary;

@@ -1,3 +1,5 @@
+// Reads and edits one item of the `products` or `strategies` list in a YAML profile (the node's configuration). Comments are kept
+// if possible.
 #include "app/gateway/strategies/profile_items.hpp"
 
 #include <algorithm>

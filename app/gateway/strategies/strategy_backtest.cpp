@@ -1,3 +1,5 @@
+// Generates the configuration and input files for a console backtest of one strategy, from the account's own configuration. A
+// stake is the capital of one subscription or group. A fact is a dividend, split or funding payment.
 #include "app/gateway/strategies/strategy_backtest.hpp"
 
 #include <spdlog/spdlog.h>
@@ -14,7 +16,7 @@
 namespace tally {
 namespace {
 
-constexpr const char* lifted_limits = R"(limits:
+constexpr const char* unrestricted_limits_yaml = R"(limits:
   {positionMax: 1000000000000000000, orderQuantityMax: 1000000000000000000, orderNotionalMax: 1000000000000000,
    grossNotionalMax: 1000000000000000, dailyLossMax: 1000000000000000, leverageMax: 1000, drawdownMax: 1,
    markAgeMsMax: 31536000000}
@@ -59,7 +61,7 @@ std::string backtest_fact_row(const AccountFact& fact) {
 class BacktestWriter {
  public:
   BacktestWriter(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope)
-      : config_(config), draft_(draft), scope_(scope), anchor_(draft.program->definition.anchor) {
+      : config_(config), draft_(draft), scope_(scope), base_timeframe_(draft.program->definition.anchor) {
     for (const StrategyBinding& bound : draft.setting.bind) add_product(bound.product);
   }
 
@@ -80,7 +82,7 @@ class BacktestWriter {
       notes_.emplace_back("It applies the strategy's protective stop.");
     }
     text_ += fmt::format("statistics: {{zone: UTC}}\ntradepicker: {{maxOpenPositions: 1000000, allowShort: {}}}\n{}",
-                         scope_.allows_short, lifted_limits);
+                         scope_.allows_short, unrestricted_limits_yaml);
     if (draft_.program->damper) notes_.emplace_back("The strategy's model does not filter entries in this backtest.");
     run_.put_json(PreparedRun::tested_file, TestedStrategy{config_.account(), draft_.name, draft_.text, notes_});
     run_.title = scope_.title;
@@ -109,7 +111,7 @@ class BacktestWriter {
 
   void write_price_files() {
     BarExport plan = export_plan();
-    if (price_file_summary(config_, products_.front()).timeframe == anchor_) plan.timeframe = anchor_;
+    if (price_file_summary(config_, products_.front()).timeframe == base_timeframe_) plan.timeframe = base_timeframe_;
     text_ += "timeframe: " + plan.timeframe + "\nbars:\n";
     for (const ProductId product : products_) {
       const std::string timeframe = price_file_summary(config_, product).timeframe;
@@ -203,7 +205,7 @@ class BacktestWriter {
   const ConfigSnapshot& config_;
   const CompiledDraft& draft_;
   const BacktestScope& scope_;
-  const std::string anchor_;
+  const std::string base_timeframe_;
   std::vector<ProductId> products_;
   std::string text_;
   std::vector<std::string> notes_{"The backtest uses the trading costs of the profile, and no risk limits or management fees."};

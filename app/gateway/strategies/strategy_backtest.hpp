@@ -13,7 +13,7 @@ struct BacktestStake {
   std::vector<ProductId> products{};
   Money capital{};
   SubscriptionTerms terms{};
-  std::int64_t slots = 0;
+  std::int64_t slots = 0;  // the maximum number of positions that the group holds at once
   bool same_open = true;
   std::optional<EntryTerms> entry{};
   bool auto_convert = false;

@@ -1,3 +1,5 @@
+// Validates and compiles a strategy that is being edited in the console (a draft), and binds its roles to products. A role is the
+// strategy's placeholder for a product. If it has several products, it is copied as "role:product" for each.
 #include "app/gateway/strategies/strategy_draft.hpp"
 
 #include <spdlog/spdlog.h>

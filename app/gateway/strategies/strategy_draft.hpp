@@ -1,4 +1,5 @@
-// A strategy as it is being edited in the console. Checking a draft runs no program, and reads no file outside the bundle.
+// A strategy as it is being edited in the console. Its roles are placeholders that must be bound to products. Checking a draft
+// runs no program, and reads no file outside the account's configuration bundle.
 #pragma once
 
 #include "app/gateway/strategies/config_snapshot.hpp"

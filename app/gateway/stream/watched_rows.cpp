@@ -1,26 +1,29 @@
+// Change tracking for the result of a live query. Each inserted, changed or deleted row gets a new version, so that a WebSocket
+// client can fetch the changes since the last version that it received.
 #include "app/gateway/stream/watched_rows.hpp"
 
 #include <boost/json/serialize.hpp>
 
 namespace tally {
 
+// Replaces the stored rows with `rows`. Returns true if anything changed.
 bool WatchedRows::take(const Rows& rows) {
   const std::uint64_t before = version_;
-  for (auto& [key, known] : rows_) known.seen = false;
+  for (auto& [key, stored] : rows_) stored.seen = false;
   // Lists are sorted newest first. Iterate in reverse, so that clients receive the changes in chronological order.
   for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
     std::string text = boost::json::serialize(row->row);
-    const auto [known, is_new] = rows_.try_emplace(row->key);
-    known->second.seen = true;
-    if (!is_new && known->second.row == text) continue;
-    if (!is_new) changes_.erase(known->second.version);
-    if (const auto was = gone_.find(row->key); was != gone_.end()) {
-      changes_.erase(was->second);
-      gone_by_version_.erase(was->second);
-      gone_.erase(was);
+    const auto [stored, is_new] = rows_.try_emplace(row->key);
+    stored->second.seen = true;
+    if (!is_new && stored->second.row == text) continue;
+    if (!is_new) changes_.erase(stored->second.version);
+    if (const auto deletion = deleted_.find(row->key); deletion != deleted_.end()) {
+      changes_.erase(deletion->second);
+      deleted_by_version_.erase(deletion->second);
+      deleted_.erase(deletion);
     }
-    known->second.row = std::move(text);
-    known->second.version = ++version_;
+    stored->second.row = std::move(text);
+    stored->second.version = ++version_;
     changes_.emplace(version_, row->key);
   }
   for (auto row = rows_.begin(); row != rows_.end();) {
@@ -29,17 +32,17 @@ bool WatchedRows::take(const Rows& rows) {
       continue;
     }
     changes_.erase(row->second.version);
-    gone_[row->first] = ++version_;
-    gone_by_version_.emplace(version_, row->first);
+    deleted_[row->first] = ++version_;
+    deleted_by_version_.emplace(version_, row->first);
     changes_.emplace(version_, row->first);
     row = rows_.erase(row);
   }
-  while (gone_.size() > gone_max) {
-    const auto oldest = gone_by_version_.begin();
-    forgotten_ = oldest->first;
+  while (deleted_.size() > gone_max) {
+    const auto oldest = deleted_by_version_.begin();
+    pruned_version_ = oldest->first;
     changes_.erase(oldest->first);
-    gone_.erase(oldest->second);
-    gone_by_version_.erase(oldest);
+    deleted_.erase(oldest->second);
+    deleted_by_version_.erase(oldest);
   }
   return version_ != before;
 }

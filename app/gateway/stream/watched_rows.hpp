@@ -30,7 +30,7 @@ class WatchedRows {
   Place place() const { return {epoch_, version_}; }
   // Whether all changes since `place` are still available. If not, the client must reload all rows.
   bool knows(const Place& place) const {
-    return place.epoch == epoch_ && place.version >= forgotten_ && place.version <= version_;
+    return place.epoch == epoch_ && place.version >= pruned_version_ && place.version <= version_;
   }
 
   // The result of after(): the oldest change that is newer than a given version. `row` is null if the row was deleted.
@@ -42,19 +42,19 @@ class WatchedRows {
   std::optional<Change> after(std::uint64_t version) const;
 
  private:
-  struct Known {
+  struct VersionedRow {
     std::string row;  // JSON
     std::uint64_t version = 0;
-    bool seen = false;
+    bool seen = false;  // take() found the row in the latest result
   };
 
   const std::uint64_t epoch_;
   std::uint64_t version_ = 0;
-  std::uint64_t forgotten_ = 0;  // the version of the newest deletion that is no longer remembered
-  std::map<std::string, Known> rows_;
+  std::uint64_t pruned_version_ = 0;  // the version of the newest deletion that is no longer remembered
+  std::map<std::string, VersionedRow> rows_;
   std::map<std::uint64_t, std::string> changes_;  // each key by its latest version; a key missing from rows_ was deleted
-  std::map<std::string, std::uint64_t> gone_;
-  std::map<std::uint64_t, std::string> gone_by_version_;
+  std::map<std::string, std::uint64_t> deleted_;
+  std::map<std::uint64_t, std::string> deleted_by_version_;
 };
 
 }  // namespace tally

@@ -1,3 +1,6 @@
+// Live queries over WebSocket. A Watch is one query, shared by all clients that request it, and a Viewer is one client
+// connection. Background workers update the mirrors (the console's copies of the accounts) from the journal, rerun the affected
+// queries and send the changed rows. watches.hpp describes the protocol.
 #include "app/gateway/stream/watches.hpp"
 
 #include <spdlog/spdlog.h>
@@ -18,10 +21,10 @@ namespace json = boost::json;
 
 constexpr std::chrono::milliseconds watch_follow_interval{10};
 constexpr std::chrono::milliseconds mirror_retry_interval{500};  // while the node is unreachable
-constexpr std::chrono::milliseconds between_statuses{100};
-constexpr std::chrono::milliseconds rest_after{1'000}, idle_mirror_poll_interval{10'000}, waking_timeout{500};
+constexpr std::chrono::milliseconds status_frame_interval{100};
+constexpr std::chrono::milliseconds console_idle_after{1'000}, idle_mirror_poll_interval{10'000}, waking_timeout{500};
 constexpr std::chrono::minutes console_read_limit{15};  // a historical read may rebuild an index
-constexpr std::chrono::seconds between_pings{5};
+constexpr std::chrono::seconds viewer_ping_interval{5};
 constexpr std::chrono::seconds unwatched_read_lifetime{60};  // lets a disconnected client resume
 
 std::string text_of(const WatchedRows::Place& place) { return std::to_string(place.epoch) + '.' + std::to_string(place.version); }
@@ -56,26 +59,27 @@ struct Watches::Watch {
   bool read = false;    // the rows have been read at least once
   std::string problem;  // the read's error, as JSON
   std::size_t viewers = 0;
-  Clock::time_point left{};  // when the last viewer left
+  Clock::time_point unwatched_since{};  // when the last viewer left
   Clock::time_point last_read_at{};
   bool moved = true;  // the data may have changed since the last read
 };
 
 class Watches::Viewer final : public WebSocketHandler {
  public:
-  Viewer(Watches& all, Principal who, HttpServer::Wake wake) : all_(all), who_(std::move(who)), wake_(std::move(wake)) {
-    std::lock_guard lock(all_.mutex_);
-    all_.viewers_.insert(this);
-    all_.status_reporter_.wake();
-    if (!all_.connected_) control_frames_.push_back(all_.node_text());
-    status_.offer(status_frame(all_.mirrors_, who_));
+  Viewer(Watches& all, Principal who, HttpServer::Wake wake) : owner_(all), who_(std::move(who)), wake_(std::move(wake)) {
+    std::lock_guard lock(owner_.mutex_);
+    owner_.viewers_.insert(this);
+    owner_.status_reporter_.wake();
+    if (!owner_.connected_) control_frames_.push_back(owner_.node_text());
+    status_.offer(status_frame(owner_.mirrors_, who_));
   }
   ~Viewer() override {
-    std::lock_guard lock(all_.mutex_);
-    all_.viewers_.erase(this);
-    for (auto& [id, seen] : seen_) leave(*seen.watch);
+    std::lock_guard lock(owner_.mutex_);
+    owner_.viewers_.erase(this);
+    for (auto& [id, client_watch] : client_watches_) leave(*client_watch.watch);
   }
 
+  // Handles a message from the client.
   void hear(std::string text) override {
     try {
       const json::value value = parse_json_text(text);
@@ -83,33 +87,33 @@ class Watches::Viewer final : public WebSocketHandler {
       const json::object& message = value.get_object();
       if (const json::value* ids = message.if_contains("unwatch"))
         for (const json::value& id : ids->as_array()) unwatch(id.to_number<std::int64_t>());
-      if (const json::value* wanted = message.if_contains("watch"))
-        for (const json::value& one : wanted->as_array()) watch(one.as_object());
+      if (const json::value* request = message.if_contains("watch"))
+        for (const json::value& one : request->as_array()) watch(one.as_object());
     } catch (const std::exception& error) {
       end(std::string("invalid message: ") + error.what());
     }
   }
 
   std::optional<std::string> next() override {
-    std::lock_guard lock(all_.mutex_);
+    std::lock_guard lock(owner_.mutex_);
     if (!control_frames_.empty()) {
       std::string text = std::move(control_frames_.front());
       control_frames_.pop_front();
       return text;
     }
-    if (over_) return std::nullopt;
+    if (closed_) return std::nullopt;
     if (auto status = status_.take()) return status;
     // Serve the watches round-robin, so that a large one does not starve the others.
-    for (std::size_t i = 0; i < seen_.size(); ++i) {
-      auto one = seen_.upper_bound(served_);
-      if (one == seen_.end()) one = seen_.begin();
-      served_ = one->first;
+    for (std::size_t i = 0; i < client_watches_.size(); ++i) {
+      auto one = client_watches_.upper_bound(last_served_id_);
+      if (one == client_watches_.end()) one = client_watches_.begin();
+      last_served_id_ = one->first;
       if (auto frame = frame_of(one)) return frame;
     }
     return std::nullopt;
   }
 
-  bool over() const override { return over_; }
+  bool over() const override { return closed_; }
 
   // The following are called with the lock held.
   const Principal& who() const { return who_; }
@@ -119,14 +123,14 @@ class Watches::Viewer final : public WebSocketHandler {
   }
   void send_bye(const std::string& why) {
     control_frames_.push_back(json::serialize(json::object{{"bye", why}}));
-    over_ = true;
+    closed_ = true;
     wake_();
   }
   void offer_status(const StatusFrame& frame) {
     if (status_.offer(frame)) wake_();
   }
   void refresh(const Watch& watch) {
-    if (std::ranges::any_of(seen_, [&](const auto& one) { return one.second.watch.get() == &watch; })) wake_();
+    if (std::ranges::any_of(client_watches_, [&](const auto& one) { return one.second.watch.get() == &watch; })) wake_();
   }
 
  private:
@@ -139,92 +143,92 @@ class Watches::Viewer final : public WebSocketHandler {
   };
 
   static void leave(Watch& watch) {
-    if (--watch.viewers == 0) watch.left = Clock::now();
+    if (--watch.viewers == 0) watch.unwatched_since = Clock::now();
   }
 
   void end(const std::string& why) {
-    std::lock_guard lock(all_.mutex_);
+    std::lock_guard lock(owner_.mutex_);
     send_bye(why);
   }
 
   void unwatch(std::int64_t id) {
-    std::lock_guard lock(all_.mutex_);
-    const auto one = seen_.find(id);
-    if (one == seen_.end()) return;
+    std::lock_guard lock(owner_.mutex_);
+    const auto one = client_watches_.find(id);
+    if (one == client_watches_.end()) return;
     leave(*one->second.watch);
-    seen_.erase(one);
+    client_watches_.erase(one);
   }
 
-  void watch(const json::object& wanted) {
-    const auto id = wanted.at("id").to_number<std::int64_t>();
+  void watch(const json::object& request) {
+    const auto id = request.at("id").to_number<std::int64_t>();
     unwatch(id);
     try {
-      const std::string path(wanted.at("path").as_string());
+      const std::string path(request.at("path").as_string());
       const std::size_t mark = std::min(path.find('?'), path.size());
-      Target target = target_of(path.substr(0, mark), path.substr(std::min(mark + 1, path.size())), who_, all_.mirrors_);
-      std::lock_guard lock(all_.mutex_);
-      if (seen_.size() >= watches_max)
+      Target target = target_of(path.substr(0, mark), path.substr(std::min(mark + 1, path.size())), who_, owner_.mirrors_);
+      std::lock_guard lock(owner_.mutex_);
+      if (client_watches_.size() >= watches_max)
         throw BadRequest("too many watches on this connection (the maximum is " + std::to_string(watches_max) +
                          "). Unwatch one, or open another connection");
-      ClientWatch seen{all_.watch_of(std::move(target))};
-      if (const json::value* since = wanted.if_contains("since"); since && since->is_string())
-        if (const auto place = place_of(std::string_view(since->get_string())); place && seen.watch->rows.knows(*place)) {
-          seen.version = place->version;
-          seen.needs_snapshot = false;
+      ClientWatch client_watch{owner_.watch_of(std::move(target))};
+      if (const json::value* since = request.if_contains("since"); since && since->is_string())
+        if (const auto place = place_of(std::string_view(since->get_string())); place && client_watch.watch->rows.knows(*place)) {
+          client_watch.version = place->version;
+          client_watch.needs_snapshot = false;
         }
-      ++seen.watch->viewers;
-      seen_[id] = std::move(seen);
-      all_.present_reader_.wake();
+      ++client_watch.watch->viewers;
+      client_watches_[id] = std::move(client_watch);
+      owner_.present_reader_.wake();
     } catch (const Failure& failure) {
-      std::lock_guard lock(all_.mutex_);
+      std::lock_guard lock(owner_.mutex_);
       send(json::serialize(json::object{{"id", id}, {"problem", watch_problem(who_, failure)}}));
     }
   }
 
   std::optional<std::string> frame_of(std::map<std::int64_t, ClientWatch>::iterator one) {
     const std::int64_t id = one->first;
-    ClientWatch& seen = one->second;
-    const Watch& watch = *seen.watch;
+    ClientWatch& client_watch = one->second;
+    const Watch& watch = *client_watch.watch;
     if (!watch.problem.empty()) {
       std::string text = "{\"id\":" + std::to_string(id) + ",\"problem\":" + watch.problem + '}';
-      leave(*seen.watch);
-      seen_.erase(one);
+      leave(*client_watch.watch);
+      client_watches_.erase(one);
       return text;
     }
     if (!watch.read) return std::nullopt;
-    if (seen.needs_snapshot) {
-      seen.needs_snapshot = false;
-      seen.version = 0;
+    if (client_watch.needs_snapshot) {
+      client_watch.needs_snapshot = false;
+      client_watch.version = 0;
       return "{\"id\":" + std::to_string(id) + ",\"begin\":true}";
     }
-    auto change = watch.rows.after(seen.version);
-    if (!change && seen.up_to_date && seen.next == watch.next) return std::nullopt;
-    seen.next = watch.next;
-    std::string rows, gone;
-    while (change && rows.size() + gone.size() < frame_bytes) {
-      std::string& into = change->row ? rows : gone;
+    auto change = watch.rows.after(client_watch.version);
+    if (!change && client_watch.up_to_date && client_watch.next == watch.next) return std::nullopt;
+    client_watch.next = watch.next;
+    std::string rows, deleted_keys;
+    while (change && rows.size() + deleted_keys.size() < frame_bytes) {
+      std::string& into = change->row ? rows : deleted_keys;
       if (!into.empty()) into += ',';
       const std::string key = json::serialize(json::value(*change->key));
       into += change->row ? '[' + key + ',' + *change->row + ']' : key;
-      seen.version = change->version;
-      change = watch.rows.after(seen.version);
+      client_watch.version = change->version;
+      change = watch.rows.after(client_watch.version);
     }
-    seen.up_to_date = !change;
-    return "{\"id\":" + std::to_string(id) + ",\"rows\":[" + rows + "],\"gone\":[" + gone + "],\"offset\":\"" +
+    client_watch.up_to_date = !change;
+    return "{\"id\":" + std::to_string(id) + ",\"rows\":[" + rows + "],\"gone\":[" + deleted_keys + "],\"offset\":\"" +
            std::to_string(watch.offset) + "\",\"at\":\"" + exact_iso_time(watch.at) + "\",\"place\":\"" +
-           text_of({watch.rows.place().epoch, change ? seen.version : watch.rows.place().version}) +
+           text_of({watch.rows.place().epoch, change ? client_watch.version : watch.rows.place().version}) +
            (watch.next.empty() ? "" : "\",\"next\":\"" + watch.next) + "\",\"reached\":" + (change ? "false}" : "true}");
   }
 
-  Watches& all_;
-  const std::shared_ptr<void> in_use_ = all_.use();
+  Watches& owner_;
+  const std::shared_ptr<void> in_use_ = owner_.use();
   const Principal who_;
   const HttpServer::Wake wake_;
-  std::map<std::int64_t, ClientWatch> seen_;
-  std::int64_t served_ = INT64_MIN;
+  std::map<std::int64_t, ClientWatch> client_watches_;
+  std::int64_t last_served_id_ = INT64_MIN;
   std::deque<std::string> control_frames_;
   StatusOutbox status_;
-  bool over_ = false;
+  bool closed_ = false;
 };
 
 Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> is_logged_in)
@@ -270,7 +274,7 @@ std::shared_ptr<void> Watches::use() {
 
 bool Watches::is_in_use() {
   const std::lock_guard lock(use_mutex_);
-  idle_ = users_ == 0 && Clock::now() - used_at_ > rest_after;
+  idle_ = users_ == 0 && Clock::now() - used_at_ > console_idle_after;
   if (idle_) mirrors_.node().rest();
   return !idle_;
 }
@@ -290,9 +294,9 @@ std::shared_ptr<Watches::Watch> Watches::watch_of(Target target) {
 
 void Watches::follow() {
   const auto began = Clock::now();
-  std::vector<Symbol> moved;
+  std::vector<Symbol> changed_accounts;
   try {
-    moved = mirrors_.follow();
+    changed_accounts = mirrors_.follow();
   } catch (const std::exception& error) {
     set_connected(false, error.what());
     return follower_.wake_after(mirror_retry_interval);
@@ -306,20 +310,20 @@ void Watches::follow() {
                        : is_busy                 ? mirror_retry_interval
                                                  : idle_mirror_poll_interval);
   std::lock_guard lock(mutex_);
-  moved_.insert(moved.begin(), moved.end());
-  if (!moved.empty() && !watches_.empty()) present_reader_.wake();
+  changed_accounts_.insert(changed_accounts.begin(), changed_accounts.end());
+  if (!changed_accounts.empty() && !watches_.empty()) present_reader_.wake();
 }
 
 void Watches::read_present() {
   std::unique_lock lock(mutex_);
-  const std::set<Symbol> moved = std::exchange(moved_, {});
-  if (!watches_.empty()) present_reader_.wake_after(viewers_.empty() ? unwatched_read_lifetime : between_statuses / 2);
+  const std::set<Symbol> changed_accounts = std::exchange(changed_accounts_, {});
+  if (!watches_.empty()) present_reader_.wake_after(viewers_.empty() ? unwatched_read_lifetime : status_frame_interval / 2);
   lock.unlock();
-  refresh(moved);
+  refresh(changed_accounts);
 }
 
 void Watches::report_status() {
-  tick();
+  ping_viewers();
   std::lock_guard lock(mutex_);
   std::map<std::string, StatusFrame> frames;  // by role and owner
   for (Viewer* viewer : viewers_) {
@@ -327,7 +331,7 @@ void Watches::report_status() {
     if (added) frame->second = status_frame(mirrors_, viewer->who());
     viewer->offer_status(frame->second);
   }
-  if (!viewers_.empty()) status_reporter_.wake_after(between_statuses);
+  if (!viewers_.empty()) status_reporter_.wake_after(status_frame_interval);
 }
 
 void Watches::refresh(const std::set<Symbol>& moved) {
@@ -337,7 +341,7 @@ void Watches::refresh(const std::set<Symbol>& moved) {
     std::lock_guard lock(mutex_);
     for (auto watch = watches_.begin(); watch != watches_.end();) {
       Watch& one = *watch->second;
-      if (one.viewers == 0 && now - one.left > unwatched_read_lifetime) {
+      if (one.viewers == 0 && now - one.unwatched_since > unwatched_read_lifetime) {
         watch = watches_.erase(watch);
         continue;
       }
@@ -394,7 +398,7 @@ void Watches::read_past(const std::shared_ptr<Watch>& watch) {
 
 std::string Watches::node_text() const {
   json::object node{{"connected", connected_}};
-  if (!connected_) node["why"] = why_not_;
+  if (!connected_) node["why"] = disconnect_reason_;
   return json::serialize(json::object{{"node", std::move(node)}});
 }
 
@@ -402,25 +406,25 @@ void Watches::set_connected(bool connected, const std::string& why) {
   std::lock_guard lock(mutex_);
   if (connected == connected_) return;
   connected_ = connected;
-  why_not_ = why;
+  disconnect_reason_ = why;
   for (Viewer* viewer : viewers_) viewer->send(node_text());
 }
 
-void Watches::tick() {
+void Watches::ping_viewers() {
   const auto now = Clock::now();
-  if (now - ticked_ < between_pings) return;
-  ticked_ = now;
+  if (now - last_ping_at_ < viewer_ping_interval) return;
+  last_ping_at_ = now;
   std::map<std::string, Principal> all;
   {
     std::lock_guard lock(mutex_);
     for (const Viewer* viewer : viewers_) all.emplace(viewer->who().name + '\n' + viewer->who().session, viewer->who());
   }
-  std::set<std::string> out;
+  std::set<std::string> logged_out;
   for (const auto& [name, who] : all)
-    if (!is_logged_in_(who)) out.insert(name);
+    if (!is_logged_in_(who)) logged_out.insert(name);
   std::lock_guard lock(mutex_);
   for (Viewer* viewer : viewers_) {
-    if (out.contains(viewer->who().name + '\n' + viewer->who().session))
+    if (logged_out.contains(viewer->who().name + '\n' + viewer->who().session))
       viewer->send_bye("your session has ended. Log in again");
     else
       viewer->send(

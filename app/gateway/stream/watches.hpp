@@ -60,7 +60,7 @@ class Watches {
   void read_past(const std::shared_ptr<Watch>& watch);
   bool is_in_use();
   std::shared_ptr<Watch> watch_of(Target target);
-  void tick();
+  void ping_viewers();
   std::string node_text() const;  // the caller holds mutex_
 
   Mirrors& mirrors_;
@@ -73,11 +73,11 @@ class Watches {
   std::mutex mutex_;  // guards the members below
   std::map<std::string, std::shared_ptr<Watch>> watches_;
   std::set<Viewer*> viewers_;
-  std::set<Symbol> moved_;  // accounts that changed since their watches were last read
+  std::set<Symbol> changed_accounts_;  // accounts that changed since their watches were last read
   std::uint64_t epochs_;
   bool connected_ = false;
-  std::string why_not_;
-  Clock::time_point ticked_{};
+  std::string disconnect_reason_;
+  Clock::time_point last_ping_at_{};
   Worker past_reader_;
   Worker present_reader_;
   Worker status_reporter_;

@@ -1,7 +1,8 @@
-// An operator's changes to users, and their second approval.
+// An operator's changes to console users (invitation, password reset, role change, removal), and their approval by a second
+// operator.
 //
-// An approved change never gives a login to one person. The requester receives the link, the approver receives its confirmation
-// code, and the user needs both.
+// If a change needs approval, neither operator alone can obtain the login. The requester receives the link that sets the
+// password, the approver receives its confirmation code, and the user needs both.
 #include <algorithm>
 
 #include "messages/codes.hpp"
@@ -16,7 +17,7 @@ namespace {
 
 constexpr std::int64_t invitation_lifetime_ns = 7 * ns_per_day, reset_lifetime_ns = ns_per_day;
 
-// A change whose record is being completed. A link in the record gets its hashes later.
+// The inputs for filling in the user log record of one change. The caller adds the hashes of any password link afterwards.
 struct AccessDraft {
   const UserDirectory& users;
   const AccessChange& change;

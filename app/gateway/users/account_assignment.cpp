@@ -13,7 +13,7 @@ constexpr std::size_t ambiguous_logins_named_max = 10;
 
 }  // namespace
 
-// Returns the accounts to which the login may belong.
+// Assigns the account if exactly one matches the login. Returns all matching accounts.
 std::vector<std::string> Users::assign_if_unique(const Principal& who) {
   std::vector<std::string> accounts = settings_.candidate_accounts(who.role, who.of);
   if (accounts.size() == 1)

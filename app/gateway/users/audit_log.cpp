@@ -1,3 +1,4 @@
+// Filters and pages the audit log of logins and user changes, newest first.
 #include "app/gateway/users/audit_log.hpp"
 
 #include <algorithm>
@@ -26,8 +27,8 @@ std::optional<AuditEvent> audit_event(const std::string& text) {
   if (AuditEvent event{}; boost::describe::enum_from_string(text.c_str(), event) && event != AuditEvent::session_used)
     return event;
   std::string names;
-  boost::mp11::mp_for_each<boost::describe::describe_enumerators<AuditEvent>>([&](auto known) {
-    if (known.value != AuditEvent::session_used) names.append(names.empty() ? "" : ", ").append(known.name);
+  boost::mp11::mp_for_each<boost::describe::describe_enumerators<AuditEvent>>([&](auto enumerator) {
+    if (enumerator.value != AuditEvent::session_used) names.append(names.empty() ? "" : ", ").append(enumerator.name);
   });
   throw BadRequest("'event' must be one of " + names);
 }

@@ -1,3 +1,5 @@
+// The console's TLS certificate. It is either issued and renewed by a private, name-constrained CA, or supplied by the user and
+// validated here.
 #include "app/gateway/users/console_certificate.hpp"
 
 #include <arpa/inet.h>
@@ -23,7 +25,7 @@ using drafting::Certificate;
 using drafting::Key;
 
 constexpr std::int64_t day_s = 86'400, certificate_skew_s = 3'600;
-constexpr std::int64_t valid_days = 365, renewed_days = 30, authority_days = 3'650;
+constexpr std::int64_t valid_days = 365, renew_before_days = 30, authority_days = 3'650;
 constexpr const char* organization = "Tallystick console";
 
 // Loopback, private and link-local networks (RFC 1918, 3927, 4193, 4291).
@@ -42,10 +44,10 @@ NameKind kind_of_name(const std::string& name) {
 
 // Names are inserted into OpenSSL's extension syntax. To prevent injection, only host names and IP addresses are accepted.
 void refuse_unless_host(const std::string& name) {
-  const bool fits = !name.empty() && name.size() <= 253 && std::all_of(name.begin(), name.end(), [](char c) {
+  const bool is_host_name = !name.empty() && name.size() <= 253 && std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
   });
-  if (!fits && kind_of_name(name) == NameKind::dns)
+  if (!is_host_name && kind_of_name(name) == NameKind::dns)
     throw cluster::CertificateError("'" + name + "' is not a valid host name or IP address. Correct --name or console.names");
 }
 
@@ -82,7 +84,7 @@ ConsoleAuthority read_console_authority(const ConsoleTlsPaths& paths) {
   return key_matches ? std::move(read) : ConsoleAuthority{};
 }
 
-std::int64_t end_of(const X509* certificate) {
+std::int64_t certificate_expiry_s(const X509* certificate) {
   std::tm parts{};
   return ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &parts) == 1 ? timegm(&parts) : 0;
 }
@@ -113,7 +115,7 @@ struct Issued {
 };
 
 Issued issue(const ConsoleAuthority& authority, const std::vector<std::string>& names, std::int64_t now_s) {
-  const std::int64_t until = std::min(now_s + valid_days * day_s, end_of(authority.certificate.get()));
+  const std::int64_t until = std::min(now_s + valid_days * day_s, certificate_expiry_s(authority.certificate.get()));
   Issued issued{nullptr, drafting::new_key()};
   issued.certificate =
       drafting::drafted(issued.key.get(), organization, names.front().substr(0, 64), {now_s - certificate_skew_s, until});
@@ -199,7 +201,7 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
   const AsOwnerOf owner(data.path);
   const ConsoleTlsPaths paths{data.path / "console"};
   make_private_directory(paths.directory);
-  const std::int64_t now_s = now.ns / ns_per_s, soon_s = now_s + renewed_days * day_s;
+  const std::int64_t now_s = now.ns / ns_per_s, soon_s = now_s + renew_before_days * day_s;
   TlsFiles files{paths.console(), paths.console()};
   ConsoleAuthority authority = read_console_authority(paths);
   if (authority.certificate && is_usable_server_pem(authority, read_if_there(paths.console()).value_or(""), names, soon_s))
@@ -225,12 +227,12 @@ TlsFiles own_certificate(const fs::path& certificate, const fs::path& key, Time 
   const Key read_key = drafting::key_in(read_pem(key));
   if (!read_key)
     throw cluster::CertificateError(key.string() + ": no unencrypted PEM private key found. Use a key without a passphrase");
-  const bool fits = X509_check_private_key(read.get(), read_key.get()) == 1;
+  const bool key_matches = X509_check_private_key(read.get(), read_key.get()) == 1;
   ERR_clear_error();
-  if (!fits)
+  if (!key_matches)
     throw cluster::CertificateError(key.string() + ": the private key does not match the certificate " + certificate.string() +
                                     ". Pass the key that belongs to the certificate");
-  if (end_of(read.get()) <= now.ns / ns_per_s)
+  if (certificate_expiry_s(read.get()) <= now.ns / ns_per_s)
     spdlog::warn("certificate {} has expired, so browsers will reject it. Renew it, or omit it to use a generated certificate",
                  certificate.string());
   return {certificate, key};

@@ -23,10 +23,10 @@ class FailedLogins {
   std::optional<AlertTriggered> due(Time now);
 
  private:
-  std::map<std::string, int> who_;
+  std::map<std::string, int> failures_by_client_;
   int count_ = 0;
-  Time first_;
-  Time next_;
+  Time first_failure_at_;
+  Time next_alert_at_;
 };
 
 }  // namespace tally

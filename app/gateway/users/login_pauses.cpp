@@ -1,3 +1,5 @@
+// Exponential back-off for failed logins, by username and by client network. Failures from a network where the user has logged in
+// before are counted separately, so that an attacker elsewhere cannot lock the user out.
 #include "app/gateway/users/login_pauses.hpp"
 
 #include <algorithm>
@@ -8,11 +10,11 @@ namespace tally {
 
 std::int64_t FailureCounts::pause_s(const std::string& key, Time now) const {
   const auto found = rows_.find(key);
-  if (found == rows_.end() || found->second.failures < free_) return 0;
+  if (found == rows_.end() || found->second.failures < failure_threshold_) return 0;
   const auto& [failures, last] = found->second;
-  const std::int64_t pause = std::min(pause_s_max_, std::int64_t{1} << std::min(failures - free_, 30));
-  const std::int64_t left_ns = last + pause * ns_per_s - now;
-  return std::clamp<std::int64_t>((left_ns + ns_per_s - 1) / ns_per_s, 0, pause);
+  const std::int64_t pause = std::min(pause_s_max_, std::int64_t{1} << std::min(failures - failure_threshold_, 30));
+  const std::int64_t remaining_ns = last + pause * ns_per_s - now;
+  return std::clamp<std::int64_t>((remaining_ns + ns_per_s - 1) / ns_per_s, 0, pause);
 }
 
 void FailureCounts::failed(const std::string& key, Time now) {
@@ -33,25 +35,25 @@ void FailureCounts::make_room(Time now) {
 }
 
 std::int64_t LoginPauses::pause_s(const std::string& name, const std::string& address, Time now) const {
-  return std::max(names_.pause_s(row_of(name, address), now), addresses_.pause_s(household_of(address), now));
+  return std::max(names_.pause_s(counter_key(name, address), now), addresses_.pause_s(household_of(address), now));
 }
 
 void LoginPauses::failed(const std::string& name, const std::string& address, Time now) {
-  names_.failed(row_of(name, address), now);
+  names_.failed(counter_key(name, address), now);
   addresses_.failed(household_of(address), now);
 }
 
 void LoginPauses::succeeded(const std::string& name, const std::string& address) {
-  names_.forget(row_of(name, address));
-  const std::string known = name + ' ' + household_of(address);
-  if (std::find(known_.begin(), known_.end(), known) != known_.end()) return;
-  known_.push_back(known);
-  if (known_.size() > known_max) known_.pop_front();
+  names_.forget(counter_key(name, address));
+  const std::string user_and_network = name + ' ' + household_of(address);
+  if (std::find(past_logins_.begin(), past_logins_.end(), user_and_network) != past_logins_.end()) return;
+  past_logins_.push_back(user_and_network);
+  if (past_logins_.size() > known_max) past_logins_.pop_front();
 }
 
-std::string LoginPauses::row_of(const std::string& name, const std::string& address) const {
-  std::string known = name + ' ' + household_of(address);
-  return std::find(known_.begin(), known_.end(), known) != known_.end() ? known : name;
+std::string LoginPauses::counter_key(const std::string& name, const std::string& address) const {
+  std::string user_and_network = name + ' ' + household_of(address);
+  return std::find(past_logins_.begin(), past_logins_.end(), user_and_network) != past_logins_.end() ? user_and_network : name;
 }
 
 }  // namespace tally

@@ -19,7 +19,8 @@ class FailureCounts {
   static constexpr std::size_t rows_max = 4'096;  // when full, the row with the fewest failures is evicted
   static constexpr std::int64_t forgotten_ns = 3'600 * ns_per_s;
 
-  FailureCounts(int free, std::int64_t pause_s_max) : free_(free), pause_s_max_(pause_s_max) {}
+  FailureCounts(int failure_threshold, std::int64_t pause_s_max)
+      : failure_threshold_(failure_threshold), pause_s_max_(pause_s_max) {}
 
   std::int64_t pause_s(const std::string& key, Time now) const;  // the remaining delay; 0 if there is none
   void failed(const std::string& key, Time now);
@@ -33,7 +34,7 @@ class FailureCounts {
   };
   void make_room(Time now);
 
-  int free_;
+  int failure_threshold_;
   std::int64_t pause_s_max_;
   std::unordered_map<std::string, Row> rows_;
 };
@@ -48,11 +49,11 @@ class LoginPauses {
   void succeeded(const std::string& name, const std::string& address);
 
  private:
-  std::string row_of(const std::string& name, const std::string& address) const;
+  std::string counter_key(const std::string& name, const std::string& address) const;
 
   FailureCounts names_{3, 30};
   FailureCounts addresses_{10, 900};
-  std::deque<std::string> known_;  // "username network" pairs that have logged in, newest last
+  std::deque<std::string> past_logins_;  // "username network" pairs that have logged in, newest last
 };
 
 }  // namespace tally

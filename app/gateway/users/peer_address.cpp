@@ -36,6 +36,7 @@ bool is_this_machine(const std::string& address) {
   return *bytes == AddressBytes{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 }
 
+// The key for rate limits: the whole IPv4 address, or the /64 prefix of an IPv6 address.
 std::string household_of(const std::string& address) {
   auto bytes = bytes_of(address);
   if (!bytes) return address;

@@ -1,4 +1,5 @@
-// The changes that Users makes to users and tokens. Each is validated under the log's lock, and becomes one record.
+// Management of console users and their API tokens. Each change is validated under the lock of the user log, and appended to it
+// as one record. `of` is the investor or signal source that a user represents.
 #include <algorithm>
 
 #include "files/time_text.hpp"
@@ -12,9 +13,10 @@ namespace {
 
 constexpr std::string_view token_prefix = "tally_";
 
-void validate_token_description(std::string_view what) {
-  const bool printable = std::none_of(what.begin(), what.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
-  if (what.empty() || what.size() > Users::what_max || !printable || as_utf8(what) != what)
+void validate_token_description(std::string_view description) {
+  const bool printable =
+      std::none_of(description.begin(), description.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
+  if (description.empty() || description.size() > Users::what_max || !printable || as_utf8(description) != description)
     throw BadRequest("the token description must be a single line of 1 to 100 bytes");
 }
 
@@ -40,7 +42,7 @@ std::string revocation_text(const std::string& id, const std::string& name, cons
   return "API token " + id + " of user " + name + " was revoked by " + by + ".";
 }
 
-Users::Token shown(const StoredToken& token, const std::string& account) {
+Users::Token token_summary_of(const StoredToken& token, const std::string& account) {
   return {id_of_secret(token.hash),  token.what, stored_role(token.role), token.of, token.made, token.expires,
           token.parent.value_or(""), account};
 }
@@ -84,7 +86,7 @@ std::vector<Users::User> Users::list() {
   std::vector<User> people;
   for (const auto& [name, user] : users->users()) {
     User person{name, user.role, user.of, user.password.has_value(), user.since, user.last_login, {}, user.account};
-    for (const StoredToken& token : user.tokens) person.tokens.push_back(shown(token, account_of_token(user, token)));
+    for (const StoredToken& token : user.tokens) person.tokens.push_back(token_summary_of(token, account_of_token(user, token)));
     person.second_factor = user.second_factor.has_value();
     if (user.second_factor) person.recovery_codes = user.second_factor->secrets.recovery_hashes.size();
     if (users->has_valid_link(user, now())) person.link_expires = user.link->expires;
@@ -158,7 +160,7 @@ Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& 
     record.version = user.version();
     record.token = token;
   });
-  return {secret, shown(token, token.account)};
+  return {secret, token_summary_of(token, token.account)};
 }
 
 void Users::revoke_token(const std::string& name, const std::string& id, const Requester& by) {

@@ -1,3 +1,4 @@
+// Validation rules for changes to console users. `of` is the investor or signal source that a user represents.
 #include "app/gateway/users/user_rules.hpp"
 
 #include "node/storage/users/secret.hpp"
@@ -26,14 +27,14 @@ void refuse_unless_name(std::string_view name, const std::string& what) {
 
 void refuse_unless_scope(Role role, const std::string& of, const std::string& account) {
   const std::string text(text_of(role));
-  const bool own = is_account_bound(role);
+  const bool is_bound = is_account_bound(role);
   if (!account.empty()) refuse_unless_name(account, "the account");
-  if (!own && !account.empty())
+  if (!is_bound && !account.empty())
     throw BadRequest("role " + text + " has access to all accounts. Omit --account, or the API field 'account'");
-  if (own && of.empty())
+  if (is_bound && of.empty())
     throw BadRequest("role " + text + " requires the name of the " + (role == Role::investor ? "investor" : "signal source") +
                      " that the user represents. Give the name with --of, or in the API field 'of'");
-  if (own) return refuse_unless_name(of, role == Role::investor ? "the investor's name" : "the signal source's name");
+  if (is_bound) return refuse_unless_name(of, role == Role::investor ? "the investor's name" : "the signal source's name");
   if (!of.empty())
     throw BadRequest("role " + text + " cannot be limited to one investor or signal source. Omit --of, or the API field 'of'");
 }

@@ -10,7 +10,8 @@ Role role_named(const std::string& text);
 const StoredUser& existing_user(const UserDirectory& users, std::string_view name);
 
 void refuse_unless_name(std::string_view name, const std::string& what);
-// Only investors and providers represent someone, and belong to an account.
+// Checks `of` (the investor or signal source that the user represents) and `account` against the role. Only investors and
+// providers may have them, and they must have `of`.
 void refuse_unless_scope(Role role, const std::string& of, const std::string& account);
 void refuse_unless_new_user(const UserDirectory& users, const std::string& name);
 

@@ -1,3 +1,5 @@
+// Authentication of console users: passwords, sessions, API tokens and the creation of the first operator. The persistent state
+// is in the user log, and a Directory is an immutable snapshot of the users in that log.
 #include "app/gateway/users/users.hpp"
 
 #include <spdlog/spdlog.h>
@@ -56,22 +58,22 @@ void log_users_failure(const char* what, const std::function<void()>& work) {
 }  // namespace
 
 // A scoped lock that serializes password hashing. The number of waiting callers is bounded.
-class Users::Turn {
+class Users::HashingLock {
  public:
-  explicit Turn(Users& users) : waiting_(users.waiting_) {
+  explicit HashingLock(Users& users) : waiting_(users.waiting_) {
     if (++waiting_ > waiting_max) {
       --waiting_;
       throw TooManyLogins("too many logins are in progress. Try again in a moment", 2);
     }
-    turn_ = std::unique_lock(users.turn_);
+    lock_ = std::unique_lock(users.hashing_mutex_);
   }
-  ~Turn() { --waiting_; }
-  Turn(const Turn&) = delete;
-  Turn& operator=(const Turn&) = delete;
+  ~HashingLock() { --waiting_; }
+  HashingLock(const HashingLock&) = delete;
+  HashingLock& operator=(const HashingLock&) = delete;
 
  private:
   std::atomic<int>& waiting_;
-  std::unique_lock<std::mutex> turn_;
+  std::unique_lock<std::mutex> lock_;
 };
 
 Users::Users(const DataDirectory& data, UsersSettings settings)
@@ -179,7 +181,7 @@ void Users::record_session_use(std::int64_t unrecorded_ns) {
 
 // ---- Sessions and tokens
 
-Time Users::end_of(const StoredSession& session) {
+Time Users::expiry_of(const StoredSession& session) {
   const std::scoped_lock lock(mutex_);
   const auto used = used_.find(session.hash);
   const Time last = used == used_.end() ? session.used : std::max(session.used, used->second);
@@ -210,7 +212,7 @@ std::optional<Principal> Users::by_session(std::string_view cookie) {
   for (const auto& [name, user] : users->users())
     for (const StoredSession& session : user.sessions) {
       if (session.hash != hash) continue;
-      if (end_of(session) <= now()) return std::nullopt;
+      if (expiry_of(session) <= now()) return std::nullopt;
       std::unique_lock lock(mutex_);
       used_[hash] = now();
       lock.unlock();
@@ -241,7 +243,7 @@ bool Users::still_in(const Principal& who) {
 bool Users::is_valid(const UserDirectory& users, const Principal& who) {
   const StoredUser* user = users.find(who.name);
   if (!user) return false;
-  if (const StoredSession* session = user->session(who.session)) return end_of(*session) > now();  // a role change ends it
+  if (const StoredSession* session = user->session(who.session)) return expiry_of(*session) > now();  // a role change ends it
   const StoredToken* token = user->token(who.session);
   return token && token->expires > now();
 }
@@ -266,7 +268,7 @@ void Users::refuse_in_pause(const std::string& name, const std::string& address)
 
 PasswordHash Users::hashed(std::string_view password) {
   refuse_unless_password(password);
-  const Turn turn(*this);
+  const HashingLock hashing(*this);
   return hash_password(password, settings_.cost);
 }
 
@@ -275,15 +277,15 @@ PasswordHash Users::verify_password(const std::string& name, std::string_view pa
   refuse_in_pause(name, address);  // checked first, so that a throttled login is not queued
   const Directory users = directory();
   const StoredUser* person = users->find(name);
-  const PasswordHash& kept = person && person->password ? *person->password : dummy_hash_;
+  const PasswordHash& password_hash = person && person->password ? *person->password : dummy_hash_;
   {
-    const Turn turn(*this);
+    const HashingLock hashing(*this);
     refuse_in_pause(name, address);  // the logins that were ahead in the queue may have failed
-    const bool right = is_password(password, kept);
+    const bool matches = is_password(password, password_hash);
     const std::scoped_lock lock(mutex_);
-    if (right) {
+    if (matches) {
       pauses_.succeeded(name, address);
-      return kept;
+      return password_hash;
     }
     pauses_.failed(name, address, now());
     failures_.add(person ? std::optional(name) : std::nullopt, address, now());
@@ -310,13 +312,13 @@ void Users::change_password(const Principal& who, std::string_view old, std::str
   });
 }
 
-// ---- The first start
+// ---- Creation of the first operator with a one-time setup token
 
 std::string Users::first_token() {
   if (directory()->operators() > 0) return {};
   std::string secret = fresh_secret();
   const std::scoped_lock lock(mutex_);
-  first_ = hash_of_secret(secret);
+  setup_token_hash_ = hash_of_secret(secret);
   return secret;
 }
 
@@ -326,20 +328,20 @@ Users::LetIn Users::first(std::string_view token, const std::string& name, std::
     throw Denied("the first operator cannot be created remotely. Open the setup link on the machine that runs the console");
   {
     const std::scoped_lock lock(mutex_);
-    if (first_.empty() || first_ != hash_of_secret(token))
+    if (setup_token_hash_.empty() || setup_token_hash_ != hash_of_secret(token))
       throw NotLetIn("this setup link was already used or is out of date. Restart the console to get a new link");
   }
-  const PasswordHash kept = hashed(password);
+  const PasswordHash password_hash = hashed(password);
   UserRecord added = new_record(AuditEvent::user_added, name, "User " + name + " was added as the first operator.");
   added.address = address;
   added.role = text_of(Role::operator_);
-  added.password = kept;
+  added.password = password_hash;
   add_user(std::move(added), name, true);
   {
     const std::scoped_lock lock(mutex_);
-    first_.clear();
+    setup_token_hash_.clear();
   }
-  return begin_session(name, kept, address);
+  return begin_session(name, password_hash, address);
 }
 
 }  // namespace tally

@@ -160,9 +160,9 @@ class Users {
 
   struct Token {
     std::string id;
-    std::string what;
+    std::string what;  // the description
     Role role = Role::investor;
-    std::string of;
+    std::string of;  // the investor or signal source that it represents
     Time made, expires;
     std::string parent;  // the id of the token that created it, if one did
     std::string account{};
@@ -216,7 +216,7 @@ class Users {
   void record_refusal(const Requester& by, const std::string& request, const std::string& reason, Repeats repeats);
 
  private:
-  class Turn;
+  class HashingLock;
   // Validates a change against the current users and completes its record. If it throws, nothing is recorded.
   using Decide = std::function<void(const UserDirectory&, UserRecord&)>;
 
@@ -231,7 +231,7 @@ class Users {
   bool is_valid(const UserDirectory& users, const Principal& who);
   void add_user(UserRecord record, const Requester& by, bool first_operator);
 
-  Time end_of(const StoredSession& session);
+  Time expiry_of(const StoredSession& session);
   LetIn begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
                       const std::optional<std::string>& checked_factor = {});
   void record_session_use(std::int64_t unrecorded_ns);
@@ -258,14 +258,14 @@ class Users {
   UserLog log_;
   std::mutex directory_mutex_;  // guards directory_
   Directory directory_;
-  std::mutex turn_;  // held while a password is hashed, which takes 32 MB
+  std::mutex hashing_mutex_;  // held while a password is hashed, which takes 32 MB
   std::atomic<int> waiting_ = 0;
   std::mutex mutex_;  // guards the members below
   LoginPauses pauses_;
   FailedLogins failures_;
   std::map<std::string, AlertTriggered> alerts_;   // for each rule, the newest one that has not been raised yet
   std::map<std::string, Time, std::less<>> used_;  // the last use of sessions, by hash
-  std::string first_;                              // the hash of the setup token
+  std::string setup_token_hash_;                   // the hash of the setup token
   // The number of logins that the last migration left without an account. The migration runs again only if that number grows.
   std::size_t left_unassigned_ = 0;
   std::mutex task_mutex_;  // held while task_ runs

@@ -39,18 +39,18 @@ T value_of(const boost::json::value& value, const std::string& path) {
     if (!value.is_object()) throw BadRequest(path + ": expected a JSON object");
     const boost::json::object& object = value.get_object();
     T out;
-    std::size_t known = 0;
+    std::size_t matched_fields = 0;
     for_each_member<T>([&](auto member) {
       using Field = member_type<T, decltype(member)>;
       const boost::json::value* field = object.if_contains(member.name);
       if (field) {
-        ++known;
+        ++matched_fields;
         out.*(member.pointer) = value_of<Field>(*field, path + '.' + member.name);
       } else if constexpr (!is_optional<Field>) {
         throw BadRequest(path + '.' + member.name + ": required field is missing. Add the field to the request");
       }
     });
-    if (known == object.size()) return out;
+    if (matched_fields == object.size()) return out;
     for (const auto& field : object) {
       bool found = false;
       for_each_member<T>([&](auto member) { found = found || field.key() == member.name; });

@@ -1,3 +1,4 @@
+// Constructors for the runtime schema of the API's JSON, from which the OpenAPI document and the TypeScript types are generated.
 #include "app/gateway/wire/api_type.hpp"
 
 namespace tally::api {
@@ -6,8 +7,8 @@ TypePtr unnamed_type(Type::Kind kind, TypePtr (*element)()) {
   return std::make_shared<const Type>(Type{.kind = kind, .element = element ? element() : nullptr});
 }
 
-TypePtr enumeration_type(std::string_view name, std::span<const std::string_view> words) {
-  return std::make_shared<const Type>(Type{Type::Kind::words, std::string(name), {words.begin(), words.end()}});
+TypePtr enumeration_type(std::string_view name, std::span<const std::string_view> enumerators) {
+  return std::make_shared<const Type>(Type{Type::Kind::words, std::string(name), {enumerators.begin(), enumerators.end()}});
 }
 
 TypePtr object_type(std::string_view name, std::initializer_list<MemberType> members) {

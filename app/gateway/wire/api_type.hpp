@@ -37,7 +37,7 @@ struct MemberType {
 };
 
 TypePtr unnamed_type(Type::Kind kind, TypePtr (*element)() = nullptr);
-TypePtr enumeration_type(std::string_view name, std::span<const std::string_view> words);
+TypePtr enumeration_type(std::string_view name, std::span<const std::string_view> enumerators);
 TypePtr object_type(std::string_view name, std::initializer_list<MemberType> members);
 
 template <class T>

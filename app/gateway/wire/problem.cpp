@@ -1,3 +1,4 @@
+// Maps exceptions to HTTP error responses in the Problem Details format (RFC 9457).
 #include "app/gateway/wire/problem.hpp"
 
 #include <boost/json.hpp>
@@ -13,7 +14,7 @@ namespace tally {
 namespace {
 
 template <class... Types>
-bool is(const std::exception& error) {
+bool is_error_of_type(const std::exception& error) {
   return (... || dynamic_cast<const Types*>(&error));
 }
 
@@ -31,15 +32,15 @@ Problem problem_of(const std::exception& error) {
   const std::string why = error.what();
   if (const auto* pause = dynamic_cast<const TooManyLogins*>(&error))
     return {429, "Too many login attempts", why, {}, "again", static_cast<int>(pause->pause_s)};
-  if (is<CodeRequired>(error)) return {401, "Code required", why, std::string(text_of(Code::CODE_REQUIRED))};
-  if (is<NotLetIn>(error)) return {401, "Unauthorized", why};
-  if (is<BadRequest, JsonError, NameError, TimeError>(error)) return {400, "Bad request", why};
-  if (is<NotFound>(error)) return {404, "Not found", why};
-  if (is<Denied>(error)) return {422, "Denied", why, rule_in(why)};
-  if (is<OutcomeUnknown>(error)) return {504, "Outcome unknown", why, {}, "unknown"};
-  if (is<TryAgain>(error)) return {503, "Temporarily unavailable", why, {}, "again", 1};
-  if (is<Refused>(error)) return {503, "Request refused and not recorded", why};
-  if (is<Unreachable>(error)) return {503, "Node is unreachable", why, {}, "again", 1};
+  if (is_error_of_type<CodeRequired>(error)) return {401, "Code required", why, std::string(text_of(Code::CODE_REQUIRED))};
+  if (is_error_of_type<NotLetIn>(error)) return {401, "Unauthorized", why};
+  if (is_error_of_type<BadRequest, JsonError, NameError, TimeError>(error)) return {400, "Bad request", why};
+  if (is_error_of_type<NotFound>(error)) return {404, "Not found", why};
+  if (is_error_of_type<Denied>(error)) return {422, "Denied", why, rule_in(why)};
+  if (is_error_of_type<OutcomeUnknown>(error)) return {504, "Outcome unknown", why, {}, "unknown"};
+  if (is_error_of_type<TryAgain>(error)) return {503, "Temporarily unavailable", why, {}, "again", 1};
+  if (is_error_of_type<Refused>(error)) return {503, "Request refused and not recorded", why};
+  if (is_error_of_type<Unreachable>(error)) return {503, "Node is unreachable", why, {}, "again", 1};
   return {500, "Internal server error", why};
 }
 
