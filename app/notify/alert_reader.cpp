@@ -1,3 +1,5 @@
+// The notifier's connection to a running node. It reads an account's alerts from the journal, and stores its progress in named
+// cursors on the node. The first cursor stays before the oldest open critical alert, and each destination has one of its own.
 #include "app/notify/alert_reader.hpp"
 
 #include <boost/json.hpp>
@@ -30,7 +32,7 @@ AlertReader::AlertReader(const Where& where, const NotifySettings& settings, con
       account_(access_->logs().at(0)),
       first_(offset_before(access_->journal(), account_, from, 1)),
       cursors_{{settings.cursor}},
-      is_single_(!std::filesystem::exists(cluster_file(data_directory(where)))) {
+      is_standalone_(!std::filesystem::exists(cluster_file(data_directory(where)))) {
   bool has_investors = false;
   for (const NotifyDestination& destination : settings.destinations) {
     cursors_.push_back({settings.cursor + '.' + destination.name});
@@ -68,7 +70,7 @@ std::string AlertReader::report(boost::json::object request) {
 }
 
 NodeStanding AlertReader::standing() {
-  const boost::json::object status = is_single_ ? boost::json::object{} : ask_if_possible({{"op", "cluster_status"}});
+  const boost::json::object status = is_standalone_ ? boost::json::object{} : ask_if_possible({{"op", "cluster_status"}});
   if (status.empty()) return NodeStanding::leader;
   for (const boost::json::value& group : status.at("groups").as_array()) {
     if (group.at("shard").as_string() != account_.text()) continue;
@@ -94,11 +96,11 @@ std::vector<Offset> AlertReader::rewind() {
     positions.push_back(cursor.offset);
   }
   const SavedCursor& oldest = *std::ranges::min_element(cursors_, {}, &SavedCursor::offset);
-  place_ = {account_, oldest.offset, oldest.mark};
+  read_position_ = {account_, oldest.offset, oldest.mark};
   return positions;
 }
 
-Offset AlertReader::read(const std::function<void(const Message&, Offset)>& take) {
+Offset AlertReader::read(const std::function<void(const Message&, Offset)>& on_message) {
   TopicSink sink;
   sink.flush = [] { return true; };
   sink.show = [&](const std::string&, const boost::json::object& row) {
@@ -106,25 +108,25 @@ Offset AlertReader::read(const std::function<void(const Message&, Offset)>& take
     const Message message = message_from_json(row.at("body"));
     if (const auto* updated = std::get_if<SubscriptionUpdated>(&message))
       owners_.emplace(updated->subscription.text(), updated->investor);
-    take(message, row.at("offset").to_number<Offset>());
+    on_message(message, row.at("offset").to_number<Offset>());
     return true;
   };
   std::map<Symbol, Offset> done;
-  const TopicEnd end = read_topics(*access_, {}, {notifier_topics, {place_}, {}}, sink, done);
+  const TopicEnd end = read_topics(*access_, {}, {notifier_topics, {read_position_}, {}}, sink, done);
   if (end == TopicEnd::other_history) {  // after a forced recovery, repeating alerts is better than missing one
     for (const SavedCursor& cursor : cursors_)
       access_->ask({{"op", "topic_move"}, {"name", cursor.name}, {"shard", account_.text()}, {"offset", 0}});
     throw Unreachable("the journal was replaced by a recovery, so its alerts are read again");
   }
   if (end != TopicEnd::all) throw Unreachable("the connection to the node was lost");
-  place_ = {account_, done.at(account_), 0};
-  return place_.offset;
+  read_position_ = {account_, done.at(account_), 0};
+  return read_position_.offset;
 }
 
 void AlertReader::save(Offset before_open, const std::vector<Offset>& delivered) {
   for (std::size_t at = 0; at < cursors_.size(); ++at) {
     SavedCursor& cursor = cursors_[at];
-    const Offset offset = std::min(at == 0 ? before_open : delivered.at(at - 1), place_.offset);
+    const Offset offset = std::min(at == 0 ? before_open : delivered.at(at - 1), read_position_.offset);
     if (offset <= cursor.offset) continue;
     // With a full disk the node refuses, but keeps the cursor in memory.
     ask_if_possible(

@@ -29,8 +29,9 @@ class AlertReader {
   // Starts again at the cursors. Returns each destination's position.
   std::vector<Offset> rewind();
   // Passes on the messages that were committed since the last call, and returns how far the journal has been read.
-  Offset read(const std::function<void(const Message&, Offset)>& take);
-  // Moves the cursors forward. `delivered` is in the order of the destinations.
+  Offset read(const std::function<void(const Message&, Offset)>& on_message);
+  // Moves the cursors forward. `before_open` is the offset before the oldest open critical alert, and `delivered` has the last
+  // delivered offset of each destination.
   void save(Offset before_open, const std::vector<Offset>& delivered);
 
   // The alert as this investor may read it, if it concerns them.
@@ -51,8 +52,8 @@ class AlertReader {
   Symbol account_;
   Offset first_ = 0;                  // the starting offset for a new destination
   std::vector<SavedCursor> cursors_;  // the open-alerts cursor, followed by one per destination
-  bool is_single_ = false;
-  TopicPlace place_;
+  bool is_standalone_ = false;
+  TopicPlace read_position_;
   std::map<std::string, InvestorId, std::less<>> owners_;  // by subscription
 };
 

@@ -1,3 +1,5 @@
+// Sends one notification to a webhook (through curl) or to a command. It also pings the dead man's switch, an external monitor
+// that raises the alarm when the pings stop.
 #include "app/notify/delivery.hpp"
 
 #include <boost/json.hpp>

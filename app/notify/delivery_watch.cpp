@@ -1,3 +1,6 @@
+// The node's monitor of its notifier processes, which deliver alerts. It turns their periodic reports into health problems, and
+// has them warn about open positions at shutdown. Reports are keyed by (account, cursor name), and the name is empty for the
+// notifier that tallyd runs itself.
 #include "app/notify/delivery_watch.hpp"
 
 #include <spdlog/spdlog.h>
@@ -95,11 +98,11 @@ void DeliveryWatch::report_to(NodeHealth& health) const {
   std::ranges::move(deliveries(health.node), std::back_inserter(health.deliveries));
   const std::lock_guard lock(mutex_);
   for (AccountHealth& account : health.accounts) {
-    const auto tells = [&](const auto& one) {
+    const auto reaches_operator = [&](const auto& one) {
       return one.first.first == account.account && one.second.tells_operator &&
              (one.first.second.empty() || !is_silent(one.second));
     };
-    if ((account.hosted.mode == "real" || account.hosted.mode == "dry_run") && std::ranges::none_of(reports_, tells))
+    if ((account.hosted.mode == "real" || account.hosted.mode == "dry_run") && std::ranges::none_of(reports_, reaches_operator))
       account.hosted.tasks.push_back(
           problem_of(Code::NO_NOTIFIER,
                      "Nobody is told if trading stops, because the account has neither a notifier nor a dead man's switch.", "",

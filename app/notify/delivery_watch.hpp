@@ -38,7 +38,7 @@ class DeliveryWatch {
     Clock::time_point at = Clock::now();
     std::map<std::string, std::string> failures{};  // by destination
     bool tells_operator = true;
-    bool has_announced = false;
+    bool has_announced = false;  // the notifier has finished sending the shutdown warning
   };
 
   bool is_silent(const Report& report) const { return Clock::now() - report.at >= silence_limit_; }
@@ -51,6 +51,7 @@ class DeliveryWatch {
   std::map<std::string, std::string> notices_;  // by account
 };
 
+// The health problem for low disk space. It is critical if this node `leads` an account.
 HealthProblem disk_low_problem(bool leads);
 
 }  // namespace tally

@@ -1,3 +1,7 @@
+// Two decisions that the alert notifier derives from the node's health report:
+// - exit_obstacle() returns the code of a problem that could block exit orders. The dead man's switch is pinged only if there is
+//   none.
+// - must_stand_in() decides whether this standby node must deliver alerts because the leader cannot.
 #include "app/notify/duties.hpp"
 
 #include <algorithm>
@@ -7,7 +11,8 @@
 namespace tally {
 namespace {
 
-// Some brokers end their session each night.
+// Whether the problem is a broker disconnect while all markets are closed. That is normal, because some brokers end their session
+// each night.
 bool is_usual_while_closed(std::string_view code, const AccountHealth* status) {
   if (code != Code::BROKER_DISCONNECTED || !status || !status->current() || status->hosted.prices.empty()) return false;
   return std::ranges::all_of(status->hosted.prices, [](const PriceHealth& price) { return price.state == "closed"; });

@@ -92,10 +92,11 @@ std::string alert_paragraphs(const Notification& notification, std::size_t room)
   std::string text;
   std::size_t shown = 0;
   for (const AlertGroup& group : notification.alerts) {
-    const std::size_t alone = room - omitted_alerts_text(notification, shown + 1).size() - 1;
+    const std::size_t available = room - omitted_alerts_text(notification, shown + 1).size() - 1;
     std::string paragraph = alert_paragraph(group);
-    if (paragraph.size() > alone) paragraph = shortened_text(paragraph, notification.alerts.size() == 1 ? alone : alone / 2);
-    if (text.size() + paragraph.size() > alone) break;
+    if (paragraph.size() > available)
+      paragraph = shortened_text(paragraph, notification.alerts.size() == 1 ? available : available / 2);
+    if (text.size() + paragraph.size() > available) break;
     text += paragraph + '\n';
     ++shown;
   }

@@ -1,3 +1,6 @@
+// The notifier process. It reads an account's alerts from the node and delivers them through one channel per destination. It also
+// pings the dead man's switch, an external monitor that raises the alarm when the pings stop. In a cluster, `duties` marks the
+// destinations that this node serves.
 #include "app/notify/notifier.hpp"
 
 #include <boost/json.hpp>
@@ -28,7 +31,7 @@ constexpr std::int64_t switch_retry_ns = 15 * ns_per_s;  // Healthchecks may ign
 constexpr std::int64_t lasting_failure_ns = 10 * ns_per_s;
 constexpr std::int64_t health_check_age_ns_max = 30 * ns_per_s;
 
-std::chrono::milliseconds notifier_round() { return std::chrono::milliseconds(clock_is_shifted() ? 250 : 1'000); }
+std::chrono::milliseconds notifier_poll_interval() { return std::chrono::milliseconds(clock_is_shifted() ? 250 : 1'000); }
 
 // Intervals must not jump with the wall clock.
 Time steady_time() {
@@ -47,7 +50,7 @@ struct NotifyChannel {
   bool active = false;                // this notifier is the one that delivers to it
   Offset started_after = 0;           // its cursor when reading began
   std::optional<Notification> due{};  // set until the attempt has ended
-  bool owes_notice = false;
+  bool shutdown_notice_pending = false;
   std::optional<Time> failing_since{};
   std::string lasting_failure{};
   std::string obstacle{};  // a configuration error; a standby detects it too, without sending
@@ -68,12 +71,12 @@ class Notifier {
     for (const NotifyDestination& destination : settings.destinations) add_channel(channels_, destination);
     if (!settings.dead_mans_switch.url_file.empty()) add_channel(switch_, settings.dead_mans_switch.destination());
     // The reading thread may be waiting for a frozen node, which has to be reported too.
-    const auto look = [this] {
+    const auto dispatch_locked = [this] {
       const std::scoped_lock lock(mutex_);
       dispatch();
     };
     timer_.start({.name = "notifier-timer",
-                  .step = look,
+                  .step = dispatch_locked,
                   .interval = std::chrono::seconds(std::min<std::int64_t>(settings.intervals.down_seconds, 5))});
   }
   ~Notifier() { stop_sending(); }
@@ -110,7 +113,7 @@ class Notifier {
   // A standby may take over now, so this one stops delivering.
   void lost_node() {
     const std::scoped_lock lock(mutex_);
-    has_notice_ = false;
+    has_shutdown_notice_ = false;
     if (settings_.only_on_leader)
       for (const auto& channel : channels_) channel->active = false;
     dispatch();
@@ -133,7 +136,9 @@ class Notifier {
         for (const auto& channel : *channels) (channel->sender.*end)();
   }
 
-  void pause() const { std::this_thread::sleep_for(has_notice_ ? std::chrono::milliseconds(50) : notifier_round()); }
+  void pause() const {
+    std::this_thread::sleep_for(has_shutdown_notice_ ? std::chrono::milliseconds(50) : notifier_poll_interval());
+  }
 
   // For each destination, whether this notifier delivers to it.
   std::vector<bool> duties_of(AlertReader& reader, NodeStanding standing, bool has_changed) {
@@ -185,23 +190,23 @@ class Notifier {
 
   void report(AlertReader& reader) {
     boost::json::object failures;
-    bool tells_operator = false, has_announced = has_notice_;
+    bool tells_operator = false, has_announced = has_shutdown_notice_;
     std::unique_lock lock(mutex_);
     for (const Channels* channels : {&channels_, &switch_})
       for (const auto& channel : *channels) {
         failures[channel->destination.name] = as_utf8(channel->obstacle.empty() ? channel->lasting_failure : channel->obstacle);
         tells_operator |= channel->is_for_operator();
-        has_announced &= !channel->owes_notice;
+        has_announced &= !channel->shutdown_notice_pending;
       }
     lock.unlock();
     std::string notice = reader.report({{"cursor", settings_.supervised ? "" : settings_.cursor},
                                         {"failures", std::move(failures)},
                                         {"tells_operator", tells_operator},
                                         {"has_announced", has_announced}});
-    if (notice.empty() || std::exchange(has_notice_, true)) return;
+    if (notice.empty() || std::exchange(has_shutdown_notice_, true)) return;
     lock.lock();
     notice_ = std::move(notice);
-    for (const auto& channel : channels_) channel->owes_notice = channel->is_for_operator();
+    for (const auto& channel : channels_) channel->shutdown_notice_pending = channel->is_for_operator();
     dispatch();
   }
 
@@ -213,15 +218,15 @@ class Notifier {
       channels_[at]->started_after = positions[at];
       channels_[at]->active = false;  // until all open alerts have been read
     }
-    open_ = {};
-    read_ = 0;
+    open_alerts_ = {};
+    read_through_ = 0;
     log_notifier("following the alerts of " + reader.account());
   }
 
   void read(AlertReader& reader, const std::vector<bool>& duties) {
     const Offset through = reader.read([&](const Message& message, Offset offset) {
       const std::scoped_lock lock(mutex_);
-      fold_open_alerts(open_, message, offset);
+      fold_open_alerts(open_alerts_, message, offset);
       const auto* alert = std::get_if<AlertTriggered>(&message);
       for (std::size_t at = 0; alert && at < channels_.size(); ++at) {
         NotifyChannel& channel = *channels_[at];
@@ -231,7 +236,7 @@ class Notifier {
       }
     });
     std::unique_lock lock(mutex_);
-    read_ = through;
+    read_through_ = through;
     if (!std::exchange(has_delivered_, false) && steady_time().ns - saved_at_.ns < idle_save_interval_ns) return;
     lock.unlock();
     save(reader, duties);
@@ -242,8 +247,8 @@ class Notifier {
     std::unique_lock lock(mutex_);
     std::vector<Offset> delivered;
     for (std::size_t at = 0; at < channels_.size(); ++at)
-      delivered.push_back(duties[at] ? channels_[at]->outbox.delivered_through(read_) : 0);
-    const Offset before_open = open_.before_oldest(read_);
+      delivered.push_back(duties[at] ? channels_[at]->outbox.delivered_through(read_through_) : 0);
+    const Offset before_open = open_alerts_.before_oldest(read_through_);
     saved_at_ = steady_time();
     lock.unlock();
     reader.save(before_open, delivered);
@@ -253,8 +258,9 @@ class Notifier {
   void dispatch() {
     for (const auto& channel : channels_) {
       if (channel->due) continue;
-      channel->due = channel->owes_notice ? Notification{NotificationKind::shutdown, {}, open_.groups().size(), notice_}
-                                          : channel->outbox.take(open_, {healthy_at_, channel->active}, steady_time());
+      channel->due = channel->shutdown_notice_pending
+                         ? Notification{NotificationKind::shutdown, {}, open_alerts_.groups().size(), notice_}
+                         : channel->outbox.take(open_alerts_, {healthy_at_, channel->active}, steady_time());
       if (channel->due) channel->sender.wake();
     }
   }
@@ -291,7 +297,7 @@ class Notifier {
       if (channel.is_switch()) next_switch_check_ = began + switch_interval_ns();
       has_delivered_ = true;
     }
-    if (due.kind == NotificationKind::shutdown) channel.owes_notice = false;
+    if (due.kind == NotificationKind::shutdown) channel.shutdown_notice_pending = false;
     channel.due.reset();
     dispatch();
   }
@@ -305,14 +311,14 @@ class Notifier {
   std::int64_t checked_at_ = 0;  // the time of the node's last health check
   Time check_seen_at_;
   std::optional<std::string> switch_obstacle_;
-  bool has_notice_ = false;
+  bool has_shutdown_notice_ = false;
 
   std::mutex mutex_;  // guards everything below but the workers
   Channels channels_;
   Channels switch_;  // the dead man's switch, if one is configured
   Time next_switch_check_;
-  AlertGroups open_;
-  Offset read_ = 0;
+  AlertGroups open_alerts_;
+  Offset read_through_ = 0;
   Time healthy_at_ = steady_time();
   std::string account_;
   std::string notice_;          // the node's shutdown notice
@@ -350,7 +356,7 @@ void run_notifier(const Where& where, const NotifySettings& settings, const std:
     } catch (const std::runtime_error& error) {
       notifier.lost_node();
       if (std::exchange(reported, error.what()) != error.what()) log_notifier("waiting for the node: " + reported);
-      std::this_thread::sleep_for(notifier_round());
+      std::this_thread::sleep_for(notifier_poll_interval());
     }
   }
   if (settings.supervised) report_full_disk(where, settings);

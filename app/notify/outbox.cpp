@@ -1,3 +1,5 @@
+// Decides which notification to send next to one destination, with grouping, reminders and retry back-off. If a message keeps
+// failing, only the number of its alerts is sent. Those alerts are then resent as follow-ups, in ever smaller batches.
 #include "app/notify/outbox.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Parsing and validation of the alert notifier's YAML settings. `replicated` means that all nodes share the file, so it must
+// contain no secret URL, and this machine's files and programs are not checked.
 #include "app/notify/settings.hpp"
 
 #include <set>
@@ -66,10 +68,11 @@ DeadMansSwitch read_dead_mans_switch(YamlSection section, bool replicated) {
 }  // namespace
 
 std::string secret_file_of(const NotifyDestination& destination) {
-  const std::vector<std::string>& words = destination.command;
-  const bool is_apprise = words.size() == 3 && words[0] == "apprise" && words[1] == "--config";
-  return is_apprise && words[2].find("://") == std::string::npos && !words[2].starts_with('~') ? words[2]
-                                                                                               : destination.webhook_file;
+  const std::vector<std::string>& command_line = destination.command;
+  const bool is_apprise = command_line.size() == 3 && command_line[0] == "apprise" && command_line[1] == "--config";
+  return is_apprise && command_line[2].find("://") == std::string::npos && !command_line[2].starts_with('~')
+             ? command_line[2]
+             : destination.webhook_file;
 }
 
 std::string webhook_url(const NotifyDestination& destination) {

@@ -1,3 +1,5 @@
+// Runs one account's child processes (broker, feed recorders and notifier) on this node. Reports their health, and whether the
+// node is ready to trade the account. `unready` holds the reason if it is not.
 #include "app/service/account_service.hpp"
 
 #include <spdlog/spdlog.h>
@@ -53,24 +55,24 @@ void ServiceReport::add(std::string_view account, const std::string& name, const
 void AccountService::configure(const Profile& profile) {
   broker_.configure(profile);
   runs_broker_ = profile.service.runs_broker();
-  missing_ = missing_interpreter(profile);
+  interpreter_error_ = missing_interpreter(profile);
   const auto plans = feed_and_notifier_plans(data_, profile);
-  std::erase_if(others_, [&](const auto& process) { return !plans.contains(process.first); });
+  std::erase_if(feeds_and_notifier_, [&](const auto& process) { return !plans.contains(process.first); });
   for (const auto& [name, plan] : plans)
-    others_
+    feeds_and_notifier_
         .try_emplace(name, fmt::format("the {} process of {}", name, account_.text()),
                      data_.log().replace_filename(fmt::format("{}.{}.log", account_.text(), name)))
         .first->second.plan(plan);
 }
 
 std::string AccountService::missing_interpreter(const Profile& profile) {
-  const auto known = std::exchange(interpreters_, {});
+  const auto cached = std::exchange(interpreters_, {});
   std::string missing;
   for (const StrategySetting& strategy : profile.strategies) {
     const std::string text = read_if_there(strategy.file).value_or("");
     try {
-      if (known.contains(text)) {
-        interpreters_[text] = known.at(text);
+      if (cached.contains(text)) {
+        interpreters_[text] = cached.at(text);
       } else {
         const auto program = load_strategy(text, strategy.file, strategy.parameters)->extensions.program;
         interpreters_[text] = program ? program->run.at(0) : "";
@@ -91,13 +93,13 @@ std::string AccountService::missing_interpreter(const Profile& profile) {
 ServiceReport AccountService::update(const Journal& journal, const std::function<bool()>& leads) {
   const BrokerSupervisor::Condition broker = broker_.update(journal, leads);
   const auto tested = standby_.verdict();
-  ServiceReport report{.unready = broker.unready.empty() ? missing_ : broker.unready};
+  ServiceReport report{.unready = broker.unready.empty() ? interpreter_error_ : broker.unready};
   if (report.unready.empty()) report.unready = tested->keys.empty() ? tested->programs : tested->keys;
   report.lacks_only_programs = !report.unready.empty() && broker.unready.empty() && tested->keys.empty() && !broker.is_elsewhere;
   if (tested->outreaches_leader) report.broker_reach = ServiceHooks::BrokerReach::proven;
   if (broker.may_be_general) report.broker_reach = ServiceHooks::BrokerReach::lost;
   if (runs_broker_) report_broker(broker, report);
-  for (const auto& [name, process] : others_) report.add(account_.text(), name, process.status());
+  for (const auto& [name, process] : feeds_and_notifier_) report.add(account_.text(), name, process.status());
   if (!report.unready.empty())
     report.problems.push_back(problem_of(Code::NODE_NOT_READY, critical_if(broker.leads),
                                          fmt::format("It is not ready to trade {}: {}", account_.text(), report.unready), "",

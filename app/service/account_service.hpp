@@ -14,10 +14,10 @@ namespace tally {
 struct ServiceReport {
   std::vector<ProcessHealth> processes{};
   std::vector<HealthProblem> problems{};
-  std::string unready{};
-  ServiceHooks::BrokerReach broker_reach{};
-  bool lacks_only_programs = false;
-  std::vector<WorkerHealth> workers{};  // the worker threads of the child processes
+  std::string unready{};                     // why this node cannot trade the account; empty if it can
+  ServiceHooks::BrokerReach broker_reach{};  // whether this node can reach the broker
+  bool lacks_only_programs = false;          // the node is unready only because a strategy's program cannot run
+  std::vector<WorkerHealth> workers{};       // the worker threads of the child processes
 
   void add(std::string_view account, const std::string& name, const SupervisedProcess::Status& process);
 };
@@ -42,9 +42,9 @@ class AccountService {
   BrokerSupervisor broker_;
   StandbyCheck standby_{data_, account_};
   bool runs_broker_ = false;
-  std::map<std::string, SupervisedProcess> others_;
+  std::map<std::string, SupervisedProcess> feeds_and_notifier_;
   std::map<std::string, std::string> interpreters_;  // by the text of a strategy file; empty if it runs no program
-  std::string missing_;
+  std::string interpreter_error_;
 };
 
 }  // namespace tally

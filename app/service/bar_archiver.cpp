@@ -1,3 +1,5 @@
+// Copies an account's price bars into this node's size-limited archive. The leader reads them from its broker process, and a
+// follower reads them from the leader's archive. Offsets count journal entries.
 #include "app/service/bar_archiver.hpp"
 
 #include <algorithm>
@@ -22,9 +24,9 @@ auto archive_deadline() { return std::chrono::steady_clock::now() + std::chrono:
 
 std::uint64_t bytes_in_directory(const std::filesystem::path& directory) {
   std::uint64_t bytes = 0;
-  std::error_code gone;
-  for (const auto& file : std::filesystem::directory_iterator(directory, gone))
-    if (const std::uintmax_t size = file.file_size(gone); !gone) bytes += size;
+  std::error_code error;
+  for (const auto& file : std::filesystem::directory_iterator(directory, error))
+    if (const std::uintmax_t size = file.file_size(error); !error) bytes += size;
   return bytes;
 }
 
@@ -38,13 +40,13 @@ bool holds_only_dust(const Journal& journal, Symbol account) {
 }  // namespace
 
 void BarArchiver::append(const std::vector<EntryPtr>& entries, const Journal& journal) {
-  if (until_limits_ == 0) {
+  if (entries_until_limit_reload_ == 0) {
     const std::uint64_t bytes = (profile_in_force(data_, account_).service.bars_max_mb << 20U) / 2;
     archive_.set_limits(bytes == 0 ? BarArchiveLimits{}
                                    : BarArchiveLimits{bytes / bounded_archive_segments, bounded_archive_segments - 2});
-    until_limits_ = archive_review_every;
+    entries_until_limit_reload_ = archive_review_every;
   }
-  until_limits_ -= std::min<Offset>(until_limits_, entries.size());
+  entries_until_limit_reload_ -= std::min<Offset>(entries_until_limit_reload_, entries.size());
   archive_.append(entries, [&] { return flow_times(journal, account_); });
 }
 
@@ -70,10 +72,10 @@ bool BarArchiver::should_renew_record(const Journal& journal) {
     return false;
   }
   // Resting stops do not prevent the replacement, because the new record restores them from the account's journal.
-  const auto rests = [](const StandingOrder& order) {
+  const auto is_resting_stop = [](const StandingOrder& order) {
     return is_stop_id(order.order.text()) && !order.venue_order.empty() && order.filled == Quantity{};
   };
-  return status && status->connected && std::ranges::all_of(status->orders, rests);
+  return status && status->connected && std::ranges::all_of(status->orders, is_resting_stop);
 }
 
 bool BarArchiver::copy_from_broker(int pid, const Journal& journal) {

@@ -28,9 +28,9 @@ class BarArchiver {
   const DataDirectory data_;
   const Symbol account_;
   BarArchive archive_;
-  Offset until_limits_ = 0;  // entries to append before the limits are read again
-  Offset measured_at_ = 0;   // the record's end when its size was last measured
-  int pid_ = 0;              // the broker process that the next three members refer to
+  Offset entries_until_limit_reload_ = 0;  // entries to append before the limits are read again
+  Offset measured_at_ = 0;                 // the record's end when its size was last measured
+  int pid_ = 0;                            // the broker process that the next three members refer to
   std::optional<RemoteBarTape> broker_;
   Offset next_ = 1;
   // The venue settings that the scoreboard uses to simulate fills. They are archived before the process's first bar.

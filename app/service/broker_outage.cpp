@@ -1,3 +1,5 @@
+// Detects a lasting loss of the broker connection, and then marks this node as unready for a while, so that another node can
+// become the leader.
 #include "app/service/broker_outage.hpp"
 
 #include <utility>

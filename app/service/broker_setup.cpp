@@ -1,3 +1,5 @@
+// Loads and validates the configuration of the broker process that tallyd runs for an account. inspect_broker() also checks this
+// machine's keys and adapter, and fingerprints the inputs, so that a change restarts the process.
 #include "app/service/broker_setup.hpp"
 
 #include <boost/json.hpp>
@@ -48,11 +50,11 @@ std::string secrets_of(const BrokerConfig& config) {
 void require_adapter_program(const ExternalSettings& settings) {
   if (find_executable(settings.command.front(), settings.directory).empty())
     throw ProfileError("the adapter needs the program '" + settings.command.front() + "', which is not installed");
-  for (const std::string& word : settings.command)
+  for (const std::string& argument : settings.command)
     for (const char* extension : {".py", ".js", ".mjs", ".sh"})
-      if (&word != &settings.command.front() && word.ends_with(extension) && word.find_first_of(" =") == std::string::npos &&
-          !std::filesystem::exists(settings.directory / word))
-        throw ProfileError("the adapter's script " + (settings.directory / word).string() + " does not exist");
+      if (&argument != &settings.command.front() && argument.ends_with(extension) &&
+          argument.find_first_of(" =") == std::string::npos && !std::filesystem::exists(settings.directory / argument))
+        throw ProfileError("the adapter's script " + (settings.directory / argument).string() + " does not exist");
 }
 
 }  // namespace

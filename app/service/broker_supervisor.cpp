@@ -1,3 +1,6 @@
+// Runs one account's broker process while this node is the leader, and handles the operator's requests for it. The process keeps
+// its own journal, called its record, which a BrokerDesk can edit. A FIX session without a sequence reset is pinned to one node.
+// process_.plan() sets the desired command line, and nullopt stops the process.
 #include "app/service/broker_supervisor.hpp"
 
 #include <spdlog/spdlog.h>
@@ -88,33 +91,33 @@ BrokerSupervisor::Condition BrokerSupervisor::replan(const Journal& journal) {
   } else if ((node_ && node_->venue_connected()) || Clock::now() - failed_at_ > broker_failure_remembered) {
     failure_.clear();
   }
-  Condition now = condition(journal);
-  const bool can_run = now.leads && port_ && now.obstacle.empty() && (setup_.missing.empty() || now.process.planned);
-  process_.plan(can_run && !amending_ && keep_assignment() ? std::optional(process_plan()) : std::nullopt);
-  now.process = process_.status();
-  return now;
+  Condition state = condition(journal);
+  const bool can_run = state.leads && port_ && state.obstacle.empty() && (setup_.missing.empty() || state.process.planned);
+  process_.plan(can_run && !amending_ && sync_session_assignment() ? std::optional(process_plan()) : std::nullopt);
+  state.process = process_.status();
+  return state;
 }
 
 BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) const {
-  Condition now{journal_ != nullptr, process_.status(), setup_.missing.empty() ? failure_ : setup_.missing};
-  if (now.unready.empty()) {
-    now.unready = outage_.unready(Clock::now());
-    now.is_cut_off = !now.unready.empty();
+  Condition state{journal_ != nullptr, process_.status(), setup_.missing.empty() ? failure_ : setup_.missing};
+  if (state.unready.empty()) {
+    state.unready = outage_.unready(Clock::now());
+    state.is_cut_off = !state.unready.empty();
   }
-  now.outdated_adapter = setup_.outdated_adapter;
-  now.may_be_general = setup_.missing.empty() && !now.unready.empty();
+  state.outdated_adapter = setup_.outdated_adapter;
+  state.may_be_general = setup_.missing.empty() && !state.unready.empty();
   const auto& assignment = authorization_.assignment;
-  if (now.leads && format_ && format_() < format_with_order_deadlines) {
-    now.obstacle = "the broker process cannot follow the leader until all cluster nodes are upgraded";
+  if (state.leads && format_ && format_() < format_with_order_deadlines) {
+    state.obstacle = "the broker process cannot follow the leader until all cluster nodes are upgraded";
   } else if (!profile_.service.simulated_broker && authorization_.is_unconfirmed_copy(journal, account_)) {
-    now.obstacle = "this account was restored or recovered, and its original may still be trading";
-    now.needs_confirmation = true;
+    state.obstacle = "this account was restored or recovered, and its original may still be trading";
+    state.needs_confirmation = true;
   } else if (setup_.is_stationary && assignment && !assignment->session_store.empty()) {
-    now.placement = "the FIX session stays on node " + assignment->node + ", because resetOnLogon is not set";
-    now.is_elsewhere = now.needs_confirmation = assignment->session_store != session_store_;
-    if (now.is_elsewhere) now.obstacle = now.placement;
+    state.placement = "the FIX session stays on node " + assignment->node + ", because resetOnLogon is not set";
+    state.is_elsewhere = state.needs_confirmation = assignment->session_store != session_store_;
+    if (state.is_elsewhere) state.obstacle = state.placement;
   }
-  return now;
+  return state;
 }
 
 ProcessPlan BrokerSupervisor::process_plan() const {
@@ -131,7 +134,7 @@ BrokerConnectionAssigned BrokerSupervisor::assignment_here(OperatorId by, const 
 }
 
 // Journals that the session is pinned to this node, or is no longer pinned. Returns false until the process may start.
-bool BrokerSupervisor::keep_assignment() {
+bool BrokerSupervisor::sync_session_assignment() {
   const BrokerConnectionAssigned recorded = authorization_.assignment.value_or(BrokerConnectionAssigned{});
   const bool is_here = recorded.session_store == session_store_;
   if (node_ && !profile_.service.simulated_broker && Clock::now() - assigned_at_ > std::chrono::seconds(2) &&
@@ -220,10 +223,12 @@ BrokerStatus BrokerSupervisor::status() const {
   {
     const std::lock_guard lock(mutex_);
     require_broker();
-    const Condition now = condition(*journal_);
+    const Condition state = condition(*journal_);
     stopped.venue = profile_.venue.venue.text();
     stopped.account = profile_.account.account;
-    stopped.why = !now.obstacle.empty() ? now.obstacle : !now.unready.empty() ? now.unready : "the broker process is starting";
+    stopped.why = !state.obstacle.empty()  ? state.obstacle
+                  : !state.unready.empty() ? state.unready
+                                           : "the broker process is starting";
   }
   try {
     return standing_of_running(directory_.broker()).value_or(stopped);

@@ -65,7 +65,7 @@ class BrokerSupervisor {
   Condition condition(const Journal& journal) const;
   ProcessPlan process_plan() const;
   BrokerConnectionAssigned assignment_here(OperatorId by, const std::string& reason) const;
-  bool keep_assignment();
+  bool sync_session_assignment();
   void require_broker() const;
   void record(Message message, std::unique_lock<std::mutex>& lock);
 
@@ -79,7 +79,7 @@ class BrokerSupervisor {
   Profile profile_;
   BrokerSetup setup_;
   KeyMarks key_marks_;
-  std::string session_store_;
+  std::string session_store_;  // a random id of this node's storage, to which a FIX session can be pinned
   BrokerAuthorization authorization_;
   const Journal* journal_ = nullptr;  // set while this node leads
   ServiceHooks::Format format_;

@@ -1,3 +1,4 @@
+// tallyd's last resort for a hung worker thread. A thread cannot be killed, so the process re-executes itself or exits.
 #include "app/service/escalation.hpp"
 
 #include <fcntl.h>
@@ -12,7 +13,7 @@
 
 namespace tally {
 
-// The child processes end with the threads that started them.
+// The restart also ends the child processes, because each is signalled when the thread that started it ends.
 void restart_on_unstoppable_worker(char** arguments) {
   while (::waitpid(-1, nullptr, WNOHANG) > 0) continue;  // reap the children from before a restart
   std::error_code unknown;

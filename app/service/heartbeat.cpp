@@ -1,3 +1,4 @@
+// Liveness checks between processes: child processes send heartbeats to tallyd, and tallyd pings the systemd watchdog.
 #include "app/service/heartbeat.hpp"
 
 #include <fcntl.h>

@@ -1,3 +1,5 @@
+// A standby node's test of its broker API keys. The test is skipped if a second login could disturb the leader's session. Short
+// fingerprints show whether both nodes use the same key.
 #include "app/service/key_check.hpp"
 
 #include <algorithm>

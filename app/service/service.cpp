@@ -1,4 +1,5 @@
-// The service's workers, which keep the child processes in line with the configuration.
+// tallyd's supervisor of child processes (console, brokers, feed recorders and notifiers). Its background workers keep the
+// processes in line with the configuration, raise alerts and archive bars.
 #include "app/service/service.hpp"
 
 #include <spdlog/spdlog.h>
@@ -180,10 +181,10 @@ const Profile& Service::current_profile(Symbol account) {
   if (std::error_code missing; !std::filesystem::exists(file, missing))
     return profiles_.insert_or_assign(account, ParsedProfile{"", profile_in_force(data_, account)}).first->second.profile;
   std::string text = yaml_text_of(file);
-  auto known = profiles_.find(account);
-  if (known == profiles_.end() || known->second.text != text)
-    known = profiles_.insert_or_assign(account, ParsedProfile{std::move(text), profile_in_force(data_, account)}).first;
-  return known->second.profile;
+  auto cached = profiles_.find(account);
+  if (cached == profiles_.end() || cached->second.text != text)
+    cached = profiles_.insert_or_assign(account, ParsedProfile{std::move(text), profile_in_force(data_, account)}).first;
+  return cached->second.profile;
 }
 
 void Service::configure(const Host& host) {

@@ -74,7 +74,7 @@ void Service::raise_alerts(const Host& host, Worker& caller) {
         caller.beat();
       }
   if (!present.empty()) caller.wake_after(service_alert_check_every);
-  std::erase_if(problems_, [&](const auto& known) { return !present.contains(known.first); });
+  std::erase_if(problems_, [&](const auto& tracked) { return !present.contains(tracked.first); });
 }
 
 std::string Service::unready(Symbol account) const {

@@ -1,3 +1,4 @@
+// The control-socket operations that query and change the broker process, and that record alerts about child processes.
 #include "app/service/service_operations.hpp"
 
 #include <boost/json.hpp>

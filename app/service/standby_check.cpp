@@ -1,3 +1,5 @@
+// Periodic tests that a standby node could take over an account: its strategy programs must start, and its broker API keys must
+// work. Failed tests are repeated with a back-off.
 #include "app/service/standby_check.hpp"
 
 #include <spdlog/spdlog.h>
@@ -14,15 +16,15 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::seconds standby_check_every{5};
-constexpr std::chrono::minutes standby_proof_lasts{10};
+constexpr std::chrono::minutes standby_retest_interval{10};
 constexpr std::chrono::seconds program_retest_pause_max{30}, outage_retest_pause_max{10};
 constexpr std::chrono::minutes key_retest_pause_max{1};  // a broker may lock a key after many failed logins
 
 }  // namespace
 
 bool StandbyCheck::Test::is_due(Clock::duration pause_max) const {
-  const Clock::duration pause =
-      failures == 0 ? Clock::duration(standby_proof_lasts) : Clock::duration(std::chrono::seconds(1 << std::min(failures, 10)));
+  const Clock::duration pause = failures == 0 ? Clock::duration(standby_retest_interval)
+                                              : Clock::duration(std::chrono::seconds(1 << std::min(failures, 10)));
   return !ran_at || Clock::now() - *ran_at >= std::min(pause, pause_max);
 }
 
@@ -85,7 +87,7 @@ void StandbyCheck::test_programs(bool leads) {
     } catch (const StrategyFileError&) {
       continue;  // the leader reports an invalid strategy
     }
-    if (!watch->poll() && !test.is_due(test.failures > 0 ? program_retest_pause_max : standby_proof_lasts)) continue;
+    if (!watch->poll() && !test.is_due(test.failures > 0 ? program_retest_pause_max : standby_retest_interval)) continue;
     const strategy::Program& program = *watch->program();
     const auto evaluator = program.extensions.program
                                ? evaluator_factory(setting, {worker_.stop_token(), [this] { worker_.beat(); }})(program)
@@ -131,7 +133,7 @@ void StandbyCheck::test_keys(const std::function<bool()>& leads, const ControlSe
   const bool is_urgent = !leader->connected && (reached_broker_ || keys_.failures > 0);
   const Clock::duration pause_max = is_urgent            ? outage_retest_pause_max
                                     : keys_.failures > 0 ? key_retest_pause_max
-                                                         : standby_proof_lasts;
+                                                         : standby_retest_interval;
   if (!setup.missing.empty() || !keys_.is_due(pause_max)) return;
   const KeyCheck result = check_keys(service_broker_config(data_, profile_), leader->keys, stop.get_token());
   if (stop.stop_requested()) return;

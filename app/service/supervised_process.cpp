@@ -1,3 +1,5 @@
+// Supervision of one child process of tallyd. A thread runs the current plan (the desired command line), and restarts the process
+// with a back-off if it exits or its heartbeat stops.
 #include "app/service/supervised_process.hpp"
 
 #include <fcntl.h>
