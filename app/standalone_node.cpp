@@ -1,3 +1,5 @@
+// Hosts one account in a tallyd without a cluster. A configuration change rebuilds the account (Running), and control requests
+// wait until it is back.
 #include "app/standalone_node.hpp"
 
 #include <spdlog/spdlog.h>
@@ -81,8 +83,8 @@ AccountNode& StandaloneNode::build(Profile profile) {
   if (!scrubber_)
     scrubber_.emplace(journal_, [this](const JournalDamaged& damage) {
       try {
-        with_account([&](Running& now) {
-          now.node->record(Code::LOG_DAMAGED, Severity::critical, std::string(damage.shard.text()), damage.what());
+        with_account([&](Running& current) {
+          current.node->record(Code::LOG_DAMAGED, Severity::critical, std::string(damage.shard.text()), damage.what());
         });
       } catch (const TryAgain&) {
         spdlog::critical("{}", damage.what());
@@ -91,7 +93,7 @@ AccountNode& StandaloneNode::build(Profile profile) {
   serve_metrics(*running);
   const std::lock_guard lock(mutex_);
   running_ = std::move(running);
-  is_open_ = true;
+  accepts_requests_ = true;
   changed_.notify_all();
   return node;
 }
@@ -113,13 +115,13 @@ void StandaloneNode::serve_metrics(Running& running) const {
 
 void StandaloneNode::tear_down() {
   std::unique_lock lock(mutex_);
-  const auto is_unused = [this] { return users_ == 0; };
+  const auto is_unused = [this] { return active_requests_ == 0; };
   // Wait for running requests to finish. New requests are admitted between attempts, so that a slow request cannot delay a halt
   // command. The attempts get longer, so that overlapping requests cannot postpone the reload forever.
   for (std::chrono::milliseconds attempt{100};; attempt += std::chrono::milliseconds(10)) {
-    is_open_ = false;
+    accepts_requests_ = false;
     if (changed_.wait_for(lock, attempt, is_unused)) break;
-    is_open_ = !has_ended_;
+    accepts_requests_ = !has_ended_;
     changed_.notify_all();
     changed_.wait_for(lock, std::chrono::milliseconds(100), is_unused);
   }
@@ -129,13 +131,13 @@ void StandaloneNode::tear_down() {
 
 void StandaloneNode::with_account(const std::function<void(Running&)>& use) {
   std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, std::chrono::seconds(20), [this] { return is_open_ || has_ended_; });
-  if (!is_open_) throw TryAgain("BUSY: the account is loading a new configuration. Try again");
-  ++users_;
+  changed_.wait_for(lock, std::chrono::seconds(20), [this] { return accepts_requests_ || has_ended_; });
+  if (!accepts_requests_) throw TryAgain("BUSY: the account is loading a new configuration. Try again");
+  ++active_requests_;
   lock.unlock();
-  const std::shared_ptr<void> leaves(nullptr, [this](void*) {
+  const std::shared_ptr<void> finish_request(nullptr, [this](void*) {
     const std::lock_guard again(mutex_);
-    if (--users_ == 0) changed_.notify_all();
+    if (--active_requests_ == 0) changed_.notify_all();
   });
   use(*running_);
 }

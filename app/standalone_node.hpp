@@ -41,11 +41,11 @@ class StandaloneNode {
   std::optional<TopicServer> topics_;
   bool publishes_indicators_ = false;
 
-  std::mutex mutex_;  // guards is_open_, has_ended_ and users_
+  std::mutex mutex_;  // guards the next four members
   std::condition_variable changed_;
-  bool is_open_ = false;
+  bool accepts_requests_ = false;
   bool has_ended_ = false;
-  std::size_t users_ = 0;
+  std::size_t active_requests_ = 0;
 
   std::optional<JournalScrubber> scrubber_;
   AccountConfiguration configuration_;

@@ -1,4 +1,5 @@
-// Display text for two values of a trace whose JSON spelling is fixed by earlier releases.
+// Display labels for an intent's trace (the history of one requested trade). The JSON keeps an older wording for compatibility,
+// so these functions translate it.
 #pragma once
 
 #include <string>

@@ -1,3 +1,5 @@
+// Stages the files of a new account for `tally init`, and moves them into the data directory. The journal is moved last, so an
+// interruption leaves no partial account.
 #include "app/setup/account_draft.hpp"
 
 #include <algorithm>

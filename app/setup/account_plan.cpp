@@ -1,3 +1,5 @@
+// Turns the answers to `tally init` (an AccountPlan) into the new account's YAML profile, first subscriptions and opening
+// balances.
 #include "app/setup/account_plan.hpp"
 
 #include <numeric>
@@ -92,8 +94,8 @@ std::string first_profile_text(const AccountPlan& plan) {
 }
 
 FirstSubscriptions first_subscriptions(const AccountPlan& plan, Money capital) {
-  std::int64_t shares = 0;
-  for (const ChosenStrategy& strategy : plan.strategies) shares += std::ssize(strategy.bind);
+  std::int64_t capital_parts = 0;
+  for (const ChosenStrategy& strategy : plan.strategies) capital_parts += std::ssize(strategy.bind);
   FirstSubscriptions first;
   std::map<ProductId, int> counts;
   const std::string prefix = std::string(plan.investor.text()) + '-';
@@ -109,7 +111,7 @@ FirstSubscriptions first_subscriptions(const AccountPlan& plan, Money capital) {
                      plan.investor,
                      source,
                      {},
-                     cents_of_fraction(capital, std::ssize(strategy.bind), shares),
+                     cents_of_fraction(capital, std::ssize(strategy.bind), capital_parts),
                      *strategy.slots,
                      terms};
       for (const StrategyBinding& bound : strategy.bind) {
@@ -123,7 +125,7 @@ FirstSubscriptions first_subscriptions(const AccountPlan& plan, Money capital) {
       std::string name = prefix + std::string(bound.product.text());
       if (const int count = ++counts[bound.product]; count > 1) name += '-' + std::to_string(count);
       first.single.push_back({fresh_key(), SubscriptionId(name), plan.investor, source, bound.product,
-                              cents_of_fraction(capital, 1, shares), terms});
+                              cents_of_fraction(capital, 1, capital_parts), terms});
     }
   }
   return first;

@@ -26,7 +26,7 @@
 namespace tally {
 namespace {
 
-Money typed_amount(const std::string& text) {
+Money parse_amount_answer(const std::string& text) {
   const Money amount = Money::parse(text);
   if (amount < Money{} || whole_units(amount, one_cent).residual != Money{})
     throw BadRequest("'" + text + "' must be in whole cents, and not negative");
@@ -34,7 +34,7 @@ Money typed_amount(const std::string& text) {
 }
 
 // A fraction such as 0.01, a percentage such as 1%, or `all`.
-Ratio typed_risk(const std::string& text) {
+Ratio parse_risk_answer(const std::string& text) {
   const Ratio risk = text == "all" ? Ratio::whole(1)
                      : text.ends_with('%')
                          ? Ratio::from_units(Ratio::parse(text.substr(0, text.find_last_not_of(" %") + 1)).units() / 100)
@@ -43,7 +43,7 @@ Ratio typed_risk(const std::string& text) {
   return risk;
 }
 
-std::optional<std::int64_t> typed_slots(const std::string& text, std::int64_t products) {
+std::optional<std::int64_t> parse_slots_answer(const std::string& text, std::int64_t products) {
   if (text == "none") return std::nullopt;
   std::int64_t slots = 0;
   if (!yaml_text::read_number(text, slots) || slots < 1 || slots > products)
@@ -51,7 +51,7 @@ std::optional<std::int64_t> typed_slots(const std::string& text, std::int64_t pr
   return slots;
 }
 
-bool names_word(const std::string& text, const std::string& word) {
+bool contains_whole_word(const std::string& text, const std::string& word) {
   const auto is_letter = [&](std::size_t at) {
     return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
   };
@@ -103,15 +103,16 @@ class AccountSetup {
   }
 
  private:
-  void ask(const SetupQuestion& question, const std::string& given, const std::function<void(const std::string&)>& take) const {
-    answer_question(question, given, interactive_, take);
+  void ask(const SetupQuestion& question, const std::string& given,
+           const std::function<void(const std::string&)>& accept_answer) const {
+    answer_question(question, given, interactive_, accept_answer);
   }
 
   // An account on synthetic prices is a first try, so it takes the defaults for all but five questions.
   bool asks_details() const { return interactive_ && plan_.broker; }
   void ask_detail(const SetupQuestion& question, const std::string& given,
-                  const std::function<void(const std::string&)>& take) const {
-    answer_question(question, given, asks_details(), take);
+                  const std::function<void(const std::string&)>& accept_answer) const {
+    answer_question(question, given, asks_details(), accept_answer);
   }
 
   // until_it_works() retries a step that may fail because of an earlier answer. Given the error, `correction` returns the
@@ -163,10 +164,10 @@ class AccountSetup {
   }
 
   void ask_for_money() {
-    ask({"--money", "Money (paper or real)", real_ ? "real" : "paper"}, answers_.money, [&](const std::string& money) {
+    ask({"--money", "Money (paper or real)", real_money_ ? "real" : "paper"}, answers_.money, [&](const std::string& money) {
       if (money != "paper" && money != "real") throw BadRequest("choose paper or real");
-      real_ = money == "real";
-      plan_.broker->choose_real_money(real_);
+      real_money_ = money == "real";
+      plan_.broker->choose_real_money(real_money_);
     });
     for (const std::string& setting : answers_.settings) plan_.broker->set(setting);
   }
@@ -183,7 +184,7 @@ class AccountSetup {
 
   void ask_for_strategies() {
     plan_.strategies.clear();
-    const char* example = real_ ? "" : plan_.broker ? "crossing" : "quickstart";
+    const char* example = real_money_ ? "" : plan_.broker ? "crossing" : "quickstart";
     for (const std::string& given : answers_.strategies.empty() ? std::vector<std::string>(1) : answers_.strategies)
       ask({"--strategy", "Strategy (a file, or an example such as crossing or breakout)", chosen_strategy_.value_or(example)},
           given, [&](const std::string& choice) {
@@ -191,7 +192,8 @@ class AccountSetup {
             if (choice != example) chosen_strategy_ = choice;
           });
     for (ChosenStrategy& strategy : plan_.strategies) {
-      if (!answers_.risk.empty()) ask({"--risk", ""}, answers_.risk, [&](const auto& text) { strategy.risk = typed_risk(text); });
+      if (!answers_.risk.empty())
+        ask({"--risk", ""}, answers_.risk, [&](const auto& text) { strategy.risk = parse_risk_answer(text); });
       ask_for_slots(strategy);
     }
   }
@@ -227,7 +229,7 @@ class AccountSetup {
     }
     ask_detail(
         {"--slots", "How many products " + strategy.name + " holds at once (or none, to give each its own capital)", "none"},
-        answers_.slots, [&](const std::string& text) { strategy.slots = typed_slots(text, products); });
+        answers_.slots, [&](const std::string& text) { strategy.slots = parse_slots_answer(text, products); });
   }
 
   void connect() {
@@ -247,7 +249,7 @@ class AccountSetup {
   // The questions to repeat after the error `why`. Only interactive answers are repeated. A broker gives the same error for wrong
   // keys and for keys of the other account type, so a second failure also repeats the choice between paper and real money.
   Questions questions_about(const std::string& why) {
-    const auto is_named = [&](const BrokerProduct& product) { return names_word(why, product.symbol); };
+    const auto is_named = [&](const BrokerProduct& product) { return contains_whole_word(why, product.symbol); };
     if (answers_.products.empty() && std::ranges::any_of(plan_.products, is_named))
       return [this] {
         ask_for_products();
@@ -259,9 +261,9 @@ class AccountSetup {
     const bool money = answers_.money.empty() && (!keys || ++refused_keys_ > 1);
     if (!keys && !money) return nullptr;
     return [this, keys, money] {
-      const bool was_real = real_;
+      const bool was_real = real_money_;
       if (money) ask_for_money();
-      if (real_ && !was_real) ask_for_strategies();  // real money gets no default strategy
+      if (real_money_ && !was_real) ask_for_strategies();  // real money gets no default strategy
       if (keys) std::filesystem::remove(draft_.path() / "broker.key");
       provide_keys();
     };
@@ -270,10 +272,10 @@ class AccountSetup {
   void read_account_at_broker() {
     plan_.broker->choose_bars(plan_.bar_ns());
     const BrokerSurvey& survey = plan_.survey = survey_broker(plan_.broker->config(draft_.path()));
-    if (survey.simulated == real_)
-      throw BadRequest(real_ ? "the broker reports a paper account. Choose --money paper, or correct the broker's settings"
-                             : "the broker does not report a paper account. If this is real money, choose --money real. "
-                               "Otherwise set `simulated: true` in the broker file");
+    if (survey.simulated == real_money_)
+      throw BadRequest(real_money_ ? "the broker reports a paper account. Choose --money paper, or correct the broker's settings"
+                                   : "the broker does not report a paper account. If this is real money, choose --money real. "
+                                     "Otherwise set `simulated: true` in the broker file");
     std::cerr << "The broker holds " << survey.cash.text() << ' ' << plan_.currency();
     for (const auto& [product, holding] : survey.holdings) std::cerr << ", " << holding.quantity.text() << ' ' << product.text();
     std::cerr << ".\n";
@@ -311,7 +313,7 @@ class AccountSetup {
     const Money available = whole_units(plan_.survey.cash, one_cent).whole;
     ask({"--deposit", "Opening deposit in " + plan_.currency(), plan_.broker ? available.text() : "100000"}, answers_.deposit,
         [&](const std::string& amount) {
-          plan_.cash = typed_amount(amount);
+          plan_.cash = parse_amount_answer(amount);
           if (plan_.cash == Money{}) throw BadRequest("the deposit must be greater than zero");
           if (plan_.cash > Investor::amount_max) throw BadRequest("the deposit must be at most " + Investor::amount_max.text());
           if (plan_.broker && plan_.cash > available) throw BadRequest("the broker holds only " + available.text());
@@ -329,7 +331,7 @@ class AccountSetup {
     ask({"--opening-balances",
          "Opening balances (a CSV file as in docs/investors.md, or `all` if everything belongs to " +
              std::string(plan_.investor.text()) + ')',
-         real_ ? "" : "all"},
+         real_money_ ? "" : "all"},
         answers_.opening_balances, [&](const std::string& table) {
           opening_table_ = table == "all" ? draft_.path() / "opening-balances.csv" : std::filesystem::path(table);
           if (table == "all") write_file_atomically(opening_table_, sole_owner_table(plan_));
@@ -416,7 +418,7 @@ class AccountSetup {
          "How much to invest (all, or the part of their " + cash.text() + ' ' + plan_.currency() + " that the strategies trade)",
          capital.text()},
         answers_.capital, [&](const std::string& text) {
-          capital = text == "all" ? whole_units(cash, one_cent).whole : typed_amount(text);
+          capital = text == "all" ? whole_units(cash, one_cent).whole : parse_amount_answer(text);
           if (capital > cash) throw BadRequest("the investor has only " + cash.text());
         });
     return capital;
@@ -433,7 +435,7 @@ class AccountSetup {
                 << entry_size_text(one.capital, one.terms, strategy.stops, plan_.currency()) << '\n';
     ask_detail({"--risk", "How much each entry invests (all, or its risk such as 1%)", "all"}, "", [&](const std::string& text) {
       if (text == "1") throw BadRequest("write 1% or all");
-      strategy.risk = typed_risk(text);
+      strategy.risk = parse_risk_answer(text);
     });
   }
 
@@ -442,7 +444,7 @@ class AccountSetup {
   const AccountDraft draft_;
   CommandLine line_;  // for commands to the draft
   AccountPlan plan_;
-  bool real_ = false;
+  bool real_money_ = false;
   int refused_keys_ = 0;
   std::optional<std::string> chosen_strategy_;  // the default if the question is repeated
   std::filesystem::path opening_table_;

@@ -1,3 +1,5 @@
+// Interactive setup of alert delivery to the operator's phone, and of the dead man's switch (an external monitor that raises the
+// alarm when pings stop). Each URL is a secret, which is tested and then stored in a private file.
 #include "app/setup/alert_setup.hpp"
 
 #include <unistd.h>
@@ -16,7 +18,7 @@
 namespace tally {
 namespace {
 
-// The API reads no file that ends in .key.
+// The extension .key protects these files, because the API refuses to read files that have it.
 constexpr const char* phone_secret_file = "phone.key";
 constexpr const char* switch_secret_file = "switch.key";
 
@@ -140,9 +142,9 @@ AlertSetup set_up_alerts(const std::filesystem::path& folder, const std::string&
   const bool interactive = may_ask && can_prompt() && ::isatty(STDERR_FILENO) == 1;
   // The notifier's paths and commands are relative to the data directory. After `sudo -u`, the current directory may be
   // inaccessible, so errors in restoring it are ignored.
-  std::error_code closed;
-  const std::shared_ptr<void> returns(nullptr, [&closed, before = std::filesystem::current_path(closed)](void*) {
-    std::filesystem::current_path(before, closed);
+  std::error_code ignored;
+  const std::shared_ptr<void> restore_directory(nullptr, [&ignored, before = std::filesystem::current_path(ignored)](void*) {
+    std::filesystem::current_path(before, ignored);
   });
   std::filesystem::current_path(folder);
   AlertSetup setup{text};

@@ -1,3 +1,4 @@
+// Per-machine setup for reaching the broker: installs the adapter, and stores API keys from a file or a prompt.
 #include "app/setup/broker_access.hpp"
 
 #include <pwd.h>

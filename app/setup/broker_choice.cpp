@@ -1,3 +1,4 @@
+// Builds the broker.yaml of a new account from the answers to `tally init`, starting from a preset or from the user's own file.
 #include "app/setup/broker_choice.hpp"
 
 #include <algorithm>

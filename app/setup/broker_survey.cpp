@@ -1,3 +1,4 @@
+// Reads a brokerage account's cash, holdings and trading rules for `tally init`. It changes nothing at the broker.
 #include "app/setup/broker_survey.hpp"
 
 #include <boost/json.hpp>
@@ -16,9 +17,9 @@ void survey_instruments(AdapterLink& link, SymbolTable& symbols, backtest::Broke
   for (const auto row : adapter_wire::WireObject(listed).objects("instruments")) {
     const adapter_wire::WireInstrument instrument = adapter_wire::read_instrument(row);
     symbols.update(instrument);
-    const SymbolTable::Row* known = symbols.find(instrument.symbol);
-    if (!known) continue;
-    backtest::ProductAtBroker& terms = broker.of(known->product);
+    const SymbolTable::Row* configured = symbols.find(instrument.symbol);
+    if (!configured) continue;
+    backtest::ProductAtBroker& terms = broker.of(configured->product);
     terms.take_bounds(instrument.rules);
     terms.sessions = instrument.next_change.has_value();
     if (row.has("fee_rate")) terms.fee_rate = std::max(row.decimal<Ratio>("fee_rate"), Ratio{});

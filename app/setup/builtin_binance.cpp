@@ -1,3 +1,5 @@
+// Support for the built-in Binance adapter in `tally init`: its hosts, its feed configuration, and a read of the account's
+// balances.
 #include "app/setup/builtin_binance.hpp"
 
 #include <boost/json.hpp>
@@ -48,9 +50,9 @@ BinanceAddresses::BinanceAddresses(bool real_money)
 
 void BinanceAddresses::set(const std::string& key, const std::string& value) {
   if (!values_.contains(key)) {
-    std::string known;
-    for (const auto& entry : values_) known.append(known.empty() ? "" : ", ").append(entry.first);
-    throw BadRequest("--setting: unknown key '" + key + "'. Choose from " + known);
+    std::string valid_keys;
+    for (const auto& entry : values_) valid_keys.append(valid_keys.empty() ? "" : ", ").append(entry.first);
+    throw BadRequest("--setting: unknown key '" + key + "'. Choose from " + valid_keys);
   }
   values_[key] = key == "caFile" && !value.empty() ? std::filesystem::absolute(value).string() : value;
 }

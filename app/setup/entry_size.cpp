@@ -1,3 +1,4 @@
+// Estimates a strategy's stop distances on synthetic prices, so that `tally init` can show how much a trade entry would invest.
 #include "app/setup/entry_size.hpp"
 
 #include <random>

@@ -7,8 +7,8 @@
 namespace tally {
 
 struct EntryStops {
-  std::optional<bool> always{};  // whether every entry has a stop ratio; none if that is unknown
-  std::optional<Ratio> example{};
+  std::optional<bool> always{};    // whether every entry has a stop ratio; none if that is unknown
+  std::optional<Ratio> example{};  // the stop ratio, if all sampled entries have the same one
 };
 
 // Runs the strategy on synthetic bars until it enters.

@@ -1,3 +1,4 @@
+// Records a new account's default investment plan, `main`, with the proportions of the first investor's subscriptions.
 #include "app/setup/first_plan.hpp"
 
 #include <algorithm>
@@ -24,7 +25,7 @@ OperatorId first_plan_author(std::string name) {
 
 }  // namespace
 
-std::string record_first_plan(const CommandLine& line, InvestorId investor, bool follows) {
+std::string record_first_plan(const CommandLine& line, InvestorId investor, bool investor_follows_plan) {
   const auto node = open_node(line.where);
   const auto journal = node->journal();
   ShardReading reading(*journal, node->account());
@@ -35,7 +36,8 @@ std::string record_first_plan(const CommandLine& line, InvestorId investor, bool
   const std::string name(investor.text());
   const std::string text = "  The plan main has these proportions, and `tally investor add` invests by it.\n";
   book(SetPlan{fresh_key(), by, plan});
-  if (!follows) return text + "  To invest new deposits of " + name + " too, run `tally investor plan " + name + " main`.\n";
+  if (!investor_follows_plan)
+    return text + "  To invest new deposits of " + name + " too, run `tally investor plan " + name + " main`.\n";
   book(FollowPlan{fresh_key(), by, investor, plan.name});
   book(KeepCash{fresh_key(), by, investor});  // the first deposit is already allocated, even if not yet posted
   return text + "  New deposits of " + name + " follow it too.\n";

@@ -6,8 +6,8 @@
 
 namespace tally {
 
-// Records the plan and returns text for the summary. If `follows` is set, the investor's new deposits are invested by the plan.
-// Returns an empty string if the subscriptions make no valid plan, for example without capital.
-std::string record_first_plan(const CommandLine& line, InvestorId investor, bool follows);
+// Records the plan and returns text for the summary. If `investor_follows_plan` is set, the investor's new deposits are invested
+// by the plan. Returns an empty string if the subscriptions make no valid plan, for example without capital.
+std::string record_first_plan(const CommandLine& line, InvestorId investor, bool investor_follows_plan);
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// Terminal prompts for setup. An answer comes from a command-line option (`given`), from the user, or from the default.
 #include "app/setup/prompt.hpp"
 
 #include <unistd.h>
@@ -23,14 +24,14 @@ std::string typed_answer(const SetupQuestion& question) {
 bool can_prompt() { return ::isatty(STDIN_FILENO) == 1; }
 
 void answer_question(const SetupQuestion& question, const std::string& given, bool interactive,
-                     const std::function<void(const std::string&)>& take) {
+                     const std::function<void(const std::string&)>& accept_answer) {
   const bool prompts = interactive && given.empty();
   for (int attempt = 1;; ++attempt) {
     std::string answer = prompts ? typed_answer(question) : given;
     if (answer.empty()) answer = question.default_answer;
     try {
       if (answer.empty()) throw BadRequest("an answer is required" + (prompts ? "" : ". " + question.text));
-      return take(answer);
+      return accept_answer(answer);
     } catch (const std::exception& error) {
       const std::string prefix = question.option + ": ";
       std::string why = error.what();

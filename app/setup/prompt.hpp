@@ -16,9 +16,9 @@ struct SetupQuestion {
   std::string default_answer{};  // empty: an answer is required
 };
 
-// Passes the answer to `take`, which throws if it is invalid. The answer is `given`, or else it is typed if `interactive`, or
-// else it is the default. An invalid typed answer is asked for again. Throws CommandFailed.
+// Passes the answer to `accept_answer`, which throws if it is invalid. The answer is `given`, or else it is typed if
+// `interactive`, or else it is the default. An invalid typed answer is asked for again. Throws CommandFailed.
 void answer_question(const SetupQuestion& question, const std::string& given, bool interactive,
-                     const std::function<void(const std::string&)>& take);
+                     const std::function<void(const std::string&)>& accept_answer);
 
 }  // namespace tally

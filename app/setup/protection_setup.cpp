@@ -1,3 +1,4 @@
+// The questions of `tally init` on protective stops, margin close-out and a guarantor. The answers are added to the YAML profile.
 #include "app/setup/protection_setup.hpp"
 
 #include <iostream>
@@ -11,7 +12,7 @@
 namespace tally {
 namespace {
 
-std::string typed_stops(const AccountPlan& plan, const std::string& multiple) {
+std::string protective_stops_yaml(const AccountPlan& plan, const std::string& multiple) {
   if (multiple == "none" || multiple == "no") return "";
   const Ratio ratio = Ratio::parse(multiple);
   if (ratio <= Ratio{}) throw BadRequest("the multiple must be above 0, or none");
@@ -35,7 +36,7 @@ std::string with_protection(std::string profile, const AccountPlan& plan, const 
   answer_question(
       {"--stop-multiple", "Protective stop orders (a multiple of the strategy's stop distance, or none. 2 is recommended)",
        offers_stops ? "2" : "none"},
-      answers.stop_multiple, offers_stops, [&](const std::string& text) { section = typed_stops(plan, text); });
+      answers.stop_multiple, offers_stops, [&](const std::string& text) { section = protective_stops_yaml(plan, text); });
 
   const bool asks = interactive && (plan.survey.terms.allow_short || plan.survey.terms.allow_credit);
   if (asks && answers.close_out.empty())

@@ -1,3 +1,5 @@
+// Loads and checks a strategy that the user chose in `tally init`, collects its files, and binds its roles (placeholders) to
+// products.
 #include "app/setup/strategy_choice.hpp"
 
 #include <algorithm>

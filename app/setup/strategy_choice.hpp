@@ -15,12 +15,13 @@ struct ChosenStrategy {
   std::map<std::string, std::string> files{};  // the contents of `file` and of the files that it references
   std::vector<StrategyBinding> bind{};         // a single role can have several products
   std::int64_t bar_ns = 0;
-  std::string anchor{};
+  std::string anchor{};  // the base timeframe, such as "1h"
   EntryStops stops{};
-  bool ranks = false;                   // it chooses among its products, so they should share their capital
-  std::string own_slots{};              // the value of its parameter `slots`, if it has one
-  std::optional<std::int64_t> slots{};  // the slots of its subscription group; if unset, one subscription per product
-  std::optional<Ratio> risk{};          // the risk fraction; if unset, the default sizing applies
+  bool ranks = false;       // it chooses among its products, so they should share their capital
+  std::string own_slots{};  // the value of its parameter `slots`, if it has one
+  // The number of positions that share its capital; if unset, each product has its own subscription.
+  std::optional<std::int64_t> slots{};
+  std::optional<Ratio> risk{};  // the risk fraction; if unset, the default sizing applies
 };
 
 // `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Throws std::runtime_error.

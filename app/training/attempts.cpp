@@ -1,3 +1,5 @@
+// Counts the training attempts on the same price series, for the multiple-testing correction. A series is identified by the hash
+// of its first 1,000 bars. Repeating an identical attempt does not increase the count.
 #include "app/training/attempts.hpp"
 
 #include <bit>
@@ -25,20 +27,20 @@ std::string series_of(std::span<const AnchorBar> bars) {
   return bars_hash_of(bars.first(std::min<std::size_t>(bars.size(), 1'000)));
 }
 
-std::uint64_t count_attempt(const std::filesystem::path& directory, const std::string& series, const std::string& what) {
+std::uint64_t count_attempt(const std::filesystem::path& directory, const std::string& series, const std::string& settings) {
   std::filesystem::create_directories(directory);
   const std::filesystem::path file = directory / "attempts";
-  const std::string own = series + ' ' + what;
-  std::uint64_t before = 0;
+  const std::string attempt_line = series + ' ' + settings;
+  std::uint64_t earlier_attempts = 0;
   std::ifstream in(file);
   for (std::string line; std::getline(in, line);) {
-    if (line == own) return before + 1;
-    before += line.starts_with(series + ' ') ? 1 : 0;
+    if (line == attempt_line) return earlier_attempts + 1;
+    earlier_attempts += line.starts_with(series + ' ') ? 1 : 0;
   }
   std::ofstream out(file, std::ios::app);
-  out << own + '\n' << std::flush;
+  out << attempt_line + '\n' << std::flush;
   if (!out) throw std::system_error(errno, std::generic_category(), file.string());
-  return before + 1;
+  return earlier_attempts + 1;
 }
 
 }  // namespace tally::training

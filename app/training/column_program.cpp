@@ -1,3 +1,5 @@
+// Runs a user's shell command that computes a model feature. The command reads bars as CSV, and prints each value with the time
+// at which it became known.
 #include "app/training/column_program.hpp"
 
 #include <unistd.h>
@@ -67,7 +69,7 @@ double value_of(std::string_view text, const std::string& where) {
 std::vector<Known> run_column_program(const std::string& command, std::span<const AnchorBar> bars) {
   const TemporaryBarCsv input_file(bars);
   const std::string text = output_of(command, input_file.name());
-  std::vector<Known> known;
+  std::vector<Known> values;
   std::size_t number = 0;
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());
@@ -83,14 +85,14 @@ std::vector<Known> run_column_program(const std::string& command, std::span<cons
     const std::size_t comma = line.find(',');
     if (comma == std::string_view::npos) throw ColumnError(where + "expected a time and a value, separated by a comma");
     try {
-      known.push_back({time_of_iso(line.substr(0, comma)).ns, value_of(line.substr(comma + 1), where)});
+      values.push_back({time_of_iso(line.substr(0, comma)).ns, value_of(line.substr(comma + 1), where)});
     } catch (const TimeError& error) {
       throw ColumnError(where + error.what());
     }
-    if (known.size() > 1 && known[known.size() - 2].known_at > known.back().known_at)
+    if (values.size() > 1 && values[values.size() - 2].known_at > values.back().known_at)
       throw ColumnError(where + "known_at is earlier than on the previous line. Sort the output by time");
   }
-  return known;
+  return values;
 }
 
 }  // namespace tally::training

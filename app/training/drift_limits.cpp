@@ -1,3 +1,4 @@
+// Per-feature limits for the drift check of a live model, derived from how much each feature varied within the training data.
 #include "app/training/drift_limits.hpp"
 
 #include <algorithm>

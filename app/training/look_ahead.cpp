@@ -1,3 +1,5 @@
+// Detects look-ahead bias. Features are recomputed on truncated copies of the bars, and must give the same past values as on the
+// whole series.
 #include "app/training/look_ahead.hpp"
 
 #include <algorithm>
@@ -7,13 +9,13 @@ namespace tally::training {
 namespace {
 
 // The length of the k-th truncated series. The cuts are evenly spaced within the first 50,000 bars, to keep the test fast.
-std::size_t cut(std::size_t bars, std::size_t k) {
+std::size_t truncated_length(std::size_t bars, std::size_t k) {
   constexpr std::size_t last = 50'000;
   return std::max<std::size_t>(1, std::min(bars, last) * (k + 1) / (cuts + 1));
 }
 
 // Compares with a tolerance, because a program may sum in a different order when it has more data.
-bool same(double a, double b) {
+bool nearly_equal_values(double a, double b) {
   if (std::isnan(a) || std::isnan(b)) return std::isnan(a) == std::isnan(b);
   return a == b || std::fabs(a - b) <= 1e-9 * std::max(std::fabs(a), std::fabs(b));
 }
@@ -23,18 +25,20 @@ bool same(double a, double b) {
 std::optional<SeesAhead> difference(const std::string& name, const std::vector<Known>& whole, const std::vector<Known>& shorter,
                                     std::int64_t cut_at) {
   for (std::size_t i = 0;; ++i) {
-    const bool is_there = i < whole.size() && whole[i].known_at <= cut_at;
-    const bool was_there = i < shorter.size() && shorter[i].known_at <= cut_at;
-    if (!is_there && !was_there) return std::nullopt;
-    if (is_there && was_there && whole[i].known_at == shorter[i].known_at && same(whole[i].value, shorter[i].value)) continue;
-    return SeesAhead{name, is_there ? whole[i].known_at : shorter[i].known_at, cut_at};
+    const bool in_whole = i < whole.size() && whole[i].known_at <= cut_at;
+    const bool in_truncated = i < shorter.size() && shorter[i].known_at <= cut_at;
+    if (!in_whole && !in_truncated) return std::nullopt;
+    if (in_whole && in_truncated && whole[i].known_at == shorter[i].known_at &&
+        nearly_equal_values(whole[i].value, shorter[i].value))
+      continue;
+    return SeesAhead{name, in_whole ? whole[i].known_at : shorter[i].known_at, cut_at};
   }
 }
 
 std::optional<SeesAhead> column_sees_ahead(const std::string& name, const std::vector<Known>& whole, const ColumnMaker& make,
                                            std::span<const AnchorBar> bars) {
   for (std::size_t k = 0; k < cuts && !bars.empty(); ++k) {
-    const std::span<const AnchorBar> shorter = bars.first(cut(bars.size(), k));
+    const std::span<const AnchorBar> shorter = bars.first(truncated_length(bars.size(), k));
     if (auto found = difference(name, whole, make(shorter), shorter.back().closed_at)) return found;
   }
   return std::nullopt;
@@ -46,7 +50,7 @@ std::optional<SeesAhead> features_see_ahead(const advice::FeatureSetPtr& set, st
   advice::Features whole(set);
   play(whole, bars, columns, [&](std::size_t i) { rows[i].assign(whole.row().begin(), whole.row().end()); });
   for (std::size_t k = 0; k < cuts && !bars.empty(); ++k) {
-    const std::span<const AnchorBar> shorter = bars.first(cut(bars.size(), k));
+    const std::span<const AnchorBar> shorter = bars.first(truncated_length(bars.size(), k));
     advice::Features features(set);
     std::optional<SeesAhead> found;
     play(features, shorter, columns, [&](std::size_t i) {

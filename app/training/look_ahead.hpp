@@ -11,7 +11,7 @@
 
 namespace tally::training {
 
-inline constexpr std::size_t cuts = 20;
+inline constexpr std::size_t cuts = 20;  // the number of truncated copies
 
 // A feature with look-ahead bias, and the first time at which its value differed.
 struct SeesAhead {

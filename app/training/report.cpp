@@ -1,3 +1,5 @@
+// Prints the report of a trained model: its verdict, walk-forward folds, calibration by confidence decile, and feature
+// importance.
 #include "app/training/report.hpp"
 
 #include "files/table.hpp"
@@ -35,10 +37,10 @@ Table folds_of(const ModelFacts& facts) {
 Table reliability_of(const ModelFacts& facts) {
   Table table({{"CONFIDENCE"}, {"SAMPLES", true}, {"PREDICTED", true}, {"OBSERVED", true}});
   for (std::size_t i = 0; i < facts.reliability.size(); ++i) {
-    const advice::Reliability& tenth = facts.reliability[i];
-    if (tenth.rows == 0) continue;
-    table.row({std::to_string(i * 10) + " to " + std::to_string(i * 10 + 10) + " %", std::to_string(tenth.rows),
-               per_cent(tenth.said), per_cent(tenth.came)});
+    const advice::Reliability& decile = facts.reliability[i];
+    if (decile.rows == 0) continue;
+    table.row({std::to_string(i * 10) + " to " + std::to_string(i * 10 + 10) + " %", std::to_string(decile.rows),
+               per_cent(decile.said), per_cent(decile.came)});
   }
   return table;
 }

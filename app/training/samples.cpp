@@ -1,3 +1,5 @@
+// Builds labelled training samples from bars. Labels come either from price barriers or from the results of a strategy's trades.
+// An Answer is one label, and its `asked_at` is the close of the sampled bar.
 #include "app/training/samples.hpp"
 
 #include <algorithm>
@@ -11,14 +13,15 @@ using advice::Answer;
 using advice::BarrierWatch;
 using advice::Features;
 
+// Feeds the bars and imported columns to `features` in time order, and calls `on_bar` for each accepted bar.
 void play(Features& features, std::span<const AnchorBar> bars, const Columns& columns,
-          const std::function<void(std::size_t)>& each) {
+          const std::function<void(std::size_t)>& on_bar) {
   std::vector<std::size_t> next(columns.size());
   for (std::size_t i = 0; i < bars.size(); ++i) {
     for (std::size_t c = 0; c < columns.size(); ++c)
       for (; next[c] < columns[c].size() && columns[c][next[c]].known_at <= bars[i].closed_at; ++next[c])
         features.learn(c, columns[c][next[c]].value);
-    if (features.take(bars[i].closed_at, bars[i].bar)) each(i);
+    if (features.take(bars[i].closed_at, bars[i].bar)) on_bar(i);
   }
 }
 
@@ -33,11 +36,11 @@ Samples empty_samples(const advice::FeatureSetPtr& features, std::span<const Anc
 
 // play(), which also collects the drift samples.
 void play_and_sample(Features& features, std::span<const AnchorBar> bars, const Columns& columns, Matrix& drift_samples,
-                     const std::function<void(std::size_t)>& each) {
+                     const std::function<void(std::size_t)>& on_bar) {
   const std::size_t stride = drift_sample_stride(bars);
   play(features, bars, columns, [&](std::size_t i) {
     if (i % stride == 0 && !features.row().empty()) drift_samples.add(features.row());
-    each(i);
+    on_bar(i);
   });
 }
 
@@ -60,20 +63,20 @@ Samples barrier_samples(const advice::FeatureSetPtr& set, const advice::Label& l
   Features features(set);
   BarrierWatch watch(label);
   Matrix candidates{out.rows.columns, {}};
-  std::vector<std::int64_t> asked_at;
+  std::vector<std::int64_t> candidate_times;
   std::vector<Answer> answers;
-  std::size_t taken = 0;
+  std::size_t bar_count = 0;
   play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     watch.take(bars[i].closed_at, bars[i].bar, answers);
-    if (taken++ % every != 0 || features.row().empty() || !watch.ask()) return;
+    if (bar_count++ % every != 0 || features.row().empty() || !watch.ask()) return;
     candidates.add(features.row());
-    asked_at.push_back(bars[i].closed_at);
+    candidate_times.push_back(bars[i].closed_at);
   });
   std::erase_if(answers, [](const Answer& answer) { return answer.unchanged; });
   // Match the labels to their candidates. A candidate whose outcome is still unknown at the last bar is dropped.
   std::sort(answers.begin(), answers.end(), [](const Answer& a, const Answer& b) { return a.asked_at < b.asked_at; });
-  for (std::size_t row = 0, answer = 0; row < asked_at.size() && answer < answers.size(); ++row) {
-    if (asked_at[row] != answers[answer].asked_at) continue;
+  for (std::size_t row = 0, answer = 0; row < candidate_times.size() && answer < answers.size(); ++row) {
+    if (candidate_times[row] != answers[answer].asked_at) continue;
     const std::span<const float> values = candidates.row(row);
     out.rows.values.insert(out.rows.values.end(), values.begin(), values.end());
     out.answers.push_back(answers[answer++]);

@@ -37,8 +37,8 @@ Samples barrier_samples(const advice::FeatureSetPtr& features, const advice::Lab
 Samples entry_samples(const advice::FeatureSetPtr& features, const strategy::Program& program, double cost,
                       std::span<const AnchorBar> bars, const Columns& columns);
 
-// Calls `each` after every accepted bar, with its index in `bars`.
+// Calls `on_bar` after every accepted bar, with its index in `bars`.
 void play(advice::Features& features, std::span<const AnchorBar> bars, const Columns& columns,
-          const std::function<void(std::size_t)>& each);
+          const std::function<void(std::size_t)>& on_bar);
 
 }  // namespace tally::training

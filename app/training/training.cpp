@@ -1,3 +1,6 @@
+// Trains or imports an XGBoost classifier, tests it walk-forward, calibrates it and serializes the model file. An Answer is a
+// sample's label. In a Test, `said` holds the predicted margins and `yes` the binary labels. ModelFacts is the metadata in the
+// file.
 #include "app/training/training.hpp"
 
 #include <algorithm>
@@ -23,7 +26,7 @@ using advice::Verdict;
 
 namespace {
 
-constexpr std::size_t rows_least = 50;  // the minimum number of training samples
+constexpr std::size_t training_rows_min = 50;  // the minimum number of training samples
 
 // Converts `value` to a Ratio, rounded to a multiple of 1 / `parts`.
 Ratio ratio(double value, std::int64_t parts = 10'000) {
@@ -31,20 +34,20 @@ Ratio ratio(double value, std::int64_t parts = 10'000) {
 }
 
 // Formats a score with three decimals, such as "0.512".
-std::string shown(double value) {
+std::string three_decimal_score(double value) {
   const auto thousandths = std::llround(value * 1'000);
   const std::string digits = std::to_string(thousandths % 1'000);
   return std::to_string(thousandths / 1'000) + '.' + std::string(3 - digits.size(), '0') + digits;
 }
 
-double share_of_yes(std::span<const Answer> answers) {
+double positive_label_rate(std::span<const Answer> answers) {
   if (answers.empty()) return 0.5;
   return static_cast<double>(std::count_if(answers.begin(), answers.end(), [](const Answer& a) { return a.yes; })) /
          static_cast<double>(answers.size());
 }
 
 // One walk-forward fold, with its model and out-of-sample predictions.
-struct Tested {
+struct TestedFold {
   FoldRows rows;
   Forest forest;
   Test test;
@@ -55,7 +58,7 @@ class Training {
   Training(const XgBoost* xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const Terms& terms)
       : xgboost_(xgboost), features_(features), samples_(samples), terms_(terms), weights_(advice::weights_of(samples.answers)) {}
 
-  XgBoostModel trees_of(const std::vector<std::uint32_t>& rows) const {
+  XgBoostModel fit_trees(const std::vector<std::uint32_t>& rows) const {
     Matrix matrix{samples_.rows.columns, {}};
     std::vector<float> yes, weights;
     matrix.values.reserve(rows.size() * matrix.columns);
@@ -71,7 +74,7 @@ class Training {
 
   bool can_train(const std::vector<std::uint32_t>& rows) const {
     const auto yes = std::count_if(rows.begin(), rows.end(), [&](std::uint32_t row) { return samples_.answers[row].yes; });
-    return rows.size() >= rows_least && yes > 0 && yes < static_cast<std::ptrdiff_t>(rows.size());
+    return rows.size() >= training_rows_min && yes > 0 && yes < static_cast<std::ptrdiff_t>(rows.size());
   }
 
   Test test_of(const Forest& forest, const std::vector<std::uint32_t>& rows) const {
@@ -104,7 +107,7 @@ class Training {
       std::vector<std::uint32_t> rest(order.begin(), order.begin() + begin);
       rest.insert(rest.end(), order.begin() + end, order.end());
       std::sort(rest.begin(), rest.end());
-      const Test tested = test_of(forest_of(trees_of(rest)), test);
+      const Test tested = test_of(forest_of(fit_trees(rest)), test);
       auc += advice::auc_of(tested.said, tested.yes) / static_cast<double>(terms_.folds);
     }
     return auc;
@@ -112,13 +115,13 @@ class Training {
 
   Calibration evaluate(ModelFacts& facts) const {
     std::vector<Test> tests;
-    for (const Tested& tested : tested_) tests.push_back(tested.test);
+    for (const TestedFold& tested : tested_) tests.push_back(tested.test);
     const Judged significance = advice::shift_test(tests, terms_.seed);
     facts.auc = ratio(significance.auc);
     facts.chance = ratio(significance.chance, 1'000'000);
     facts.verdict = advice::verdict_of(significance, terms_.attempts);
-    facts.why = sentence(facts.verdict, significance);
-    for (const Tested& tested : tested_) facts.folds.push_back(fold_of(tested));
+    facts.why = verdict_text(facts.verdict, significance);
+    for (const TestedFold& tested : tested_) facts.folds.push_back(fold_of(tested));
     facts.reliability = reliability(tests);
     facts.worth = feature_importances();
     return calibrated(tests, tests.size());
@@ -136,12 +139,12 @@ class Training {
     facts.bars_hash = bars_hash;
     facts.rows = samples_.answers.size();
     facts.seed = terms_.seed;
-    facts.base_rate = ratio(share_of_yes(samples_.answers));
+    facts.base_rate = ratio(positive_label_rate(samples_.answers));
     facts.attempts = terms_.attempts;
     return facts;
   }
 
-  Written written(ModelFacts facts, const XgBoostModel& model, const Calibration& calibration) const {
+  Written serialize(ModelFacts facts, const XgBoostModel& model, const Calibration& calibration) const {
     const Matrix no_samples{features_->names().size(), {}};  // a model that is imported without bars still lists every feature
     const Matrix& drift_samples = samples_.drift_samples.rows() == 0 ? no_samples : samples_.drift_samples;
     const auto deciles = deciles_of(drift_samples);
@@ -154,12 +157,12 @@ class Training {
   // The calibration fitted to the first `count` folds.
   Calibration calibrated(std::span<const Test> tests, std::size_t count) const {
     std::vector<float> weights;
-    for (const Tested& tested : std::span(tested_).first(count))
+    for (const TestedFold& tested : std::span(tested_).first(count))
       weights.insert(weights.end(), weights_.begin() + tested.rows.test_begin, weights_.begin() + tested.rows.test_end);
-    return calibrate(tests.first(count), weights, share_of_yes(samples_.answers));
+    return calibrate(tests.first(count), weights, positive_label_rate(samples_.answers));
   }
 
-  advice::Fold fold_of(const Tested& tested) const {
+  advice::Fold fold_of(const TestedFold& tested) const {
     const std::span<const Answer> answers =
         std::span(samples_.answers).subspan(tested.rows.test_begin, tested.rows.test_end - tested.rows.test_begin);
     return {Time{answers.front().asked_at},
@@ -167,7 +170,7 @@ class Training {
             tested.rows.train.size(),
             answers.size(),
             ratio(advice::auc_of(tested.test.said, tested.test.yes)),
-            ratio(share_of_yes(answers))};
+            ratio(positive_label_rate(answers))};
   }
 
   // The reliability table. Each fold is calibrated on the folds before it, so the first fold is left out.
@@ -196,10 +199,10 @@ class Training {
   std::vector<advice::FeatureImportance> feature_importances() const {
     std::vector<advice::FeatureImportance> out;
     double all = 0;
-    for (const Tested& tested : tested_) all += static_cast<double>(tested.test.yes.size());
+    for (const TestedFold& tested : tested_) all += static_cast<double>(tested.test.yes.size());
     for (std::size_t column = 0; column < samples_.rows.columns; ++column) {
       double lost = 0;
-      for (const Tested& tested : tested_) {
+      for (const TestedFold& tested : tested_) {
         const double share = static_cast<double>(tested.test.yes.size()) / all;
         const auto without = permuted_margins(tested, column);
         lost += share * (advice::auc_of(tested.test.said, tested.test.yes) - advice::auc_of(without, tested.test.yes));
@@ -211,7 +214,7 @@ class Training {
   }
 
   // The fold's predictions with one feature's values shuffled among its rows, for permutation importance.
-  std::vector<float> permuted_margins(const Tested& tested, std::size_t column) const {
+  std::vector<float> permuted_margins(const TestedFold& tested, std::size_t column) const {
     std::vector<std::uint32_t> others(tested.test.yes.size());
     std::iota(others.begin(), others.end(), tested.rows.test_begin);
     advice::Draws(terms_.seed + column).shuffle(others);
@@ -225,18 +228,18 @@ class Training {
     return predicted;
   }
 
-  std::string sentence(Verdict verdict, const Judged& significance) const {
-    std::string score = " The AUC is " + shown(significance.auc) + " (0.5 is random).";
+  std::string verdict_text(Verdict verdict, const Judged& significance) const {
+    std::string score = " The AUC is " + three_decimal_score(significance.auc) + " (0.5 is random).";
     if (terms_.attempts > 1) score += " The test allows for " + std::to_string(terms_.attempts) + " attempts on these bars.";
     if (verdict == Verdict::edge) return "Edge found: the model did significantly better than chance out of sample." + score;
     if (verdict == Verdict::nothing_here)
       return "No edge: the model did not do significantly better than chance out of sample." + score;
     if (significance.spread == 0)
       return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
-    const double visible = advice::auc_visible(significance, terms_.attempts);
-    const double more = std::pow((visible - 0.5) / (advice::auc_worth_finding - 0.5), 2);
-    return "Too few bars: the test cannot detect an edge with an AUC below " + shown(visible) + "." + score + " Provide about " +
-           std::to_string(static_cast<int>(std::ceil(more))) + " times as many bars.";
+    const double detectable_auc = advice::auc_visible(significance, terms_.attempts);
+    const double bars_factor = std::pow((detectable_auc - 0.5) / (advice::auc_worth_finding - 0.5), 2);
+    return "Too few bars: the test cannot detect an edge with an AUC below " + three_decimal_score(detectable_auc) + "." + score +
+           " Provide about " + std::to_string(static_cast<int>(std::ceil(bars_factor))) + " times as many bars.";
   }
 
   const XgBoost* xgboost_;
@@ -244,7 +247,7 @@ class Training {
   const Samples& samples_;
   const Terms& terms_;
   std::vector<float> weights_;  // one per sample
-  std::vector<Tested> tested_;
+  std::vector<TestedFold> tested_;
 };
 
 }  // namespace
@@ -255,15 +258,15 @@ Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, con
   ModelFacts facts = training.facts("XGBoost " + xgboost.version(), bars_hash);
   for (FoldRows& fold : advice::forward_folds(samples.answers, terms.folds, terms.embargo_ns)) {
     if (!training.can_train(fold.train)) continue;
-    Forest forest = training.forest_of(training.trees_of(fold.train));
+    Forest forest = training.forest_of(training.fit_trees(fold.train));
     training.add_test(std::move(fold), std::move(forest));
   }
   const Calibration calibration = training.evaluate(facts);
   std::vector<std::uint32_t> all(samples.answers.size());
   std::iota(all.begin(), all.end(), 0u);
-  if (!training.can_train(all)) return training.written(std::move(facts), {}, calibration);
+  if (!training.can_train(all)) return training.serialize(std::move(facts), {}, calibration);
   facts.auc_shuffled = ratio(training.shuffled_auc());
-  return training.written(std::move(facts), training.trees_of(all), calibration);
+  return training.serialize(std::move(facts), training.fit_trees(all), calibration);
 }
 
 Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Samples& samples,
@@ -276,15 +279,15 @@ Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& fe
     return answer.asked_at > trained_until + terms.label.horizon_ns + terms.embargo_ns;
   });
   const auto first = static_cast<std::size_t>(later - samples.answers.begin()), rows = samples.answers.size() - first;
-  for (std::size_t k = 0; k < terms.folds && rows >= rows_least; ++k)
+  for (std::size_t k = 0; k < terms.folds && rows >= training_rows_min; ++k)
     training.add_test({{},
                        static_cast<std::uint32_t>(first + rows * k / terms.folds),
                        static_cast<std::uint32_t>(first + rows * (k + 1) / terms.folds)},
                       training.forest_of(model));
   const Calibration calibration = training.evaluate(facts);
-  if (!samples.answers.empty()) return training.written(std::move(facts), model, calibration);
+  if (!samples.answers.empty()) return training.serialize(std::move(facts), model, calibration);
   facts.why = "Not evaluated: no out-of-sample bars were provided.";
-  return training.written(std::move(facts), model, {1, 0});
+  return training.serialize(std::move(facts), model, {1, 0});
 }
 
 }  // namespace tally::training

@@ -11,17 +11,19 @@
 
 namespace tally::training {
 
+// The settings of one training run.
 struct Terms {
   std::string program;   // the version recorded in the model file, such as "tally 0.1.0"
   std::string strategy;  // the strategy whose entries were labelled
   advice::Label label;
-  std::int64_t embargo_ns = 0;
+  std::int64_t embargo_ns = 0;  // the gap between training and test samples
   std::uint64_t seed = 1;
   std::uint64_t attempts = 1;  // training attempts on these bars, including this one
   std::size_t folds = 5;
   TreeTerms trees;
 };
 
+// A serialized model and its metadata.
 struct Written {
   advice::ModelFacts facts;
   std::string bytes;  // the contents of the model file

@@ -1,3 +1,4 @@
+// A wrapper around XGBoost's C API. The library is loaded with dlopen, so that only training needs it.
 #include "app/training/xgboost.hpp"
 
 #include <dlfcn.h>
@@ -87,11 +88,11 @@ std::string XgBoost::version() const {
   return std::to_string(major) + '.' + std::to_string(minor) + '.' + std::to_string(patch);
 }
 
-std::string XgBoost::train(const Matrix& rows, const std::vector<float>& yes, const std::vector<float>& weights,
+std::string XgBoost::train(const Matrix& rows, const std::vector<float>& labels, const std::vector<float>& weights,
                            const TreeTerms& terms) const {
   Functions::ScopedHandle matrix(call_->free_matrix), booster(call_->free_booster);
   call_->fill(matrix, rows);
-  call_->check(call_->matrix_floats(matrix.handle, "label", yes.data(), yes.size()));
+  call_->check(call_->matrix_floats(matrix.handle, "label", labels.data(), labels.size()));
   call_->check(call_->matrix_floats(matrix.handle, "weight", weights.data(), weights.size()));
   call_->check(call_->booster(&matrix.handle, 1, &booster.handle));
   const std::pair<const char*, std::string> settings[] = {

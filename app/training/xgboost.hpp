@@ -34,9 +34,8 @@ class XgBoost {
 
   std::string version() const;  // "1.7.4"
 
-  // Trains a model and returns it in XGBoost's JSON format (xgboost_model.hpp). `yes` (the labels) and `weights` have one entry
-  // per row.
-  std::string train(const Matrix& rows, const std::vector<float>& yes, const std::vector<float>& weights,
+  // Trains a model and returns it in XGBoost's JSON format (xgboost_model.hpp). `labels` and `weights` have one entry per row.
+  std::string train(const Matrix& rows, const std::vector<float>& labels, const std::vector<float>& weights,
                     const TreeTerms& terms) const;
   // The raw margins that XGBoost itself predicts for `rows`, for comparison with our own tree evaluation.
   std::vector<float> margins(const std::string& model, const Matrix& rows) const;

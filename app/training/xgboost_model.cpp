@@ -1,3 +1,5 @@
+// Converts a model in XGBoost's JSON format to our own trees. Tree::yes is the index of a node's left child, and
+// XgBoostModel::begin is the base margin.
 #include "app/training/xgboost_model.hpp"
 
 #include <algorithm>
@@ -24,18 +26,18 @@ const json::value* find(const json::value& root, std::string_view path) {
   }
   return at;
 }
-const json::value& part(const json::value& root, std::string_view path) {
+const json::value& xgboost_field(const json::value& root, std::string_view path) {
   const json::value* found = find(root, path);
   if (!found) refuse("missing field " + std::string(path));
   return *found;
 }
 std::string text(const json::value& root, std::string_view path) {
-  const json::value& found = part(root, path);
+  const json::value& found = xgboost_field(root, path);
   if (!found.is_string()) refuse(std::string(path) + " is not a string");
   return {found.get_string().data(), found.get_string().size()};
 }
 const json::array& list(const json::value& root, std::string_view path) {
-  const json::value& found = part(root, path);
+  const json::value& found = xgboost_field(root, path);
   if (!found.is_array()) refuse(std::string(path) + " is not an array");
   return found.get_array();
 }
@@ -45,7 +47,7 @@ double number(const json::value& value) {
   if (value.is_int64()) return static_cast<double>(value.get_int64());
   refuse("expected a number in a tree");
 }
-std::int64_t whole(const json::value& value) {
+std::int64_t tree_integer(const json::value& value) {
   if (!value.is_int64()) refuse("expected an integer in a tree");
   return value.get_int64();
 }
@@ -60,32 +62,32 @@ float base_score(std::string written) {
 }
 
 // Maps each of the model's feature indices to its column in our rows.
-std::vector<std::int32_t> places_of(const json::value& root, std::span<const std::string> features) {
+std::vector<std::int32_t> model_feature_columns(const json::value& root, std::span<const std::string> features) {
   const json::value* const named = find(root, "learner.feature_names");
-  std::vector<std::int32_t> places;
+  std::vector<std::int32_t> columns;
   if (named && named->is_array() && !named->get_array().empty()) {
     for (const json::value& name : named->get_array()) {
       const std::string feature = name.is_string() ? std::string(name.get_string()) : std::string();
       const auto found = std::find(features.begin(), features.end(), feature);
       if (found == features.end()) refuse("the model uses feature '" + feature + "', which the feature file does not define");
-      places.push_back(static_cast<std::int32_t>(found - features.begin()));
+      columns.push_back(static_cast<std::int32_t>(found - features.begin()));
     }
-    return places;
+    return columns;
   }
   if (const std::string count = text(root, "learner.learner_model_param.num_feature"); count != std::to_string(features.size()))
     refuse("the model uses " + count + " unnamed features, but the feature file defines " + std::to_string(features.size()));
-  for (std::size_t i = 0; i < features.size(); ++i) places.push_back(static_cast<std::int32_t>(i));
-  return places;
+  for (std::size_t i = 0; i < features.size(); ++i) columns.push_back(static_cast<std::int32_t>(i));
+  return columns;
 }
 
 class TreeReader {
  public:
-  TreeReader(const json::value& tree, const std::vector<std::int32_t>& places)
+  TreeReader(const json::value& tree, const std::vector<std::int32_t>& columns)
       : left_(list(tree, "left_children")),
         right_(list(tree, "right_children")),
         indices_(list(tree, "split_indices")),
         conditions_(list(tree, "split_conditions")),
-        places_(places) {
+        columns_(columns) {
     const std::size_t size = left_.size();
     if (size == 0 || right_.size() != size || indices_.size() != size || conditions_.size() != size)
       refuse("the model file is invalid: the arrays of a decision tree have different lengths. Train or import the model again");
@@ -96,34 +98,34 @@ class TreeReader {
 
   // Renumbers the nodes breadth-first, so that a node's two children are adjacent and come after it.
   Tree read() {
-    std::vector<std::size_t> from{0};
-    for (std::size_t i = 0; i < from.size(); ++i) {
-      const std::size_t node = from[i];
-      const bool leaf = whole(left_[node]) == -1;
-      tree_.feature.push_back(leaf ? -1 : place(whole(indices_[node])));
+    std::vector<std::size_t> source_nodes{0};
+    for (std::size_t i = 0; i < source_nodes.size(); ++i) {
+      const std::size_t node = source_nodes[i];
+      const bool leaf = tree_integer(left_[node]) == -1;
+      tree_.feature.push_back(leaf ? -1 : column_of(tree_integer(indices_[node])));
       tree_.value.push_back(static_cast<float>(number(conditions_[node])));
-      tree_.yes.push_back(leaf ? 0 : static_cast<std::int32_t>(from.size()));
+      tree_.yes.push_back(leaf ? 0 : static_cast<std::int32_t>(source_nodes.size()));
       if (leaf) continue;
-      from.push_back(child(left_[node]));
-      from.push_back(child(right_[node]));
-      if (from.size() > left_.size()) refuse("a tree contains a cycle");
+      source_nodes.push_back(child(left_[node]));
+      source_nodes.push_back(child(right_[node]));
+      if (source_nodes.size() > left_.size()) refuse("a tree contains a cycle");
     }
     return std::move(tree_);
   }
 
  private:
-  std::int32_t place(std::int64_t index) const {
-    if (index < 0 || static_cast<std::size_t>(index) >= places_.size()) refuse("a tree refers to a missing feature");
-    return places_[static_cast<std::size_t>(index)];
+  std::int32_t column_of(std::int64_t index) const {
+    if (index < 0 || static_cast<std::size_t>(index) >= columns_.size()) refuse("a tree refers to a missing feature");
+    return columns_[static_cast<std::size_t>(index)];
   }
   std::size_t child(const json::value& value) const {
-    const std::int64_t at = whole(value);
+    const std::int64_t at = tree_integer(value);
     if (at <= 0 || static_cast<std::size_t>(at) >= left_.size()) refuse("a tree refers to a missing node");
     return static_cast<std::size_t>(at);
   }
 
   const json::array &left_, &right_, &indices_, &conditions_;
-  const std::vector<std::int32_t>& places_;
+  const std::vector<std::int32_t>& columns_;
   Tree tree_;
 };
 
@@ -140,12 +142,12 @@ XgBoostModel read_xgboost_model(std::string_view bytes, std::span<const std::str
   if (objective != "binary:logistic" && objective != "binary:logitraw" && objective != "reg:logistic")
     refuse("the objective is " + objective + ". Train the model with binary:logistic");
   const float score = base_score(text(root, "learner.learner_model_param.base_score"));
-  const std::vector<std::int32_t> places = places_of(root, features);
+  const std::vector<std::int32_t> columns = model_feature_columns(root, features);
   XgBoostModel model;
   model.begin = objective == "binary:logitraw" ? score : -std::log(1.0f / score - 1.0f);
   if (!std::isfinite(model.begin)) refuse("base_score must be strictly between 0 and 1");
   for (const json::value& tree : list(root, "learner.gradient_booster.model.trees"))
-    model.trees.push_back(TreeReader(tree, places).read());
+    model.trees.push_back(TreeReader(tree, columns).read());
   return model;
 }
 

@@ -1,3 +1,5 @@
+// The simulated account of the scenario `year`: four investors and a scripted broker. Play records the scenario's given/when/then
+// lines, and Stage runs the account in memory. A fact is a corporate action or a payment that is not a trade.
 #include "app/job/scenarios/year_account.hpp"
 
 #include "actors/treasury/treasury.hpp"
@@ -72,25 +74,25 @@ void YearAccount::close(const char* product) {
 }
 
 void YearAccount::go_to(const char* date) {
-  step_ = stage_.journal().end(stage_.shard()) + 1;
+  step_start_ = stage_.journal().end(stage_.shard()) + 1;
   for (const Time until = time_on(date); stage_.now < until;) {
     stage_.advance(std::min(ns_per_day, until - stage_.now));
     orders_after_facts +=
         std::ranges::count_if(stage_.to_venue, [](const Message& m) { return std::holds_alternative<OrderCommanded>(m); });
-    work_venue();
+    process_venue_requests();
   }
 }
 
 void YearAccount::submit(Message command) {
-  step_ = stage_.journal().end(stage_.shard()) + 1;
+  step_start_ = stage_.journal().end(stage_.shard()) + 1;
   const bool is_fact = std::holds_alternative<BookFact>(command);
   const std::size_t orders = stage_.venue.orders().size();
   const bool converts = std::holds_alternative<ConvertCash>(command);
   if (!play_.send(std::move(command))) return;
   if (converts) stage_.advance(0);  // a conversion's batch is formed by a zero-delay timer
-  work_venue();
+  process_venue_requests();
   if (is_fact) orders_after_facts += stage_.venue.orders().size() - orders;
-  for_each_event(step_, [&](const Message& event) {
+  for_each_event(step_start_, [&](const Message& event) {
     if (const auto* denied = std::get_if<CommandDenied>(&event))
       play_.then("the command is not denied: " + denied->reason, false);
   });
@@ -101,7 +103,7 @@ void YearAccount::book(AccountFact fact) {
   submit(BookFact{fresh_key(), OperatorId("ada"), std::move(fact)});
 }
 
-void YearAccount::work_venue() {
+void YearAccount::process_venue_requests() {
   while (!stage_.to_venue.empty()) {
     const Message message = std::move(stage_.to_venue.front());
     stage_.to_venue.pop_front();
@@ -158,7 +160,7 @@ YearAccount::Amounts YearAccount::booked(FactKind kind, bool whole_year) const {
   const auto add = [&](InvestorId investor, Money amount) {
     if (amount != Money{}) amounts[std::string(investor.text())] += amount;
   };
-  for_each_event(whole_year ? 1 : step_, [&](const Message& event) {
+  for_each_event(whole_year ? 1 : step_start_, [&](const Message& event) {
     if (const auto* cash = std::get_if<CashAttributed>(&event))
       for (const CashRow& row : cash->rows) {
         if (cash->kind == kind) add(row.investor, row.amount() - row.tax);

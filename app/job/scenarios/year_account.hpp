@@ -41,7 +41,7 @@ class YearAccount {
   std::uint64_t orders_after_facts = 0;
 
  private:
-  void work_venue();
+  void process_venue_requests();
   void fill(const OrderCommanded& order);
   template <class Visit>
   void for_each_event(Offset from, Visit visit) const;
@@ -50,7 +50,7 @@ class YearAccount {
   Stage& stage_;
   std::map<ProductId, ProductDefined> products_;
   std::uint64_t keys_ = 0;
-  Offset step_ = 1;
+  Offset step_start_ = 1;
 };
 
 Money total_of(const YearAccount::Amounts& amounts);
