@@ -37,7 +37,7 @@ Profile profile_for(const std::string& address) {
   return profile;
 }
 
-BarObserved minute(Price price) {
+BarObserved minute_bar(Price price) {
   BarObserved bar;
   bar.product = ProductId("BTC-USD");
   bar.open = bar.high = bar.low = bar.close = price;
@@ -75,10 +75,10 @@ void buy(AccountNode& node) {
   submit_or_throw(node, signal);
 }
 
-template <class Is>
-bool within_seconds(int seconds, Is is) {
+template <class Condition>
+bool within_seconds(int seconds, Condition condition) {
   for (int tries = 0; tries < seconds * 100; ++tries) {
-    if (is()) return true;
+    if (condition()) return true;
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   return false;
@@ -102,10 +102,10 @@ int main() {
 
     const auto journal = std::make_shared<MemoryJournal>();
     AccountNode node(profile_for(desk.address()), journal);
-    const BarObserved bar = minute(Price::whole(42'000));
-    BarShower(desk.address()).show({&bar, 1}, "example");
+    const BarObserved bar = minute_bar(Price::whole(42'000));
+    BarShower(desk.address()).show({&bar, 1}, "example");  // sends the broker process a price
     // The account opens no position until it has reconciled with the broker.
-    const bool armed = within_seconds(20, [&] {
+    const bool reconciled = within_seconds(20, [&] {
       bool clean = false;
       for_each_entry(*journal, node.account(), 1, journal->end(node.account()), [&](const Entry& entry) {
         for (const Event& event : entry.events)
@@ -113,7 +113,7 @@ int main() {
       });
       return clean && node.market().mark(bar.product);
     });
-    if (armed) buy(node);
+    if (reconciled) buy(node);
     const auto held = [&] { return account_books(*journal, node.account(), {}).positions[bar.product]; };
     const bool equal = within_seconds(20, [&] { return held() > Quantity{} && held() == exchange.position("BTC"); });
     std::cout << "the account holds " << held().text() << " BTC, the broker reports " << exchange.position("BTC").text() << '\n';

@@ -129,21 +129,21 @@ class LineAdapter final : public BrokerAdapter {
   }
 
   void handle_line(const std::string& line) {
-    std::istringstream words(line);
-    std::string what, id;
-    words >> what >> id;
-    if (what == "trade") return desk_->say({trade(id, words)});
-    if (what == "bust") return desk_->say({bust(id, words)});
-    if (what == "open" || what == "position" || what == "end") return listed(what, id, words);
+    std::istringstream fields(line);
+    std::string kind, id;
+    fields >> kind >> id;
+    if (kind == "trade") return desk_->say({trade(id, fields)});
+    if (kind == "bust") return desk_->say({bust(id, fields)});
+    if (kind == "open" || kind == "position" || kind == "end") return handle_list_line(kind, id, fields);
     ExecutionReported report;
     report.order = ClientOrderId(id);
-    report.type = what == "accepted"   ? ExecutionType::accepted
-                  : what == "rejected" ? ExecutionType::rejected
-                  : what == "canceled" ? ExecutionType::canceled
+    report.type = kind == "accepted"   ? ExecutionType::accepted
+                  : kind == "rejected" ? ExecutionType::rejected
+                  : kind == "canceled" ? ExecutionType::canceled
                                        : ExecutionType::cancel_rejected;
     std::string rest;
-    std::getline(words >> std::ws, rest);
-    if (what == "canceled")
+    std::getline(fields >> std::ws, rest);
+    if (kind == "canceled")
       report.cumulative_quantity = Quantity::parse(rest);
     else
       report.text = rest;
@@ -151,10 +151,10 @@ class LineAdapter final : public BrokerAdapter {
   }
 
   // This broker deducts its fee from the quantity of each purchase.
-  TradeReported trade(const std::string& id, std::istringstream& words) const {
+  TradeReported trade(const std::string& id, std::istringstream& fields) const {
     std::string execution, symbol, side, quantity, price, kept;
     std::int64_t at = 0;
-    words >> execution >> symbol >> side >> quantity >> price >> kept >> at;
+    fields >> execution >> symbol >> side >> quantity >> price >> kept >> at;
     TradeReported reported;
     reported.trade.order = ClientOrderId(id);
     reported.trade.execution = ExecutionId(execution);
@@ -167,9 +167,9 @@ class LineAdapter final : public BrokerAdapter {
     return reported;
   }
 
-  static TradeRevisionReported bust(const std::string& id, std::istringstream& words) {
+  static TradeRevisionReported bust(const std::string& id, std::istringstream& fields) {
     std::string execution, revision;
-    words >> execution >> revision;
+    fields >> execution >> revision;
     TradeRevisionReported reported;
     reported.order = ClientOrderId(id);
     reported.execution = ExecutionId(execution);
@@ -180,23 +180,23 @@ class LineAdapter final : public BrokerAdapter {
 
   // Handles one line of a `list` response. Responses arrive in request order. Their trades have already been forwarded to the
   // desk, which ignores duplicates.
-  void listed(const std::string& what, const std::string& id, std::istringstream& words) {
+  void handle_list_line(const std::string& kind, const std::string& id, std::istringstream& fields) {
     StateQuery query;
     {
       std::lock_guard lock(mutex_);
       if (queries_.empty()) return;
       VenueStateReported& state = queries_.front().state;
-      if (what == "open") {
+      if (kind == "open") {
         ExecutionReported open;
         open.order = ClientOrderId(id);
         open.type = ExecutionType::status;
         state.open_orders.push_back(open);
-      } else if (what == "position") {
+      } else if (kind == "position") {
         std::string quantity;
-        words >> quantity;
+        fields >> quantity;
         state.positions.push_back({product_of(id), Quantity::parse(quantity)});
       }
-      if (what != "end") return;
+      if (kind != "end") return;
       query = std::move(queries_.front());
       queries_.pop_front();
     }
@@ -206,13 +206,13 @@ class LineAdapter final : public BrokerAdapter {
   }
 
   std::string symbol_of(ProductId product) const {
-    for (const Product& known : products_)
-      if (known.product == product) return known.symbol;
+    for (const Product& entry : products_)
+      if (entry.product == product) return entry.symbol;
     return "UNKNOWN";
   }
   ProductId product_of(const std::string& symbol) const {
-    for (const Product& known : products_)
-      if (known.symbol == symbol) return known.product;
+    for (const Product& entry : products_)
+      if (entry.symbol == symbol) return entry.product;
     return ProductId(symbol);
   }
 

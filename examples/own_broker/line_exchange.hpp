@@ -79,21 +79,21 @@ class LineExchange {
   }
 
   void handle_line(const std::string& line) {
-    std::istringstream words(line);
-    std::string what, id;
-    words >> what >> id;
-    if (what == "order") return take_order(id, words);
-    if (what == "list") return list(std::stoll(id));
-    if (what != "cancel") return;
+    std::istringstream fields(line);
+    std::string command, id;
+    fields >> command >> id;
+    if (command == "order") return take_order(id, fields);
+    if (command == "list") return list(std::stoll(id));
+    if (command != "cancel") return;
     const auto order = orders_.find(id);  // the order may never have arrived
     send_line("canceled " + id + ' ' + (order == orders_.end() ? Quantity{} : order->second.filled).text());
   }
 
-  void take_order(const std::string& id, std::istringstream& words) {
+  void take_order(const std::string& id, std::istringstream& fields) {
     Order& order = orders_[id];
     if (++order.arrivals > 1) return send_line("rejected " + id + " known already");
     std::string side, quantity;
-    words >> order.symbol >> side >> quantity;
+    fields >> order.symbol >> side >> quantity;
     order.buy = side == "buy";
     order.quantity = Quantity::parse(quantity);
     send_line("accepted " + id);
@@ -104,12 +104,12 @@ class LineExchange {
   }
 
   void trade(const std::string& id, Order& order, Quantity quantity) {
-    const Quantity kept = order.buy ? Quantity::from_units(quantity.units() / 1'000) : Quantity{};
+    const Quantity fee_quantity = order.buy ? Quantity::from_units(quantity.units() / 1'000) : Quantity{};
     order.filled += quantity;
     const std::int64_t at = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
-    Trade trade{id, "t" + std::to_string(++trade_count_), {}, (order.buy ? quantity : -quantity) - kept, at};
+    Trade trade{id, "t" + std::to_string(++trade_count_), {}, (order.buy ? quantity : -quantity) - fee_quantity, at};
     trade.line = "trade " + id + ' ' + trade.id + ' ' + order.symbol + (order.buy ? " buy " : " sell ") + quantity.text() + ' ' +
-                 price_.text() + ' ' + kept.text() + ' ' + std::to_string(at);
+                 price_.text() + ' ' + fee_quantity.text() + ' ' + std::to_string(at);
     positions_[order.symbol] += trade.change;
     send_line(trade.line);
     trades_.push_back(std::move(trade));
