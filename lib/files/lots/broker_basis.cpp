@@ -1,3 +1,5 @@
+// Uses the cost basis in a broker's statement during a trade import. It supplies the cost of lots whose purchase is missing, and
+// checks our realized P&L against the broker's (`stated`). LotCost is ordered from the most to the least certain.
 #include "files/lots/broker_basis.hpp"
 
 #include <algorithm>
@@ -64,28 +66,31 @@ bool BrokerBasis::needs_price(const std::vector<TradeMatch>& matches) const {
   return std::ranges::any_of(matches, [&](const TradeMatch& match) { return origin_of(match).cost >= LotCost::estimated; });
 }
 
+// Spreads the difference to the broker's `basis` over the matched lots with the least certain cost. Returns false and changes
+// nothing if the resulting cost is implausible.
 bool BrokerBasis::price(Restatement& book, const std::vector<TradeMatch>& matches, Money basis, SourceCosts& costs) const {
   LotCost least_known = LotCost::estimated;
   for (const TradeMatch& match : matches) least_known = std::max(least_known, origin_of(match).cost);
-  Money missing = basis - opening_fees(matches), present;
-  Quantity open;
+  Money basis_gap = basis - opening_fees(matches), current_cost;
+  Quantity unpriced_quantity;
   for (const TradeMatch& match : matches) {
-    missing -= match.cost;
+    basis_gap -= match.cost;
     if (origin_of(match).cost != least_known) continue;
-    open += match.quantity;
-    present += match.cost;
+    unpriced_quantity += match.quantity;
+    current_cost += match.cost;
   }
-  if (sign(present + missing) == -sign(open) && abs(present + missing) > basis_rounding) return false;
+  if (sign(current_cost + basis_gap) == -sign(unpriced_quantity) && abs(current_cost + basis_gap) > basis_rounding) return false;
   // A zero cost for only some of the matched shares suggests a wrong quantity.
-  if (least_known == LotCost::unknown && abs(present + missing) <= basis_rounding && open != matched_quantity(matches))
+  if (least_known == LotCost::unknown && abs(current_cost + basis_gap) <= basis_rounding &&
+      unpriced_quantity != matched_quantity(matches))
     return false;
   for (std::size_t i = 0; i < matches.size(); ++i) {
     const TradeMatch& match = matches[i];
     const LotOrigin origin = origin_of(match);
     if (origin.cost != least_known) continue;
-    const Money added = prorated(missing, match.quantity, open);
-    missing -= added;
-    open -= match.quantity;
+    const Money added = prorated(basis_gap, match.quantity, unpriced_quantity);
+    basis_gap -= added;
+    unpriced_quantity -= match.quantity;
     Lot rest = book.lots[i];
     Money rest_cost = cost_basis(rest, book.multiplier) - match.cost;
     rest.quantity -= match.quantity;

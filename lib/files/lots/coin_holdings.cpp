@@ -1,3 +1,5 @@
+// Merges a statement's crypto trades into one position per coin, whatever their quote currency. Each trade is converted to the
+// currency of the coin's first trade. A trade between two coins carries over the cost basis.
 #include "files/lots/coin_holdings.hpp"
 
 #include <algorithm>
@@ -22,8 +24,8 @@ class CoinHoldings {
   void merge() {
     std::vector<ImportedTrade> trades = std::exchange(statement_.trades, {});
     statement_.trades.reserve(trades.size());
-    for (const ImportedTrade& one : trades) survey(one);
-    for (ImportedTrade& one : trades) take(std::move(one));
+    for (const ImportedTrade& one : trades) collect_pairs_and_rates(one);
+    for (ImportedTrade& one : trades) merge_trade(std::move(one));
     std::ranges::stable_sort(statement_.actions, {}, &ImportedAction::at);
   }
 
@@ -38,7 +40,7 @@ class CoinHoldings {
 
   static BookKey key_of(const Trade& trade, const std::string& coin) { return {trade.key.account, trade.key.strategy, coin}; }
 
-  void survey(const ImportedTrade& one) {
+  void collect_pairs_and_rates(const ImportedTrade& one) {
     const Trade& trade = one.trade;
     if (one.coin.empty() || !is_cash_asset(trade.currency)) return;
     first_pairs_.try_emplace(key_of(trade, one.coin), Holding{trade.key.symbol, trade.currency});
@@ -64,10 +66,10 @@ class CoinHoldings {
 
   // The exchange rate of the file's nearest trade between the two currencies, within a week.
   std::optional<Rate> rate_for(const Trade& trade, const std::string& currency) {
-    const std::map<Time, Rate>& known = rates_[{pegged_currency(trade.currency), pegged_currency(currency)}];
-    if (known.empty()) return std::nullopt;
-    auto nearest = known.lower_bound(trade.at);
-    if (nearest == known.end() || (nearest != known.begin() && trade.at - std::prev(nearest)->first < nearest->first - trade.at))
+    const std::map<Time, Rate>& rates = rates_[{pegged_currency(trade.currency), pegged_currency(currency)}];
+    if (rates.empty()) return std::nullopt;
+    auto nearest = rates.lower_bound(trade.at);
+    if (nearest == rates.end() || (nearest != rates.begin() && trade.at - std::prev(nearest)->first < nearest->first - trade.at))
       --nearest;
     return std::abs(nearest->first - trade.at) <= coin_rate_age_max ? std::optional(nearest->second) : std::nullopt;
   }
@@ -88,7 +90,7 @@ class CoinHoldings {
     return true;
   }
 
-  bool exchange(const ImportedTrade& one) {
+  bool book_coin_swap(const ImportedTrade& one) {
     const Trade& trade = one.trade;
     if (trade.currency.empty() || is_cash_asset(trade.currency) || !trade.key.strategy.empty()) return false;
     if (one.coin == trade.key.symbol) return false;  // the row is valued in the user's own currency
@@ -98,7 +100,7 @@ class CoinHoldings {
     Holding& received = receiver(trade, buys ? one.coin : trade.currency, given->currency);
     const Quantity quote = abs(nearest_written_quantity({one.paid() + trade.fee.value}).value);
     if (pegged_currency(received.currency) != pegged_currency(given->currency))
-      lacks_rate(one, given->currency, received.currency);
+      report_missing_rate(one, given->currency, received.currency);
     // Add 1 ns, because an action is applied before trades with the same timestamp.
     ImportedAction action{FactKind::share_exchange,
                           trade.at + 1,
@@ -118,7 +120,7 @@ class CoinHoldings {
     return true;
   }
 
-  void lacks_rate(const ImportedTrade& one, const std::string& from, const std::string& to) {
+  void report_missing_rate(const ImportedTrade& one, const std::string& from, const std::string& to) {
     statement_.mismatches.push_back({one.line,
                                      "the trade in " + one.coin + " needs a rate between " + from + " and " + to +
                                          ", and the file has none within a week. Convert the row to " + to,
@@ -136,13 +138,13 @@ class CoinHoldings {
     statement_.trades.back().origin = TradeOrigin::transfer;
   }
 
-  void take(ImportedTrade one) {
+  void merge_trade(ImportedTrade one) {
     Trade& trade = one.trade;
     trade.at = std::max(trade.at, earliest_);
     one.exchanges_cash = one.exchanges_cash || is_cash_asset(one.coin);
     pay_fee(one);
     if (!one.coin.empty() && !one.exchanges_cash) {
-      if (exchange(one)) return;
+      if (book_coin_swap(one)) return;
       Holding& holding =
           trade.currency.empty()
               ? receiver(trade, one.coin, {})
@@ -153,7 +155,7 @@ class CoinHoldings {
         trade.currency = holding.currency;
         holding.position += one.change();
       } else {
-        lacks_rate(one, trade.currency, holding.currency);
+        report_missing_rate(one, trade.currency, holding.currency);
         if (trade.key.symbol == holding.symbol) trade.key.symbol += '.' + trade.currency;
       }
     }

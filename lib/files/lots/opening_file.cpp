@@ -1,3 +1,5 @@
+// Reads the table of investors' opening balances (cash and lots), with which an existing account is taken over. Likely typos are
+// returned as warnings in `questions`.
 #include "files/lots/opening_file.hpp"
 
 #include <algorithm>
@@ -12,6 +14,7 @@
 namespace tally {
 namespace {
 
+// Each row has the standard column name, its space-separated aliases (* matches any suffix), and true if the column is numeric.
 constexpr KnownColumn opening_columns[] = {
     {"investor",
      "owner client investorid investorname clientname ownername customer customername accountholder holder member partner person "
@@ -33,8 +36,8 @@ constexpr KnownColumn opening_columns[] = {
     {"high_water_mark", "hwm highwater* watermark", true},
     {"note", "notes comment comments remark remarks memo description"},
 };
-constexpr std::string_view opening_needs[] = {"investor cash", "investor product"};
-const TableKind opening_table{"opening balances", opening_columns, opening_needs, false, "date"};
+constexpr std::string_view opening_required_columns[] = {"investor cash", "investor product"};
+const TableKind opening_table{"opening balances", opening_columns, opening_required_columns, false, "date"};
 
 // Each sign with the currencies that use it.
 constexpr std::pair<std::string_view, std::string_view> opening_currency_signs[] = {
@@ -104,7 +107,7 @@ class OpeningReader {
     return column ? std::string(table_.cell(*column)) : std::string();
   }
 
-  void question(const std::string& doubt) { result_.questions.push_back("line " + std::to_string(table_.line()) + ": " + doubt); }
+  void warn(const std::string& doubt) { result_.questions.push_back("line " + std::to_string(table_.line()) + ": " + doubt); }
 
   // The currency in a column's header, such as "Cash (EUR)", or an empty string.
   std::string header_currency(std::string_view name) const {
@@ -138,7 +141,7 @@ class OpeningReader {
     const std::string doubt = name + ": '" + cell + "' may mean " + Money::parse(number).text() + " or " + whole;
     if (is_money)
       table_.fail(InputProblem::doubt, doubt + ". Write it without a thousands separator, or with two or four decimals");
-    if (number.ends_with('0')) question(doubt + ". It is read as the first");
+    if (number.ends_with('0')) warn(doubt + ". It is read as the first");
   }
 
   // `currency` is empty for a quantity.
@@ -158,7 +161,7 @@ class OpeningReader {
     const std::string cell = text(name);
     if (says_nothing(cell) && cell.find_first_not_of('-') != std::string::npos) {
       if (needed) table_.fail(InputProblem::doubt, name + ": '" + cell + "' is not an amount. If there is none, write 0");
-      question(name + ": '" + cell + "' is read as none");
+      warn(name + ": '" + cell + "' is read as none");
     }
     return number<Money>(name, currency);
   }
@@ -206,7 +209,7 @@ class OpeningReader {
                                                      ". Correct or remove one of them");
     }
     if (row.cash == Money{} && !says_nothing(text("currency")) && row.currency != currency)
-      question("the cost is read in " + currency + ", the product's currency, and not in " + row.currency);
+      warn("the cost is read in " + currency + ", the product's currency, and not in " + row.currency);
     const std::string date = text("date");
     if (date.empty()) table_.fail(InputProblem::no_time, "a lot needs its purchase date in `date`, such as 2024-05-17");
     const std::size_t column = table_.required_column("date");

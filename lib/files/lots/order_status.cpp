@@ -1,3 +1,5 @@
+// Finds and interprets the order status column in a broker's table of fills. place_among() returns the position of a key in a
+// space-separated list, in which * matches any suffix.
 #include "files/lots/order_status.hpp"
 
 #include "files/tables/column_mapping.hpp"
@@ -5,7 +7,7 @@
 namespace tally {
 namespace {
 
-// The first match decides.
+// The brokers' spellings of each status, in lower case and without spaces or accented letters. The first match decides.
 constexpr std::pair<RowStatus, std::string_view> row_status_words[] = {
     {RowStatus::partial, "part* filledpart* filledinpart executedpart* executedinpart"},
     {RowStatus::filled, "filled filledat* fullyfilled allfilled executed executedat* fullyexecuted"},

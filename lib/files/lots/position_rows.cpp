@@ -1,3 +1,5 @@
+// Handles the rows in a broker's table of fills that change a position without a trade. Splits are booked. Transfers, mergers and
+// the like are reported as `unread`.
 #include "files/lots/position_rows.hpp"
 
 #include <algorithm>
@@ -27,13 +29,15 @@ bool is_currency_conversion(const PositionRow& row) {
 // change in position.
 bool find_split_ratio(ImportedAction& split) {
   if (sign(split.before) * sign(split.after) <= 0) return false;
-  const Int128 more = std::max(abs(split.before), abs(split.after)).units(),
-               less = std::min(abs(split.before), abs(split.after)).units();
-  for (const std::int64_t few : {1, 2, 3, 4, 5, 10, 20}) {
-    const Int128 many = prorated_units(more, few, less), error = many * less - more * few;
-    if (many == few || many > (few == 1 ? 10'000 : 3 * few) || std::max(error, -error) * 10'000 > more * few) continue;
-    split.new_shares = static_cast<std::int64_t>(many);
-    split.old_shares = few;
+  const Int128 larger = std::max(abs(split.before), abs(split.after)).units(),
+               smaller = std::min(abs(split.before), abs(split.after)).units();
+  for (const std::int64_t denominator : {1, 2, 3, 4, 5, 10, 20}) {
+    const Int128 numerator = prorated_units(larger, denominator, smaller), error = numerator * smaller - larger * denominator;
+    if (numerator == denominator || numerator > (denominator == 1 ? 10'000 : 3 * denominator) ||
+        std::max(error, -error) * 10'000 > larger * denominator)
+      continue;
+    split.new_shares = static_cast<std::int64_t>(numerator);
+    split.old_shares = denominator;
     if (abs(split.after) < abs(split.before)) std::swap(split.new_shares, split.old_shares);
     return true;
   }

@@ -1,3 +1,5 @@
+// Cross-checks each imported trade: price times quantity must match the cash amount in its row, allowing for rounding, fees and
+// exchange rates. A consistent factor between the two reveals the contract multiplier.
 #include "files/lots/row_cash.hpp"
 
 #include <algorithm>
@@ -72,10 +74,10 @@ RowCash::RowCash(const TableFile& rows) : rows_(rows), amount_(rows.column("tota
 
 // A file that lists its fees may still omit a levy or a stamp duty.
 Money RowCash::unlisted_fees_max(Money gross) const {
-  const Money most = std::max(amount_divided(gross, 50), std::min(unlisted_fee_max, amount_divided(gross, 4)));
-  Money fees = rows_.column("fee") ? std::min(Money::whole(2), amount_divided(gross, 25)) : most;
+  const Money fee_cap = std::max(amount_divided(gross, 50), std::min(unlisted_fee_max, amount_divided(gross, 4)));
+  Money fees = rows_.column("fee") ? std::min(Money::whole(2), amount_divided(gross, 25)) : fee_cap;
   for (const std::size_t column : other_fees_) fees += abs(number_in_cell(rows_, column).value_or(Money{}));
-  return std::min(fees, most) + amount_divided(gross, 200);
+  return std::min(fees, fee_cap) + amount_divided(gross, 200);
 }
 
 // The cash may be before or after the fee, and the broker may have taken further fees.
@@ -116,10 +118,10 @@ RowCash::Row RowCash::converted(const Trade& trade, Money cash) const {
 // Infers the contract multiplier from the cash amount. Options have 100, and bonds 0.01. Any other factor must match exactly,
 // because it could be an exchange rate.
 Multiplier RowCash::inferred_multiplier(Trade trade, Money cash) const {
-  const Money once = abs(notional(trade.price.value, trade.quantity.value));
+  const Money unit_notional = abs(notional(trade.price.value, trade.quantity.value));
   if (converted(trade, cash).is_small || place_among("GBX GBp ZAC ZAc ILA", trade.currency) != std::string_view::npos)
     return trade.multiplier;
-  const Multiplier known = trade.multiplier;
+  const Multiplier original = trade.multiplier;
   for (const Multiplier usual : {Multiplier(100), Multiplier::of(Ratio::parse("0.01"))}) {
     trade.multiplier = usual;
     if (converted(trade, cash).is_small) return usual;
@@ -127,10 +129,10 @@ Multiplier RowCash::inferred_multiplier(Trade trade, Money cash) const {
   const Money fee = trade.side == Side::buy ? trade.fee.value : -trade.fee.value;
   for (const Money gross : {cash - fee, cash}) {
     trade.multiplier =
-        static_cast<std::int64_t>(std::clamp<Int128>(prorated_units(gross.units(), 1, once.units()), 1, 1'000'000));
+        static_cast<std::int64_t>(std::clamp<Int128>(prorated_units(gross.units(), 1, unit_notional.units()), 1, 1'000'000));
     if (compared(trade, cash).difference == Money{}) return trade.multiplier;
   }
-  return known;
+  return original;
 }
 
 // Handles a row whose cash amount is zero or blank. Zero is valid for a reinvestment, a future, or a sale whose proceeds all go
@@ -142,19 +144,20 @@ void RowCash::take_without_cash(const Trade& trade, bool reinvested) {
   if (rows_.blank(*amount_) || reinvested || may_be_future || is_dust)
     unchecked_lines_.push_back(rows_.line());
   else
-    seen_.push_back({rows_.line(), trade.key.symbol, trade.currency, trade.side, 0, Money{}, gross, gross, false});
+    checked_rows_.push_back({rows_.line(), trade.key.symbol, trade.currency, trade.side, 0, Money{}, gross, gross, false});
 }
 
-void RowCash::take(Trade& trade, bool infers, bool reinvested) {
-  const auto known = factors_.find(trade.key.symbol);
-  if (infers && known != factors_.end()) trade.multiplier = known->second.multiplier;
+// Checks the trade of the table's current row, and stores the result for report().
+void RowCash::take(Trade& trade, bool infer_multiplier, bool reinvested) {
+  const auto earlier = factors_.find(trade.key.symbol);
+  if (infer_multiplier && earlier != factors_.end()) trade.multiplier = earlier->second.multiplier;
   const auto cash = number_in_cell(rows_, amount_);
   if (!cash && amount_ && !rows_.blank(*amount_) && !number_text(rows_.cell(*amount_), rows_.decimal()))
     rows_.fail(InputProblem::no_number, rows_.written()[*amount_] + " is not a number. Correct it, or pass --columns total=none");
   if (!amount_ || notional(trade.price.value, trade.quantity.value) == Money{}) return;
   if (!cash) return take_without_cash(trade, reinvested);
-  if (infers && known == factors_.end()) trade.multiplier = inferred_multiplier(trade, abs(*cash));
-  Row& row = seen_.emplace_back(converted(trade, abs(*cash)));
+  if (infer_multiplier && earlier == factors_.end()) trade.multiplier = inferred_multiplier(trade, abs(*cash));
+  Row& row = checked_rows_.emplace_back(converted(trade, abs(*cash)));
   if (!reinvested && trade.price.value > Price{} && abs(*cash) > trade.fee.value) row.sign = sign(*cash);
   if (const auto declared = rows_.column("multiplier"); declared && !rows_.blank(*declared)) return;
   Factor& factor = factors_.try_emplace(trade.key.symbol, Factor{trade.multiplier, trade.price.value}).first->second;
@@ -163,8 +166,8 @@ void RowCash::take(Trade& trade, bool infers, bool reinvested) {
   // column and a contract name.
   const bool is_shifted = factor.multiplier == Multiplier(10) || factor.multiplier == Multiplier::of(Ratio::parse("0.1"));
   const bool is_repeated = row.is_small && trade.multiplier == factor.multiplier && trade.price.value != factor.first_price;
-  const int signs = int{!infers} + int{names_a_contract(rows_, trade.key.symbol)};
-  if (is_repeated || signs >= (is_shifted ? 2 : 1)) factor.is_proven = true;
+  const int evidence_count = int{!infer_multiplier} + int{names_a_contract(rows_, trade.key.symbol)};
+  if (is_repeated || evidence_count >= (is_shifted ? 2 : 1)) factor.is_proven = true;
   if (factor.is_proven) return;
   Trade plain = trade;
   plain.multiplier = 1;
@@ -175,14 +178,14 @@ void RowCash::take(Trade& trade, bool infers, bool reinvested) {
 // similar factor.
 std::vector<std::string> RowCash::converted_currencies() const {
   std::map<std::string, std::vector<double>> factors;
-  for (const Row& row : seen_)
+  for (const Row& row : checked_rows_)
     if (row.stated != Money{})
       factors[row.currency].push_back(row.difference == Money{} || row.computed == Money{}
                                           ? 0
                                           : static_cast<double>(row.stated.units()) / static_cast<double>(row.computed.units()));
   std::vector<std::string> currencies;
   for (const auto& [currency, all] : factors)
-    if (rows_.column("currency") && seen_.size() > 1 && std::ranges::max(all) < 1.5 * std::ranges::min(all))
+    if (rows_.column("currency") && checked_rows_.size() > 1 && std::ranges::max(all) < 1.5 * std::ranges::min(all))
       currencies.push_back(currency);
   return currencies;
 }
@@ -192,7 +195,7 @@ void RowCash::report(BrokerStatement& statement) const {
     const auto found = factors_.find(symbol);
     return found != factors_.end() && !found->second.is_proven && found->second.plain.contains(line);
   };
-  std::vector<Row> rows = seen_;
+  std::vector<Row> rows = checked_rows_;
   for (Row& row : rows)
     if (is_doubted(row.symbol, row.line)) row = factors_.at(row.symbol).plain.at(row.line);
   for (ImportedTrade& one : statement.trades)
@@ -201,7 +204,7 @@ void RowCash::report(BrokerStatement& statement) const {
       one.trade.multiplier = 1;
   const std::vector<std::string> foreign = converted_currencies();
   std::map<Side, int> usual_sign;
-  for (const Row& row : seen_) {
+  for (const Row& row : checked_rows_) {
     int& votes = usual_sign[row.side];
     votes += row.sign * (votes == 0 ? 3 : 2);  // the first row decides a tie
   }

@@ -12,8 +12,9 @@ class RowCash {
 
   std::optional<std::size_t> column() const { return amount_; }
 
-  // Checks the trade of the table's current row. If `infers` is set, the trade's multiplier is inferred from the cash amount.
-  void take(Trade& trade, bool infers, bool reinvested);
+  // Checks the trade of the table's current row. If `infer_multiplier` is set, the trade's multiplier is inferred from the cash
+  // amount.
+  void take(Trade& trade, bool infer_multiplier, bool reinvested);
 
   // Reports large differences as mismatches, and small ones as a note. Resets an inferred multiplier to 1 if it could be a
   // mistyped price.
@@ -49,7 +50,7 @@ class RowCash {
   std::optional<std::size_t> amount_, rate_;
   std::vector<std::size_t> other_fees_;
   std::map<std::string, Factor> factors_;  // by symbol
-  std::vector<Row> seen_;
+  std::vector<Row> checked_rows_;
   std::vector<std::size_t> unchecked_lines_;
 };
 

@@ -1,3 +1,6 @@
+// Detects options and futures in a table of fills whose symbol column has only the underlying. A contract's terms (expiry,
+// strike, and call or put right) come from columns or from the description. Each contract gets its own position if its terms are
+// unambiguous. Word lists are space-separated, and * matches any suffix.
 #include "files/lots/row_contracts.hpp"
 
 #include <algorithm>
@@ -340,6 +343,7 @@ std::string RowContracts::symbol() const {
   return name;
 }
 
+// Tracks the current row's trade. Fails if the open position of its symbol is clearly in another contract.
 void RowContracts::take(const Trade& trade) {
   if (expiries_.empty() && strikes_.empty() && kinds_.empty() && descriptions_.empty()) return;
   Holding& held = holdings_[trade.key];

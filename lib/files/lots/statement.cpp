@@ -1,3 +1,5 @@
+// Converts the rows of any broker's table of fills into trades. It detects the file's conventions for sides, fee signs, order
+// statuses and multipliers. also_say() adds a note for the user, and leave_out() counts a skipped row.
 #include "files/lots/statement.hpp"
 
 #include <algorithm>
@@ -87,12 +89,12 @@ Statement::Statement(TableFile& rows)
   if (!multiplier_ && !proceeds_ && !cash_.column()) rows.also_say("multiplier 1 assumed");
   // A file may list the same trade at several levels of detail, such as order and execution. Only the finest level is read.
   constexpr std::string_view details = "execution trade fill order";
-  std::size_t finest = std::string_view::npos, below = 0, above = 0;
+  std::size_t finest = std::string_view::npos, negative_fees = 0, positive_fees = 0;
   rows.look_ahead([&](const RowCells& cells) {
     if (detail_) finest = std::min(finest, place_among(details, name_key(cells[*detail_])));
     const auto fee = fee_ ? number_text(cells[*fee_], rows.decimal()) : std::nullopt;
     if (!fee || fee->text.find_first_of("123456789") == std::string::npos) return;
-    ++(fee->text.starts_with('-') ? below : above);
+    ++(fee->text.starts_with('-') ? negative_fees : positive_fees);
   });
   if (finest != std::string_view::npos) wanted_detail_ = std::array{"execution", "trade", "fill", "order"}[finest];
   if (!fee_) {
@@ -101,8 +103,8 @@ Statement::Statement(TableFile& rows)
   }
   // Interactive Brokers reports commissions as cash flows, so a cost is negative and a rebate is positive.
   const std::string name = name_key(rows.written()[*fee_]);
-  costs_below_zero_ =
-      name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") || (below > 0 && above == 0);
+  costs_below_zero_ = name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") ||
+                      (negative_fees > 0 && positive_fees == 0);
   if (costs_below_zero_) rows.also_say("negative fees treated as costs");
 }
 
@@ -149,7 +151,7 @@ bool Statement::status_shows_execution(bool has_filled_quantity) {
   }
   const bool has_side = !side_ || side_named(rows_.cell(*side_)) || name_key(rows_.written()[*side_]) == "isbuyer" ||
                         (status != RowStatus::blank && is_reinvestment(rows_.cell(*side_)));
-  if (!has_side || rows_.blank(quantity_)) return true;  // not a trade, so take_other_row() decides
+  if (!has_side || rows_.blank(quantity_)) return true;  // not a trade, so handle_non_trade_row() decides
   if (status == RowStatus::busted || (lists_orders_ && marks_fills_)) refuse_status(rows_, *status_);
   note_status(rows_, *status_);
   return true;
@@ -175,11 +177,11 @@ void Statement::finish(BrokerStatement& all) const {
 
 // If no quantity is negative, a column that holds only words for buy and sell gives the side, whatever its header is.
 void Statement::find_side() {
-  struct Words {
+  struct SideEvidence {
     bool all = true, plain = false, buys = false, sells = false;
   };
   bool sold = false, traded = false;
-  std::vector<Words> columns(rows_.header().size());
+  std::vector<SideEvidence> columns(rows_.header().size());
   if (const auto symbol = rows_.column("symbol")) columns[*symbol].all = false;
   rows_.look_ahead([&](const RowCells& cells) {
     const auto quantity = number_text(cells[quantity_], rows_.decimal());
@@ -195,7 +197,7 @@ void Statement::find_side() {
   });
   if (sold || !traded) return;
   const auto column =
-      std::ranges::find_if(columns, [](const Words& of) { return of.all && (of.plain || (of.buys && of.sells)); });
+      std::ranges::find_if(columns, [](const SideEvidence& of) { return of.all && (of.plain || (of.buys && of.sells)); });
   if (column == columns.end()) {
     rows_.also_say("no side column or negative quantity found, so all rows are treated as buys");
     return;
@@ -204,7 +206,7 @@ void Statement::find_side() {
   rows_.take_column(*side_, "side");
 }
 
-void Statement::take_other_row(std::string_view type, const std::string& description) {
+void Statement::handle_non_trade_row(std::string_view type, const std::string& description) {
   const auto text = [&](const char* name) { return rows_.column(name) ? std::string(rows_.cell(*rows_.column(name))) : ""; };
   PositionRow row{{text("account_id"), text("strategy_id"), text("symbol")}, rows_.time(), rows_.line(), std::string(type)};
   try {
@@ -232,7 +234,7 @@ void Statement::add_details(ImportedTrade& imported) const {
 
 bool Statement::is_detail_wanted() {
   if (wanted_detail_.empty() || name_key(rows_.cell(*detail_)) == wanted_detail_) return true;
-  take_other_row(rows_.cell(*detail_), "of type " + std::string(rows_.cell(*detail_)));
+  handle_non_trade_row(rows_.cell(*detail_), "of type " + std::string(rows_.cell(*detail_)));
   return false;
 }
 
@@ -245,14 +247,14 @@ std::optional<Side> Statement::side(bool sold) {
                "'" + std::string(word) + "' cancels an earlier trade. Remove cancelled trades from the statement");
   const auto side = cancels_a_trade(word) ? std::nullopt : side_named(word);
   if (!side && !sold && is_reinvestment(word) && !cancels_a_trade(word)) return Side::buy;
-  if (!side) take_other_row(word, word.empty() ? "without a side" : "of type " + std::string(word));
+  if (!side) handle_non_trade_row(word, word.empty() ? "without a side" : "of type " + std::string(word));
   return side;
 }
 
 bool Statement::read(Trade& trade) {
   if (!is_detail_wanted() || !is_executed()) return false;
   if (rows_.blank(quantity_) || rows_.blank(price_)) {
-    take_other_row(side_ ? rows_.cell(*side_) : "", "without a quantity or a price");
+    handle_non_trade_row(side_ ? rows_.cell(*side_) : "", "without a quantity or a price");
     return false;
   }
   const NumberText quantity = rows_.amount(quantity_);
@@ -309,11 +311,12 @@ Multiplier Statement::multiplier_of(const Trade& trade) const {
   }
   if (!proceeds_ || rows_.blank(*proceeds_)) return 1;
   const Money paid = abs(Written<Money>::parse(rows_.amount(*proceeds_).text).value);
-  const Money once = abs(notional(trade.price.value, trade.quantity.value));
-  if (once == Money{} || paid == Money{}) return 1;
-  if (const Int128 divisor = prorated_units(once.units(), 1, paid.units()); divisor > 1 && divisor <= Multiplier::ratio_one)
+  const Money unit_notional = abs(notional(trade.price.value, trade.quantity.value));
+  if (unit_notional == Money{} || paid == Money{}) return 1;
+  if (const Int128 divisor = prorated_units(unit_notional.units(), 1, paid.units());
+      divisor > 1 && divisor <= Multiplier::ratio_one)
     return Multiplier::of(Ratio::from_units(Multiplier::ratio_one / static_cast<std::int64_t>(divisor)));
-  const Int128 times = prorated_units(paid.units(), 1, once.units());
+  const Int128 times = prorated_units(paid.units(), 1, unit_notional.units());
   return static_cast<std::int64_t>(std::clamp<Int128>(times, 1, 1'000'000));
 }
 

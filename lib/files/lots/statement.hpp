@@ -33,7 +33,7 @@ class Statement {
   const std::vector<PositionRow>& position_rows() const { return position_rows_; }
 
  private:
-  void take_other_row(std::string_view type, const std::string& description);
+  void handle_non_trade_row(std::string_view type, const std::string& description);
   void find_side();
   void find_order_columns();
   bool is_executed();

@@ -1,3 +1,5 @@
+// Books the trades, transfers and corporate actions of a broker's statement into FIFO lots, and checks the result against the
+// statement's own figures. A "source" is a lot that was not bought within the statement, so its cost may be unknown.
 #include "files/lots/statement_books.hpp"
 
 #include <algorithm>
@@ -38,7 +40,8 @@ class StatementPass {
       : statement_(statement), timeline_(timeline), books_(books), costs_(costs) {
     findings_.fifo = statement.fifo;
     for (const ImportedFact& one : statement.facts)
-      if (one.fact.kind == FactKind::return_of_capital) returns_[{one.account, {}, one.symbol}].push_back(one.fact.effective_at);
+      if (one.fact.kind == FactKind::return_of_capital)
+        capital_returns_[{one.account, {}, one.symbol}].push_back(one.fact.effective_at);
   }
 
   BrokerStatement run(const std::string& file, const std::function<void(const Trade&)>& book_trade) {
@@ -119,15 +122,15 @@ class StatementPass {
   }
 
   // A return of capital lowers the broker's cost basis.
-  void note_returns(const BookKey& key, Time until) {
-    for (auto& times = returns_[key]; !times.empty() && times.front() <= until; times.pop_front())
+  void apply_capital_returns(const BookKey& key, Time until) {
+    for (auto& times = capital_returns_[key]; !times.empty() && times.front() <= until; times.pop_front())
       bases_[key].mark_estimated(books_.at(key).lots(), times.front());
   }
 
   void prepare(const ImportedTrade& imported) {
     const Trade& trade = imported.trade;
     BrokerBasis& basis = bases_[trade.key];
-    note_returns(trade.key, trade.at);
+    apply_capital_returns(trade.key, trade.at);
     const LotFill fill{imported.change(), trade.price.value, trade.multiplier, trade.id, trade.at, trade.cost};
     std::vector<TradeMatch> matches = matches_of(books_.at(trade.key).lots(), fill);
     const Quantity closed = matched_quantity(matches);
@@ -193,7 +196,7 @@ class StatementPass {
   void apply_action(const ImportedAction& action) {
     const BookKey from{action.account, {}, action.symbol}, into{action.account, {}, action.into};
     if (action.kind == FactKind::spin_off) return spin_off(action, from, into);
-    note_returns(from, action.at);
+    apply_capital_returns(from, action.at);
     const Quantity held = position(from);
     const Quantity given = action.partial && held >= action.before ? action.before : held;
     if (action.derived && statement_.fifo) check_ratio(action, held, held + action.after - action.before);
@@ -232,7 +235,7 @@ class StatementPass {
     const Quantity held = position(key);
     if (statement_.fifo) bases_[key].report(findings_);
     if (holding.closing) findings_.check(line_, "the closing position in " + key.symbol, *holding.closing, held);
-    note_returns(key, Time{INT64_MAX});
+    apply_capital_returns(key, Time{INT64_MAX});
     const std::vector<TradeMatch> open = matches_of(books_.at(key).lots(), {-held, {}, holding.multiplier, {}, {}});
     if (!bases_[key].needs_price(open)) return;
     std::optional<Money> basis;
@@ -247,7 +250,7 @@ class StatementPass {
   SourceCosts& costs_;
   BrokerStatement findings_;
   std::map<BookKey, BrokerBasis> bases_;
-  std::map<BookKey, std::deque<Time>> returns_;
+  std::map<BookKey, std::deque<Time>> capital_returns_;
   std::vector<StatementMismatch> sources_;  // one per lot without a purchase; reported if its cost is needed but missing
   std::size_t line_ = 0;
 };

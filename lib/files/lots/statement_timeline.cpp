@@ -1,3 +1,5 @@
+// Puts the trades and corporate actions of a broker's statement into booking order, and determines each symbol's position at the
+// start (`opening`) and the end (`closing`) of the period. An unlisted opening position is inferred from the rows.
 #include "files/lots/statement_timeline.hpp"
 
 #include <algorithm>
@@ -43,12 +45,13 @@ class TimelineBuilder {
   // Enlarges the inferred opening position so that at least `needed` is held when the row at `line` is booked.
   void require(const BookKey& key, Quantity needed, std::size_t line) {
     StatementHolding& held = timeline_.holdings[key];
-    const Quantity position = held.opening + moved_[key].change;
-    if (sign(needed - position) != sign(needed) || sign(held.opening) == -sign(needed) || moved_[key].first_side == -sign(needed))
+    const Quantity position = held.opening + movements_[key].change;
+    if (sign(needed - position) != sign(needed) || sign(held.opening) == -sign(needed) ||
+        movements_[key].first_side == -sign(needed))
       return;
     held.opening += needed - position;
     held.line = line;
-    held.evidence = "this row needs " + needed.text() + ", and the rows before it give " + moved_[key].change.text();
+    held.evidence = "this row needs " + needed.text() + ", and the rows before it give " + movements_[key].change.text();
   }
 
   // Returns the corporate action that must be booked before this trade, or null. The broker books a delivery of shares in the
@@ -58,7 +61,8 @@ class TimelineBuilder {
     for (auto action = next_action_;
          statement_.fifo && action != statement_.actions.end() && action->at - one.trade.at < ns_per_day; ++action) {
       if (action->into != key.symbol || action->account != key.account || action->kind == FactKind::split) continue;
-      if (one.effect != TradeEffect::opens && sign(moved_[key].change + one.change()) == -sign(action->after)) return &*action;
+      if (one.effect != TradeEffect::opens && sign(movements_[key].change + one.change()) == -sign(action->after))
+        return &*action;
     }
     return nullptr;
   }
@@ -73,7 +77,7 @@ class TimelineBuilder {
     StatementHolding& held = holding(trade.key, trade.currency, one.line);
     held.multiplier = trade.multiplier;
     held.closing_line = one.line;
-    Movement& moved = moved_[trade.key];
+    Movement& moved = movements_[trade.key];
     moved.is_cash = one.exchanges_cash;
     const bool sells_own = trade.side == Side::sell && !one.exchanges_cash && (statement_.spot || transfers);
     if (one.effect == TradeEffect::closes || sells_own) require(trade.key, -one.change(), one.line);
@@ -88,15 +92,15 @@ class TimelineBuilder {
       const ImportedAction& action = *next_action_;
       timeline_.steps.push_back({nullptr, &action});
       const BookKey from{action.account, {}, action.symbol}, into{action.account, {}, action.into};
-      const Quantity position = holding(from, action.currency, action.line).opening + moved_[from].change;
+      const Quantity position = holding(from, action.currency, action.line).opening + movements_[from].change;
       holding(into, action.currency, action.line);
       const Int128 added =
           prorated_units((action.before - position).units(), action.new_shares - action.old_shares, action.old_shares);
       const bool rounded = action.derived && position != Quantity{} && abs(Quantity::from_units(added)) <= below_one_share;
       if (action.before != Quantity{} && !rounded) require(from, action.before, action.line);
-      moved_[from].change -= action.before;
-      moved_[into].change += action.after;
-      moved_[into].started = true;
+      movements_[from].change -= action.before;
+      movements_[into].change += action.after;
+      movements_[into].started = true;
       for (const ImportedTrade* trade : waiting_[&action]) add_trade(*trade);
     }
   }
@@ -121,13 +125,13 @@ class TimelineBuilder {
         continue;
       }
       StatementHolding& held = holding(*key, position.currency, position.line);
-      if (!moved_[*key].started) held.multiplier = position.multiplier;
+      if (!movements_[*key].started) held.multiplier = position.multiplier;
       held.closing = held.closing.value_or(Quantity{}) + position.quantity;
       held.closing_line = position.line;
       if (position.cost) held.closing_cost = held.closing_cost.value_or(Money{}) + abs(*position.cost);
     }
     for (auto& [key, held] : timeline_.holdings) {
-      const Movement& moved = moved_[key];
+      const Movement& moved = movements_[key];
       if (moved.is_cash || shared.contains(key.symbol)) continue;
       held.closing = held.closing.value_or(Quantity{});
       const Quantity opening = *held.closing - moved.change;
@@ -155,7 +159,7 @@ class TimelineBuilder {
   const BrokerStatement& statement_;
   std::vector<ImportedAction>::const_iterator next_action_;
   StatementTimeline timeline_;
-  std::map<BookKey, Movement> moved_;
+  std::map<BookKey, Movement> movements_;
   std::map<const ImportedAction*, std::vector<const ImportedTrade*>> waiting_;
   std::multimap<std::string, std::string> accounts_;  // by symbol
   Time instant_;

@@ -1,5 +1,5 @@
-// Binance's exports: the trade history (spot and futures), the order history with its fills, and the transaction history, which
-// has one row per change of a balance.
+// Readers for Binance's exports: the trade history (spot and futures), the order history with its fills, and the transaction
+// history, which has one row per change of a balance. A string such as "pair market symbol" lists alternative column names.
 #include <algorithm>
 
 #include "files/lots/coin_holdings.hpp"
@@ -164,30 +164,34 @@ void read_binance_transactions(const ExportSource& source, const std::vector<Rag
   for (auto line = lines.begin() + 1; line != lines.end(); ++line) {
     const ExportRow row(source, header, *line);
     const std::string written = row.required("operation type"), operation = name_key(written);
-    const auto is = [&](std::string_view names) { return place_among(names, operation) != std::string_view::npos; };
+    const auto operation_is = [&](std::string_view names) { return place_among(names, operation) != std::string_view::npos; };
     const bool is_coin = !is_cash_asset(row.text("coin asset"));
-    if (is("buy sell fee transaction* binanceconvert largeotctrading smallassetsexchange* buycrypto* "
-           "stablecoinsautoconversion")) {
+    if (operation_is("buy sell fee transaction* binanceconvert largeotctrading smallassetsexchange* buycrypto* "
+                     "stablecoinsautoconversion")) {
       const Time at = binance_time_of(row);
       BalanceChanges& changes = seconds.try_emplace(at, BalanceChanges{row.line(), at, {}, {}}).first->second;
       (operation.ends_with("fee") ? changes.fees : changes.traded)[row.required("coin asset")] +=
           row.amount("change amount").value;
-    } else if (is("fundingfee")) {
+    } else if (operation_is("fundingfee")) {
       add_binance_fact(row, FactKind::funding, statement);
     } else if (operation.ends_with("interest")) {
       add_binance_fact(row, FactKind::interest, statement);
       add_binance_transfer(row, true, statement);
-    } else if (is_coin && is("deposit withdraw*")) {
+    } else if (is_coin && operation_is("deposit withdraw*")) {
       add_binance_transfer(row, false, statement);
-    } else if (is_coin && (operation.ends_with("rewards") || is("distribution airdrop* referral* commission* cashback*"))) {
+    } else if (is_coin &&
+               (operation.ends_with("rewards") || operation_is("distribution airdrop* referral* commission* cashback*"))) {
       add_binance_transfer(row, true, statement);
-    } else if (!is_coin && is("deposit* withdraw* fiat*") && (operation.ends_with("fee") || operation.ends_with("fees"))) {
+    } else if (!is_coin && operation_is("deposit* withdraw* fiat*") &&
+               (operation.ends_with("fee") || operation.ends_with("fees"))) {
       add_binance_fact(row, FactKind::account_charge, statement);
-      statement.facts.back().transfer_direction = is("deposit* fiatdeposit*") ? 1 : is("withdraw* fiatwithdraw*") ? -1 : 0;
-    } else if (is("deposit withdraw* fiat* transfer*") || operation.ends_with("subscription") ||
+      statement.facts.back().transfer_direction = operation_is("deposit* fiatdeposit*")     ? 1
+                                                  : operation_is("withdraw* fiatwithdraw*") ? -1
+                                                                                            : 0;
+    } else if (operation_is("deposit withdraw* fiat* transfer*") || operation.ends_with("subscription") ||
                operation.ends_with("redemption")) {
       ++statement.notes["of deposits, withdrawals and transfers skipped"];
-      if (is("deposit withdraw* fiatdeposit* fiatwithdraw*"))
+      if (operation_is("deposit withdraw* fiatdeposit* fiatwithdraw*"))
         statement.cash_transfers.push_back({{}, row.text("coin asset"), row.amount("change amount").value, binance_time_of(row)});
     } else {
       statement.unread.push_back(
@@ -216,22 +220,22 @@ std::optional<BrokerStatement> read_binance(ExportSource& source, const std::vec
   const auto has = [&](std::string_view names) { return has_column(header, names); };
   if (!has(binance_time)) return std::nullopt;
   const bool in_utc = has("dateutc timeutc utctime");
-  ExportSource clock = source;
-  if (in_utc) clock.times.zone.reset();
+  ExportSource zoned_source = source;
+  if (in_utc) zoned_source.times.zone.reset();
   BrokerStatement statement;
   statement.has_trades = true;
   statement.spot = !has("realizedprofit");
   if ((has("operation") && has("coin") && has("change")) || (in_utc && header->size() <= 6 && has("type") && has("asset"))) {
     statement.format = "Binance transaction history";
     statement.has_cash_facts = true;
-    clock.decide_formats(binance_formats(lines));
-    read_binance_transactions(clock, lines, statement);
+    zoned_source.decide_formats(binance_formats(lines));
+    read_binance_transactions(zoned_source, lines, statement);
   } else if (has("side type") &&
              ((has("pair") && has("executed") && has("amount") && has("fee")) || (in_utc && has("pair") && has("orderamount")) ||
               (in_utc && has("market symbol") && has("feecoin realizedprofit")))) {
     statement.format = "Binance trade history";
-    clock.decide_formats(binance_formats(lines));
-    read_binance_trades(clock, lines, statement);
+    zoned_source.decide_formats(binance_formats(lines));
+    read_binance_trades(zoned_source, lines, statement);
   } else {
     return std::nullopt;
   }

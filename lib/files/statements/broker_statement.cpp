@@ -1,3 +1,5 @@
+// The entry point for reading a broker's statement. It detects the format (Interactive Brokers, Coinbase or Binance), normalizes
+// the result and reports notes to the user. `facts` are corporate actions and payments that are not trades.
 #include "files/statements/broker_statement.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Reconciles a broker's statement (`theirs`) with an account's books (`ours`): trades, positions, cash and "facts", which are
+// corporate actions and payments that are not trades. It only reports the differences, and books nothing.
 #include "files/statements/comparison.hpp"
 
 #include <algorithm>
@@ -18,14 +20,14 @@ constexpr std::int64_t fraction_sale_delay_max = 14 * ns_per_day;
 class SymbolProducts {
  public:
   SymbolProducts(const BrokerStatement& statement, const ComparedBooks& books, const std::map<std::string, ProductId>& symbols)
-      : given_(symbols), isins_(statement.isins), currency_(books.currency) {
+      : symbol_overrides_(symbols), isins_(statement.isins), currency_(books.currency) {
     for (const auto& [id, product] : books.products) {
       by_key_.emplace(name_key(id.text()), id);
       if (!product.isin.empty()) by_key_.emplace(name_key(product.isin), id);
     }
-    for (const RegisteredFact& known : books.facts)
-      if (known.fact.kind == FactKind::ticker_change && !known.reversed)
-        by_key_.emplace(name_key(known.fact.symbol), known.fact.product);
+    for (const RegisteredFact& recorded : books.facts)
+      if (recorded.fact.kind == FactKind::ticker_change && !recorded.reversed)
+        by_key_.emplace(name_key(recorded.fact.symbol), recorded.fact.product);
     for (const ImportedFact& one : statement.facts) {
       if (one.fact.kind != FactKind::ticker_change) continue;
       if (const auto product = find(one.symbol)) by_key_.emplace(name_key(one.fact.symbol), *product);
@@ -34,7 +36,7 @@ class SymbolProducts {
   }
 
   std::optional<ProductId> find(const std::string& symbol) const {
-    if (const auto found = given_.find(symbol); found != given_.end()) return found->second;
+    if (const auto found = symbol_overrides_.find(symbol); found != symbol_overrides_.end()) return found->second;
     const auto isin = isins_.find(symbol);
     for (const std::string& name : {isin == isins_.end() ? symbol : isin->second, symbol, symbol + currency_})
       if (const auto found = by_key_.find(name_key(name)); found != by_key_.end()) return found->second;
@@ -47,7 +49,7 @@ class SymbolProducts {
   }
 
  private:
-  const std::map<std::string, ProductId>& given_;
+  const std::map<std::string, ProductId>& symbol_overrides_;
   const std::map<std::string, std::string>& isins_;
   std::string currency_;
   std::map<std::string, ProductId> by_key_;
@@ -180,26 +182,26 @@ class StatementComparer {
       if (!best || rank > best_rank) std::tie(best, best_rank) = std::pair(i, rank);
     }
     if (!best) return;
-    const RegisteredFact& known = books_.facts[*best];
+    const RegisteredFact& recorded = books_.facts[*best];
     const auto replaces_it = [&](const RegisteredFact& other) {
       return !other.reversed && is_distribution(other.fact.kind) && other.fact.product == payment.product &&
-             other.fact.effective_at == known.fact.effective_at;
+             other.fact.effective_at == recorded.fact.effective_at;
     };
     // The correction was already booked at the original date, from a statement with a longer period.
-    if (known.reversed && !std::get<0>(best_rank) && std::ranges::any_of(books_.facts, replaces_it))
+    if (recorded.reversed && !std::get<0>(best_rank) && std::ranges::any_of(books_.facts, replaces_it))
       undecided_.push_back(payment);
-    if (known.reversed) return;
+    if (recorded.reversed) return;
     const auto is_paid_again = [&](const ComparedFact& other) {
-      return time_apart(payment, other.fact, false) && !terms_differ(known.fact, other.fact);
+      return time_apart(payment, other.fact, false) && !terms_differ(recorded.fact, other.fact);
     };
     if (std::ranges::any_of(result_.facts, is_paid_again)) return;
     matched_[*best] = true;
     row.status = FactComparison::superseded;
-    row.number = known.number;
-    row.note = "the broker reversed fact " + std::to_string(known.number);
-    if (!reversal.payment_listed && (!std::get<0>(best_rank) || known.fact.broker_tax || known.fact.rate)) {
+    row.number = recorded.number;
+    row.note = "the broker reversed fact " + std::to_string(recorded.number);
+    if (!reversal.payment_listed && (!std::get<0>(best_rank) || recorded.fact.broker_tax || recorded.fact.rate)) {
       row.status = FactComparison::differs;
-      row.note = "the broker reversed an earlier payment, probably fact " + std::to_string(known.number) +
+      row.note = "the broker reversed an earlier payment, probably fact " + std::to_string(recorded.number) +
                  ". Use a statement that includes it, or reverse it with `tally undo`";
       undecided_.push_back(payment);
     }
@@ -264,12 +266,12 @@ class StatementComparer {
     std::optional<std::size_t> best;
     std::pair<bool, std::int64_t> best_rank;
     for (std::size_t i = 0; i < books_.facts.size(); ++i) {
-      const RegisteredFact& known = books_.facts[i];
-      const auto apart = matched_[i] ? std::nullopt : time_apart(known.fact, row.fact, ex_date_unknown);
-      if (!apart || (same_day && *apart >= ns_per_day / 2) || (known.reversed && differs(known.fact, row.fact))) continue;
-      if (best && std::pair(known.reversed, *apart) >= best_rank) continue;
+      const RegisteredFact& recorded = books_.facts[i];
+      const auto apart = matched_[i] ? std::nullopt : time_apart(recorded.fact, row.fact, ex_date_unknown);
+      if (!apart || (same_day && *apart >= ns_per_day / 2) || (recorded.reversed && differs(recorded.fact, row.fact))) continue;
+      if (best && std::pair(recorded.reversed, *apart) >= best_rank) continue;
       best = i;
-      best_rank = {known.reversed, *apart};
+      best_rank = {recorded.reversed, *apart};
     }
     if (!best) return;
     matched_[*best] = true;
@@ -280,10 +282,10 @@ class StatementComparer {
     return terms_differ(ours, theirs) || books_.currency_of(ours) != books_.currency_of(theirs);
   }
 
-  void compare_with(const RegisteredFact& known, ComparedFact& row) const {
-    const AccountFact& ours = known.fact;
+  void compare_with(const RegisteredFact& recorded, ComparedFact& row) const {
+    const AccountFact& ours = recorded.fact;
     row.note.clear();
-    if (known.reversed) {
+    if (recorded.reversed) {
       row.status = FactComparison::reversed;
     } else if (differs(ours, row.fact)) {
       row.status = FactComparison::differs;

@@ -1,3 +1,6 @@
+// Helpers that all readers of broker exports share: cell lookup, parsing of amounts and times, and construction of trades.
+// `names` is a space-separated list of alternative column names. Written<T> is a number with the count of decimals that the file
+// showed.
 #include "files/statements/export_rows.hpp"
 
 #include <algorithm>
@@ -186,10 +189,10 @@ void charge_fee(ImportedTrade& imported, const Written<Money>& fee, const std::s
   if (asset.empty() || asset == trade.currency || fee.value == Money{}) {
     trade.fee += fee;
   } else if (asset == coin) {
-    const Written<Quantity> kept = nearest_written_quantity(fee);
-    const Written<Money> value = notional(trade.price, kept, trade.multiplier);
+    const Written<Quantity> fee_quantity = nearest_written_quantity(fee);
+    const Written<Money> value = notional(trade.price, fee_quantity, trade.multiplier);
     trade.fee += value;
-    trade.quantity += trade.side == Side::buy ? -kept : kept;
+    trade.quantity += trade.side == Side::buy ? -fee_quantity : fee_quantity;
     if (trade.cost) *trade.cost -= value.value;
   } else {
     imported.fee_asset = asset;

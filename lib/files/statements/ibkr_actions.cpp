@@ -1,4 +1,6 @@
-// Corporate actions. Their terms are only in the description, and each position that changes has a row (a leg):
+// The corporate actions of an Interactive Brokers statement. Each becomes an ImportedAction or a trade, which changes the lots,
+// and usually an AccountFact for the account to book. The terms are only in the description, and each position that changes has a
+// row (a leg):
 //
 //   ACME(US0000000001) Split 1 for 5 (ACME.OLD, ACME INC, US0000000001)   -100
 //   ACME(US0000000001) Split 1 for 5 (ACME, ACME INC, US0000000002)         20

@@ -1,4 +1,5 @@
-// The positions at the start and the end of a statement, and its ending cash.
+// Reads the opening and closing positions and the ending cash of an Interactive Brokers statement. A string such as "reportdate
+// todate" lists alternative column names.
 #include <algorithm>
 #include <set>
 
@@ -78,8 +79,8 @@ std::map<std::string, std::string> changed_tickers(const IbkrSections& sections)
     for (const ExportRow& row : *list) {
       const std::string id = row.text("conid"), symbol = current_ibkr_symbol(row.text("symbol"));
       if (id.empty() || symbol.empty() || is_ibkr_forex(row)) continue;
-      const std::string& known = first.try_emplace(id + ' ' + row.text("isin"), symbol).first->second;
-      if (known != symbol && !converted.contains(symbol)) names[symbol] = known;
+      const std::string& first_symbol = first.try_emplace(id + ' ' + row.text("isin"), symbol).first->second;
+      if (first_symbol != symbol && !converted.contains(symbol)) names[symbol] = first_symbol;
     }
   return names;
 }

@@ -56,16 +56,16 @@ struct CashRowSums {
 
 using BrokerBalanceKey = std::pair<std::string, std::string>;  // account and currency
 
-class EndingCashProof {
+class EndingCashCheck {
  public:
-  EndingCashProof(const IbkrSections& sections, BrokerStatement& statement) : statement_(statement) {
+  EndingCashCheck(const IbkrSections& sections, BrokerStatement& statement) : statement_(statement) {
     for (const ImportedCash& cash : statement.cash) accounts_.insert(cash.account);
     for (const ExportRow& row : sections.balances) add_report(row);
     add_trades(sections);
     add_cash_rows(sections);
   }
 
-  void prove(ImportedCash& cash) {
+  void verify(ImportedCash& cash) {
     BrokerBalanceKey own = balance_key(cash.account, cash.currency);
     const bool is_summary = cash.currency.empty() || !reports_.contains(own);
     const CashReportSums report = std::exchange(reports_[is_summary ? balance_key(cash.account, "") : own], {});
@@ -75,7 +75,7 @@ class EndingCashProof {
       if (std::ranges::any_of(rows_, [&](const auto& sums) { return sums.first.second != own.second; })) return;
     }
     const CashRowSums& rows = rows_[own];
-    const Money rest = report.change - rows.change;
+    const Money residual = report.change - rows.change;
     Money turnover = Money::whole(20);  // this floor makes any difference below 1.00 acceptable
     for (const auto& [item, amount] : rows.items) turnover += abs(amount);
     const auto is_small = [&](Money difference) {
@@ -83,13 +83,13 @@ class EndingCashProof {
     };
     const std::optional<Money> itemized = difference_of_items(report, rows);
     if (itemized || !rows.settles_daily) ++statement_.checked;
-    if (is_small(rest)) return;
+    if (is_small(residual)) return;
     if (!itemized && rows.settles_daily)
       statement_.accepted.push_back(cash.subject() + " is not checked, because futures and CFDs settle without rows");
     else if (itemized && is_small(*itemized))
-      statement_.accepted.push_back(cash.subject() + " includes " + rest.text() + " that only the cash report lists");
+      statement_.accepted.push_back(cash.subject() + " includes " + residual.text() + " that only the cash report lists");
     else
-      cash.unexplained = itemized.value_or(rest);
+      cash.unexplained = itemized.value_or(residual);
   }
 
  private:
@@ -168,8 +168,8 @@ class EndingCashProof {
 
 void prove_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement) {
   if (statement.cash.empty()) return;
-  EndingCashProof proof(sections, statement);
-  for (ImportedCash& cash : statement.cash) proof.prove(cash);
+  EndingCashCheck checker(sections, statement);
+  for (ImportedCash& cash : statement.cash) checker.verify(cash);
 }
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// Classifies the non-dividend cash rows of an Interactive Brokers statement (interest, coupons, fees, lending income) by their
+// description. The kind decides which investors bear the amount. `owner_unknown` marks a row that must be booked manually.
 #include "files/statements/ibkr_row_kinds.hpp"
 
 #include <algorithm>
@@ -32,38 +34,38 @@ std::string parenthesized_text(const std::string& description) {
 }
 
 // Parses a description such as "Refund (ACME, -200, 2024-02-07)" or "Commission Computed After Trade Reported (ACME)".
-void describe_commission(const ExportRow& row, ImportedFact& added) {
+void describe_commission(const ExportRow& row, ImportedFact& imported) {
   const std::string terms = parenthesized_text(row.text("description"));
   const std::size_t comma = terms.find(',');
-  added.fact.kind = FactKind::broker_fee;
-  added.trade = TradeHint{row.text("tradeid")};
-  if (added.symbol.empty()) added.symbol = terms.substr(0, comma);
+  imported.fact.kind = FactKind::broker_fee;
+  imported.trade = TradeHint{row.text("tradeid")};
+  if (imported.symbol.empty()) imported.symbol = terms.substr(0, comma);
   if (comma == std::string::npos) return;
   const std::size_t last = terms.find_last_of(" ,");
   if (const auto date = written_time(terms.substr(last + 1)); date && date->day)
-    added.trade->day = row.source().start_of_day(*date->day);
+    imported.trade->day = row.source().start_of_day(*date->day);
   std::string quantity = terms.substr(comma, last - comma);
   std::erase_if(quantity, [](char c) { return c == ',' || c == ' '; });
-  if (number_text(quantity, '.')) added.trade->quantity = nearest_written_quantity(row.parse_amount(quantity, '.')).value;
-  added.trade->side = sign(added.trade->quantity);
+  if (number_text(quantity, '.')) imported.trade->quantity = nearest_written_quantity(row.parse_amount(quantity, '.')).value;
+  imported.trade->side = sign(imported.trade->quantity);
 }
 
 // Parses a description such as "Bond Coupon Payment (ACME 5 2030 - bond name)" or "Purchase Accrued Interest ACME 5 2030".
-void describe_bond_interest(const ExportRow& row, const std::string& description, ImportedFact& added) {
-  added.fact.kind = FactKind::coupon;
+void describe_bond_interest(const ExportRow& row, const std::string& description, ImportedFact& imported) {
+  imported.fact.kind = FactKind::coupon;
   std::string name = parenthesized_text(row.text("description"));
   if (const std::size_t accrued = description.find("ACCRUED INT"); accrued != std::string::npos) {
-    added.trade = TradeHint{.id = row.text("tradeid"),
-                            .side = mentions_any(description, {"PURCHASE"}) ? 1 : -sign(*added.fact.broker_amount)};
+    imported.trade = TradeHint{.id = row.text("tradeid"),
+                               .side = mentions_any(description, {"PURCHASE"}) ? 1 : -sign(*imported.fact.broker_amount)};
     if (const std::size_t blank = description.find(' ', accrued + 8); name.empty() && blank != std::string::npos)
       name = row.text("description").substr(blank + 1);
   }
-  if (added.symbol.empty()) added.symbol = name.substr(0, name.find(" - "));
+  if (imported.symbol.empty()) imported.symbol = name.substr(0, name.find(" - "));
 }
 
 // A tax or a refund has the opposite sign of the interest that it corrects, so it is tagged as debit or credit interest.
-void describe_cash_interest(const std::string& description, bool is_tax, ImportedFact& added) {
-  AccountFact& fact = added.fact;
+void describe_cash_interest(const std::string& description, bool is_tax, ImportedFact& imported) {
+  AccountFact& fact = imported.fact;
   const bool debit = mentions_any(description, {"DEBIT INT", "LOAN INT", "MARGIN INT"});
   const bool credit = mentions_any(description, {"CREDIT INT"}) || (is_tax && mentions_any(description, {" INT"}));
   const bool plain =
@@ -71,7 +73,7 @@ void describe_cash_interest(const std::string& description, bool is_tax, Importe
   fact.kind = FactKind::interest;
   if (debit && fact.broker_amount > Money{}) fact.symbol = "debit";
   if (credit && fact.broker_amount < Money{}) fact.symbol = "credit";
-  added.owner_unknown = !added.symbol.empty() || (!debit && !credit && !plain);
+  imported.owner_unknown = !imported.symbol.empty() || (!debit && !credit && !plain);
 }
 
 // Returns 1 for a deposit fee, -1 for a withdrawal fee, 0 for a transfer fee of unknown direction, and nullopt for other fees.
@@ -88,15 +90,15 @@ std::optional<int> described_transfer_direction(const std::string& description) 
   return mentions_any(words, {" OUTGOING ", " OUTBOUND "}) ? -1 : mentions_any(words, {" INCOMING ", " INBOUND "}) ? 1 : 0;
 }
 
-void describe_fee(const ExportRow& row, const std::string& description, ImportedFact& added) {
+void describe_fee(const ExportRow& row, const std::string& description, ImportedFact& imported) {
   const bool of_holders =
       !row.text("symbol isin").empty() || mentions_any(description, {"PER SHARE", "ADR FEE", "GDR FEE", "DIVIDEND"});
-  added.fact.kind = of_holders ? FactKind::broker_fee : FactKind::account_charge;
+  imported.fact.kind = of_holders ? FactKind::broker_fee : FactKind::account_charge;
   if (!of_holders) {
-    added.symbol.clear();
-    added.transfer_direction = described_transfer_direction(description);
+    imported.symbol.clear();
+    imported.transfer_direction = described_transfer_direction(description);
   }
-  if (mentions_any(description, {"PER SHARE - FEE"})) added.section = "dividend " + added.symbol;
+  if (mentions_any(description, {"PER SHARE - FEE"})) imported.section = "dividend " + imported.symbol;
 }
 
 }  // namespace
@@ -108,38 +110,38 @@ std::optional<ImportedFact> ibkr_row_fact(const IbkrCashRow& cash, const std::st
   const bool is_commission = cash.type == "commissionadjustments", is_borrowing = mentions_any(description, {"BORROW FEE"});
   if (!is_interest && !is_commission && !is_borrowing && !mentions_any(cash.type, {"fees", "salestax", "deposits"}))
     return std::nullopt;
-  ImportedFact added{
+  ImportedFact imported{
       {.effective_at = paid_at, .currency = ibkr_currency(row), .broker_amount = amount, .reference = row.text("transactionid")},
       row.line(),
       ibkr_account(row),
       symbol};
-  added.description = date_text(row.source().day_of_time(paid_at)) + ' ' + row.text("description");
-  added.section = is_borrowing ? "borrowing " + symbol : is_interest ? "interest" : "fees";
-  AccountFact& fact = added.fact;
+  imported.description = date_text(row.source().day_of_time(paid_at)) + ' ' + row.text("description");
+  imported.section = is_borrowing ? "borrowing " + symbol : is_interest ? "interest" : "fees";
+  AccountFact& fact = imported.fact;
   if (is_borrowing || mentions_any(description, {"SHORT CREDIT INT", "SHORT DEBIT INT", "SHORT STOCK INT", "HARD TO BORROW"}))
     fact.kind = FactKind::borrow_fee;
   else if (mentions_any(description,
                         {"SYEP", "MANAGED SECURITIES", "YIELD ENHANCEMENT", "LENDING", "SECURITIES LENT", "CUSTOMER COLLATERAL"}))
     fact.kind = FactKind::lending_income;
   else if (cash.type.starts_with("bond") || mentions_any(description, {"COUPON", "ACCRUED INT"}))
-    describe_bond_interest(row, description, added);
+    describe_bond_interest(row, description, imported);
   else if (is_interest)
-    describe_cash_interest(description, is_tax, added);
+    describe_cash_interest(description, is_tax, imported);
   else if (is_commission ||
            (!row.text("symbol").empty() && mentions_any(description, {"COMMISSION", "TRANSACTION", "STAMP", "FTT"})))
-    describe_commission(row, added);
+    describe_commission(row, imported);
   else
-    describe_fee(row, description, added);
+    describe_fee(row, description, imported);
   if (fact.kind == FactKind::coupon || fact.kind == FactKind::broker_fee) {
-    added.owner_unknown = added.symbol.empty();
-    if (!added.trade && !row.text("exdate").empty()) fact.effective_at = std::min(paid_at, row.time("exdate"));
+    imported.owner_unknown = imported.symbol.empty();
+    if (!imported.trade && !row.text("exdate").empty()) fact.effective_at = std::min(paid_at, row.time("exdate"));
   } else if (const auto month = described_month(row.source(), description); month && month->first < paid_at) {
     // A charge for the current month is paid in advance.
     if (month->second <= paid_at || fact.kind != FactKind::account_charge) fact.period_from = month->first;
     fact.effective_at = std::min(month->second, paid_at);
   }
   if (fact.effective_at != paid_at) fact.pay_at = paid_at;
-  return added;
+  return imported;
 }
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// Splits an Interactive Brokers statement (activity CSV, Flex CSV or Flex XML) into its sections, and defines the row accessors
+// that the section readers share. Strings with spaces list alternative names, and * matches any suffix.
 #include <algorithm>
 #include <set>
 
@@ -145,7 +147,7 @@ std::optional<BrokerStatement> read_flex_csv(ExportSource& source, const std::ve
   const auto is_header = [](const RaggedRow& line) { return has_column(export_header(line.cells()), flex_columns); };
   if (std::ranges::none_of(lines, is_header)) return std::nullopt;
   source.decide_formats(lines);
-  bool known = false;
+  bool has_needed_section = false;
   for (RaggedRow line : lines) {
     if (line[0] == "BOF") collector.extend_period({source, header, line}, line[4], line[5]);
     if (is_among("BOF BOA BOS EOS EOA EOF MSG", line[0])) continue;
@@ -154,7 +156,7 @@ std::optional<BrokerStatement> read_flex_csv(ExportSource& source, const std::ve
     if (has_column(names, flex_columns) || (header && has_column(names, "symbol conid assetclass fromcurrency reportdate"))) {
       header = names;
       section = flex_section(header);
-      known |= collector.declare(section);
+      has_needed_section |= collector.declare(section);
     } else if (header && !section.empty()) {
       ExportRow row(source, header, std::move(line));
       row.require_width();
@@ -162,7 +164,7 @@ std::optional<BrokerStatement> read_flex_csv(ExportSource& source, const std::ve
       collector.add(section, std::move(row));
     }
   }
-  return known ? std::optional(collector.finish()) : std::nullopt;
+  return has_needed_section ? std::optional(collector.finish()) : std::nullopt;
 }
 
 // Turns XML elements into rows. Elements with the same attributes share their header.
@@ -174,9 +176,9 @@ class FlexElementRows {
     evidence_.add(values);
     ++count_;
     if (!header_ || !names.repeats(names_)) {
-      ExportHeader& known = headers_[names.cells()];
-      if (!known) known = export_header(names.cells());
-      header_ = known;
+      ExportHeader& cached = headers_[names.cells()];
+      if (!cached) cached = export_header(names.cells());
+      header_ = cached;
       names_ = std::move(names);
     }
     ExportRow row(source, header_, std::move(values));

@@ -1,3 +1,4 @@
+// Checks the subtotals and totals of an Interactive Brokers activity statement against its rows, to detect lost or misread rows.
 #include "files/statements/ibkr_totals.hpp"
 
 #include <set>

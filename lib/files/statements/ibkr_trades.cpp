@@ -1,3 +1,5 @@
+// Reads the trades and position transfers of an Interactive Brokers statement. Strings with spaces list alternative column names.
+// The broker's codes are O (opening), C (closing), Ca (cancelled), Ep (expired), A (assigned) and Ex (exercised).
 #include <algorithm>
 #include <array>
 
@@ -79,10 +81,10 @@ Multiplier checked_multiplier(const ExportRow& row, Multiplier declared) {
   const Money paid = abs(row.amount_or_zero(ibkr_proceeds));
   const Price price = nearest_written_price(row.amount(ibkr_price)).value;
   const Quantity quantity = signed_trade_quantity(row).value;
-  const Money once = abs(notional(price, quantity)), expected = abs(notional(price, quantity, declared));
-  if (paid == Money{} || once == Money{}) return declared;
+  const Money unit_notional = abs(notional(price, quantity)), expected = abs(notional(price, quantity, declared));
+  if (paid == Money{} || unit_notional == Money{}) return declared;
   if (abs(paid - expected) <= std::max(Money::from_units(expected.units() / 20), Money::parse("0.01"))) return declared;
-  const Int128 ratio = prorated_units(Multiplier::ratio_one, paid.units(), once.units());
+  const Int128 ratio = prorated_units(Multiplier::ratio_one, paid.units(), unit_notional.units());
   Int128 step = 1;
   while (ratio / step >= 1000) step *= 10;  // three significant digits
   return ibkr_multiplier_of(row, {Money::from_units(prorated_units(ratio, 1, step) * step * Multiplier::ratio_one)});
@@ -198,8 +200,8 @@ ImportedTrade ibkr_trade(const ExportRow& row, Multiplier multiplier) {
 void add_ibkr_transfer(const ExportRow& row, const std::map<std::string, Multiplier>& multipliers, BrokerStatement& statement) {
   const Written<Quantity> quantity = nearest_written_quantity(row.amount_if("quantity qty").value_or(Written<Money>{}));
   if (quantity.value == Quantity{} || is_ibkr_forex(row) || name_key(row.text("levelofdetail")) == "lot") return;
-  const auto known = multipliers.find(ibkr_symbol(row));
-  const Multiplier multiplier = known != multipliers.end() ? known->second : Multiplier(is_ibkr_option(row) ? 100 : 1);
+  const auto listed = multipliers.find(ibkr_symbol(row));
+  const Multiplier multiplier = listed != multipliers.end() ? listed->second : Multiplier(is_ibkr_option(row) ? 100 : 1);
   const Money value = abs(row.amount_or_zero("marketvalue positionamount"));
   const Price price = price_per_unit(value, abs(underlying_quantity(quantity.value, multiplier)));
   statement.trades.push_back(imported_trade(

@@ -1,3 +1,6 @@
+// Determines who bears a cash row of a broker's statement. A borrow fee is divided among the shorted products, a commission among
+// its fills, and a transfer fee is charged to the investor who made the transfer. A "fact" is the booked record of such a
+// payment.
 #include "files/statements/row_owners.hpp"
 
 #include <algorithm>
@@ -146,10 +149,10 @@ void find_row_owners(const ImportedFact& imported, const BrokerStatement& statem
   PartWeights weights = imported.trade ? hinted_fills(*imported.trade, books, row) : borrowed_products(row.fact, books);
   const std::string prefix = row.fact.reference + std::string(row_part_mark);
   Money rest = *row.fact.broker_amount, total;
-  for (const RegisteredFact& known : books.facts) {  // skip parts that an interrupted import already booked
-    if (known.reversed || !known.fact.reference.starts_with(prefix)) continue;
-    weights.erase(known.fact.reference.substr(prefix.size()));
-    rest -= known.fact.broker_amount.value_or(Money{});
+  for (const RegisteredFact& booking : books.facts) {  // skip parts that an interrupted import already booked
+    if (booking.reversed || !booking.fact.reference.starts_with(prefix)) continue;
+    weights.erase(booking.fact.reference.substr(prefix.size()));
+    rest -= booking.fact.broker_amount.value_or(Money{});
   }
   for (const auto& [name, weight] : weights) total += weight;
   if (total == Money{}) return refuse(imported.trade ? "the account has no fill for" : "the account had no short position for");

@@ -1,3 +1,4 @@
+// A streaming XML reader for large broker statements. It holds one tag at a time, and ignores the text between tags.
 #include "files/statements/xml_elements.hpp"
 
 #include <algorithm>
