@@ -1,3 +1,5 @@
+// Infers from the timestamps of a price file whether its bars are daily, weekly or monthly, and which calendar period each
+// covers. For intraday bars it finds the phase, which is the usual timestamp modulo the bar length.
 #include "files/bars/bar_calendar.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Cleans the OHLC prices of a bar file: removes the noise of printed binary floats, and describes or repairs invalid ranges.
 #include "files/bars/bar_prices.hpp"
 
 #include <charconv>

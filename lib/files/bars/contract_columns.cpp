@@ -1,3 +1,5 @@
+// Decides whether a column of a bar file identifies a contract (a symbol, an expiry, a strike), and so divides the file into
+// several series. An unknown column counts if it distinguishes rows with the same timestamp, or if its values repeat in blocks.
 #include "files/bars/contract_columns.hpp"
 
 #include <set>
@@ -29,13 +31,13 @@ bool cells_identify_contract(TableFile& rows, std::size_t column, std::size_t ti
 }  // namespace
 
 bool identifies_contract(TableFile& rows, std::size_t column) {
-  constexpr std::string_view contracts = "symbol expir* right strike contract timeframe per period resolution";
-  constexpr std::string_view figures = "volume turnover change index unnamed0 bidsize asksize adj*";
+  constexpr std::string_view contract_names = "symbol expir* right strike contract timeframe per period resolution";
+  constexpr std::string_view measurement_names = "volume turnover change index unnamed0 bidsize asksize adj*";
   const std::string key = name_key(rows.header()[column]);
   const auto is_among = [&](std::string_view names) { return place_among(names, key) != std::string::npos; };
-  if (is_among(contracts)) return true;
+  if (is_among(contract_names)) return true;
   const std::optional<std::size_t> time = rows.time_column();
-  if (!time || !rows.documented() || key.empty() || is_among(figures) || is_among(time_names)) return false;
+  if (!time || !rows.documented() || key.empty() || is_among(measurement_names) || is_among(time_names)) return false;
   if (key.find("time") != std::string::npos || key.ends_with("utc")) return false;
   return cells_identify_contract(rows, column, *time, key.ends_with("id") || key.ends_with("code"));
 }

@@ -1,3 +1,6 @@
+// The price model of synthetic bars: a random walk with fat tails, volatility clustering and rare jumps. It uses fixed-point
+// arithmetic, so that every machine gets the same prices. A Character holds one product's parameters, and CommonMoves the random
+// factors that all products share. random_market.hpp has the formulas.
 #include "files/bars/random_market.hpp"
 
 #include <algorithm>
@@ -7,8 +10,8 @@ namespace tally::job {
 namespace {
 
 constexpr std::int64_t regime_minutes = 180;
-constexpr std::uint64_t minutes_a_jump = 2'880;
-constexpr std::int64_t jump = 24;
+constexpr std::uint64_t minutes_per_jump = 2'880;
+constexpr std::int64_t jump_size_factor = 24;
 constexpr std::int64_t quarter = std::int64_t{1} << 38;  // 25 % of the price, in units of 2^-40
 constexpr std::int64_t one = std::int64_t{1} << 32;      // 1.0 in the fixed-point format of logarithms
 constexpr std::int64_t calm = -one * 3 / 4;              // offsets the bursts, so that v_base is the typical volatility
@@ -45,7 +48,7 @@ std::int64_t tail(SplitMix64& random) {
   return 3'506'826'000 / std::max<std::int64_t>(2'048, static_cast<std::int64_t>(std::sqrt(static_cast<double>(sum))));
 }
 
-std::int64_t shape_at(const Character& character, std::int64_t minute_of_day) {
+std::int64_t intraday_log_volatility(const Character& character, std::int64_t minute_of_day) {
   const auto hour = static_cast<std::size_t>(minute_of_day / 60);
   const std::int64_t part = minute_of_day % 60;
   return (character.hours[hour] * (60 - part) + character.hours[(hour + 1) % 24] * part) * (one / (16 * 60));
@@ -58,15 +61,16 @@ CommonMoves::CommonMoves(std::uint64_t seed) : random_(seed) {
 }
 
 void CommonMoves::new_minute() {
+  // Two mean-reverting terms of the log volatility, which decay within minutes and within days.
   minutes_ += draw(random_) * 28'000 - minutes_ / 32;
   days_ += draw(random_) * 777 - days_ / 4'096;
-  const std::uint64_t chance = random_.below(minutes_a_jump * RandomWalk::steps);
+  const std::uint64_t chance = random_.below(minutes_per_jump * RandomWalk::steps);
   steps_to_jump_ = chance < RandomWalk::steps ? static_cast<int>(chance) + 1 : 0;
 }
 
 std::int64_t CommonMoves::step() {
   const std::int64_t z = draw(random_);
-  return steps_to_jump_ > 0 && --steps_to_jump_ == 0 ? z * jump : z;
+  return steps_to_jump_ > 0 && --steps_to_jump_ == 0 ? z * jump_size_factor : z;
 }
 
 RandomWalk::RandomWalk(const Character& character, std::uint64_t seed, bool trending)
@@ -80,18 +84,19 @@ void RandomWalk::new_minute(std::int64_t minute, std::int64_t minute_of_day) {
   common_.new_minute();
   if (trending_ && minute % regime_minutes == 0) drift_ = (static_cast<std::int64_t>(random_.below(3)) - 1) * 3'784;
   const std::int64_t volatility =
-      character_.volatility * power_of_two(calm + shape_at(character_, minute_of_day) + common_.volatility());
+      character_.volatility * power_of_two(calm + intraday_log_volatility(character_, minute_of_day) + common_.volatility());
   size_ = volatility * tail(random_) / 1'000'000 << 8;
 }
 
 void RandomWalk::step() {
-  const std::int64_t own = 7 - character_.common;
+  const std::int64_t own = 7 - character_.common;  // the weights are 3/5 and 4/5, so the variance stays 1
   const std::int64_t z = (character_.common * common_.step() + own * draw(random_)) / 5 + drift_;
   // 40132 / 65536 is sqrt(3 / 8). It cancels the 1 / sqrt(3) of draw() and spreads the variance over eight steps.
   const __int128 share = static_cast<__int128>(size_) * (z * 40'132 >> 16) >> 16;  // in units of 2^-40
   const __int128 bounded = std::clamp<__int128>(share, -quarter, quarter);         // so that one reflection is enough
   price_ += static_cast<std::int64_t>((price_ * bounded + (std::int64_t{1} << 39)) >> 40);
   const std::int64_t first = character_.first_ticks << 16;
+  // Reflect the price at 1/4 and 4 times its starting value.
   if (price_ < first / 4) price_ = first / 2 - price_;
   if (price_ > first * 4) price_ = first * 8 - price_;
 }

@@ -1,3 +1,4 @@
+// The trading hours of synthetic products: stock exchange hours for SPY, FX hours for EUR-USD, and around the clock for others.
 #include "files/bars/trading_hours.hpp"
 
 #include "market/calendar/local_time.hpp"

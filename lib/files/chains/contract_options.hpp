@@ -38,11 +38,11 @@ struct ContractWordError : std::runtime_error {
 
 // Both throw ContractWordError. An option needs one of rank, strike and delta. Set `universe` if the chain has greeks but no
 // quotes.
-instruments::OptionRule option_rule_of(const ContractOptions& words, bool universe);
-instruments::FutureRule future_rule_of(const ContractOptions& words);
+instruments::OptionRule option_rule_of(const ContractOptions& options, bool universe);
+instruments::FutureRule future_rule_of(const ContractOptions& options);
 
 // The settings as display text: "right=put rank=otm:1 expiry=monthly,roll:5".
-std::string option_text(const ContractOptions& words);
-std::string future_text(const ContractOptions& words);
+std::string option_text(const ContractOptions& options);
+std::string future_text(const ContractOptions& options);
 
 }  // namespace tally

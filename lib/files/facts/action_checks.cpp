@@ -1,4 +1,5 @@
-// The comparison of dividends and spin-offs with a price file's adjusted close, and with its prices.
+// Checks of listed dividends and spin-offs against a price file's adjusted close and its actual price moves. A "step" is a change
+// in the ratio of adjusted close to close, which marks an ex-date.
 #include <algorithm>
 #include <cmath>
 
@@ -45,7 +46,7 @@ bool adjusted_close_confirms(const ExDates& dates, std::size_t row, double amoun
 
 // Vendors confuse pence and pounds in either column. If the two figures differ by a factor of 100, the actual price drop decides
 // which is right. Resolved rows are removed from `differing`. `scale` is the implied dividend divided by the listed one.
-void settle_pence(ExDates& dates, std::vector<std::size_t>& differing, double scale) {
+void resolve_pence_mismatches(ExDates& dates, std::vector<std::size_t>& differing, double scale) {
   constexpr double unmissable_yield = 0.08;
   std::vector<std::size_t> rows;
   double yields = 0, falls = 0;
@@ -84,7 +85,7 @@ void settle_pence(ExDates& dates, std::vector<std::size_t>& differing, double sc
 
 // If the prices were converted to another currency, or the company pays in one, all dividends differ by about the exchange rate.
 // A whole factor suggests a split or a double adjustment instead.
-void settle_currency(ExDates& dates, std::vector<std::size_t>& differing) {
+void resolve_currency_mismatches(ExDates& dates, std::vector<std::size_t>& differing) {
   const auto paid = std::ranges::count_if(dates.by_row, [](const auto& date) { return !date.second.dividends.empty(); });
   if (differing.size() < 2 || std::ssize(differing) * 4 < paid * 3 || dates.has_long_bars() || dates.settings.declared) return;
   std::vector<double> rates;
@@ -196,8 +197,8 @@ bool check_against_adjusted_close(ExDates& dates) {
     if (date.dividends.empty() || (other > 0 && adjusted_close_confirms(dates, row, other))) continue;
     if (!adjusted_close_confirms(dates, row, date.dividend())) differing.push_back(row);
   }
-  for (const double scale : {0.01, 100.0}) settle_pence(dates, differing, scale);
-  settle_currency(dates, differing);
+  for (const double scale : {0.01, 100.0}) resolve_pence_mismatches(dates, differing, scale);
+  resolve_currency_mismatches(dates, differing);
   for (const std::size_t row : differing) {
     const ExDate& date = dates.by_row.at(row);
     report_difference(dates, row, date.dividends.front()->origin, date.dividend(), date.dividends.front()->from_prices);

@@ -1,3 +1,6 @@
+// Groups a product's splits, dividends and distributions ("facts") by the price row of their ex-date, and collects their
+// conflicts with the prices. An action is `included` if the prices are already adjusted for it. `noise` is the usual relative
+// price move.
 #include "files/facts/ex_dates.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Reads a table of account facts: corporate actions and non-trade payments, such as dividends, splits, funding and charges.
+// place_among() finds a key in a space-separated list, and also_say() adds a note for the user.
 #include "files/facts/fact_file.hpp"
 
 #include <algorithm>

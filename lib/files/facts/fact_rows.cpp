@@ -1,3 +1,4 @@
+// Reads the rows of a table of corporate actions and non-trade payments ("facts"), in our own format or a vendor's.
 #include "files/facts/fact_rows.hpp"
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 namespace tally {
 namespace {
 
+// Each row has the standard column name, its space-separated aliases, and true if the column is numeric.
 constexpr KnownColumn fact_columns[] = {
     {"ex_date", "exdividenddate exdivdate exeffdate exoreffdate"},
     {"date",
@@ -45,10 +47,11 @@ constexpr KnownColumn fact_columns[] = {
     {"record_date", "declarationdate"},
     {"funding", "realizedrate relativefundingrate fundingrate lastfundingrate interest1h", true},
 };
-constexpr std::string_view fact_needs[] = {
+// A header is recognized if it has all the columns of any one of these sets.
+constexpr std::string_view fact_required_columns[] = {
     "date kind",    "date dividend",    "date amount",    "date ratio",    "date new old",    "date funding", "date rate",
     "ex_date kind", "ex_date dividend", "ex_date amount", "ex_date ratio", "ex_date new old", "ex_date rate"};
-const TableKind fact_table{"facts", fact_columns, fact_needs, false, "date ex_date pay_date from record_date"};
+const TableKind fact_table{"facts", fact_columns, fact_required_columns, false, "date ex_date pay_date from record_date"};
 
 const char* date_name_of(const FactRows& rows) { return rows.has("ex_date") ? "ex_date" : "date"; }
 const char* amount_name_of(const FactRows& rows) { return rows.has("dividend") ? "dividend" : "amount"; }

@@ -16,7 +16,8 @@ inline std::string_view major_currency_of(std::string_view currency) {
 
 inline bool has_minor_quotes(std::string_view major) { return major == "GBP" || major == "ZAR" || major == "ILS"; }
 
-// Does nothing unless the fact's currency and `currency` are units of the same currency.
+// Converts the amounts of `fact` (such as a dividend) to `currency`, for example from GBX to GBP. Does nothing unless both are
+// units of the same currency.
 inline void convert_minor_units(AccountFact& fact, const std::string& currency) {
   const std::string major(major_currency_of(currency));
   if (major_currency_of(fact.currency) != major) return;

@@ -1,3 +1,5 @@
+// Decides which of a product's splits and dividends ("facts") a backtest must book. An action that the prices are already
+// adjusted for is marked `included` and dropped, so that it does not count twice.
 #include "files/facts/price_adjustment.hpp"
 
 #include <algorithm>
@@ -8,8 +10,8 @@
 namespace tally {
 namespace {
 
-// A row of a facts file replaces the same action in a column. A listed spin-off or return of capital explains a step of the
-// adjusted close, and so does a split that is too small to be inferred.
+// Adds the actions from the price file's columns, unless `facts` already lists them. An action that was only inferred from the
+// adjusted close is also skipped if a listed spin-off, return of capital or small split explains it.
 void add_column_actions(ProductId product, std::vector<SourcedFact>& facts, const PriceHistory& history,
                         const std::string& file) {
   std::set<std::pair<FactKind, Time>> listed;
@@ -37,16 +39,16 @@ void add_column_actions(ProductId product, std::vector<SourcedFact>& facts, cons
   }
 }
 
-void restate_per_share(SourcedFact& one, std::int64_t times, std::int64_t over) {
+void restate_per_share(SourcedFact& one, std::int64_t numerator, std::int64_t denominator) {
   constexpr Int128 nine_decimals = 1'000'000'000;
   AccountFact& fact = one.fact;
   Int128 units = fact.per_unit.value_or(Money{}).units();
-  bool overflows = __builtin_mul_overflow(units, Int128{times}, &units);
+  bool overflows = __builtin_mul_overflow(units, Int128{numerator}, &units);
   if (fact.kind == FactKind::spin_off)
-    overflows = __builtin_mul_overflow(fact.new_shares, times, &fact.new_shares) ||
-                __builtin_mul_overflow(fact.old_shares, over, &fact.old_shares);
+    overflows = __builtin_mul_overflow(fact.new_shares, numerator, &fact.new_shares) ||
+                __builtin_mul_overflow(fact.old_shares, denominator, &fact.old_shares);
   if (overflows) throw ActionMismatch(one.origin + ": the later splits are too large to restate this row. Check their ratios");
-  if (fact.per_unit) fact.per_unit = Money::from_units((units / over + nine_decimals / 2) / nine_decimals * nine_decimals);
+  if (fact.per_unit) fact.per_unit = Money::from_units((units / denominator + nine_decimals / 2) / nine_decimals * nine_decimals);
 }
 
 // Restates per-share amounts in the share units of the price file. A facts file has amounts as they were paid, while

@@ -1,3 +1,5 @@
+// Reads the opens and closes of a price file, together with its dividends and splits. If those have no column, they are inferred
+// from changes in `factor`, the ratio of adjusted close to close. Column aliases are space-separated lists.
 #include "files/facts/price_history.hpp"
 
 #include <algorithm>
@@ -98,12 +100,12 @@ PriceHistory::Reader::Reader(const TableFile& table, bool with_columns) {
   prices_in_pence_ = is_mapped_to(table, "prices", "pence");
   dividends_in_pence_ =
       is_mapped_to(table, "dividends", "pence") || (prices_in_pence_ && !is_mapped_to(table, "dividends", "pounds"));
-  empty_.has_dividends_ = dividends_.has_value();
-  empty_.has_splits_ = splits_.has_value();
-  empty_.from_yfinance_ = dividends_ && name_key(table.written()[*dividends_]) == "dividends" &&
-                          adjusted_ == action_column(table, adjusted_close_names);
+  prototype_.has_dividends_ = dividends_.has_value();
+  prototype_.has_splits_ = splits_.has_value();
+  prototype_.from_yfinance_ = dividends_ && name_key(table.written()[*dividends_]) == "dividends" &&
+                              adjusted_ == action_column(table, adjusted_close_names);
   for (const auto& column : {dividends_ && splits_ ? std::nullopt : adjusted_, dividends_, splits_})
-    if (column) empty_.columns_ += (empty_.columns_.empty() ? "" : ", ") + table.written()[*column];
+    if (column) prototype_.columns_ += (prototype_.columns_.empty() ? "" : ", ") + table.written()[*column];
 }
 
 Money PriceHistory::Reader::cash_in(const TableFile& table, std::optional<std::size_t> column) const {
@@ -128,13 +130,13 @@ std::optional<PriceHistory::Row> PriceHistory::Reader::read(const TableFile& tab
   if (previous_ && row.split && row.split == previous_->split)
     table.fail(InputProblem::doubt, table.written()[*splits_] + " repeats the previous row's ratio, so it looks cumulative. " +
                                         "Rename the column, or pass --columns splits=none to ignore it");
-  if (previous_) empty_.infer_from_adjusted_close(*previous_, row);
+  if (previous_) prototype_.infer_from_adjusted_close(*previous_, row);
   previous_ = row;
   return row;
 }
 
 PriceHistory PriceHistory::Reader::history_of(std::vector<Row> rows, std::int64_t length_ns) const {
-  PriceHistory history = empty_;
+  PriceHistory history = prototype_;
   history.rows_ = std::move(rows);
   history.bar_ns_ = length_ns;
   return history;

@@ -83,7 +83,7 @@ class PriceHistory::Reader {
  private:
   Money cash_in(const TableFile& table, std::optional<std::size_t> column) const;
 
-  PriceHistory empty_{{}, 0};
+  PriceHistory prototype_{{}, 0};  // has the column information, but no rows
   std::optional<std::size_t> adjusted_, dividends_, splits_, gains_;
   bool prices_in_pence_ = false, dividends_in_pence_ = false;
   Row pending_;  // the actions of rows without a price belong to the next bar

@@ -1,3 +1,4 @@
+// Split ratios as two integers, parsed from text such as "3-for-2" or recovered from a decimal factor.
 #include "files/facts/share_ratio.hpp"
 
 #include <charconv>

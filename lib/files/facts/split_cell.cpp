@@ -1,3 +1,4 @@
+// Parses the stock split ratio in a table cell: "4:1", "1.5/1", "1-for-10", or a factor such as 0.333333.
 #include "files/facts/split_cell.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Heuristics that decide whether prices are already adjusted for each split. Unadjusted prices jump by the split's ratio.
+// Heuristics that decide whether prices are already adjusted for each split, which is then marked `included`. Unadjusted prices
+// jump by the split's ratio. `later_ratio` is the combined ratio of the later splits that the prices include.
 #include <algorithm>
 #include <cmath>
 

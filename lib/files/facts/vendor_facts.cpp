@@ -1,4 +1,5 @@
-// Lists of dividends, splits and funding rates as vendors deliver them. Their columns show the kind of fact.
+// Reads data vendors' lists of dividends, splits and funding rates into AccountFact records. The kind of record is inferred from
+// the column names or the file name.
 #include <algorithm>
 
 #include "files/facts/fact_rows.hpp"

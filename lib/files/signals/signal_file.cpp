@@ -1,3 +1,4 @@
+// Reads a file of trading signals: a time, a product, a direction and an optional stop ratio per row.
 #include "files/signals/signal_file.hpp"
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 namespace tally {
 namespace {
 
+// Each row has the standard column name, its space-separated aliases, and true if the column is numeric.
 constexpr KnownColumn signal_columns[] = {
     {"product", "symbol ticker instrument pair"},
     {"direction", "signal side position"},

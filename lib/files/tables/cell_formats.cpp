@@ -1,3 +1,4 @@
+// Decides a table file's day/month order and decimal separator from the evidence of many cells.
 #include "files/tables/cell_formats.hpp"
 
 #include <algorithm>

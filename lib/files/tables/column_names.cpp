@@ -1,3 +1,8 @@
+// The column names that each kind of input table may have.
+//
+// A row of a *_columns table has the standard name, its space-separated aliases in order of preference, and true if the column is
+// numeric. Aliases are normalized by name_key(), which drops accented letters: "Eröffnung" is "erffnung". A final * matches any
+// suffix. A *_needs table lists alternative sets of required columns.
 #include "files/tables/column_names.hpp"
 
 #include <algorithm>
@@ -168,6 +173,7 @@ std::string name_key(std::string_view name) {
   return key.empty() && has_non_ascii ? lower_cyrillic(name) : key;
 }
 
+// Returns the index of `key` in the space-separated `names`, or npos.
 std::size_t place_among(std::string_view names, std::string_view key) {
   for (std::size_t place = 0; !names.empty(); ++place) {
     const std::size_t end = std::min(names.find(' '), names.size());

@@ -1,3 +1,5 @@
+// Raw reads from an input file. To limit the number of open descriptors, regular files beyond descriptors_max are reopened for
+// each read.
 #include "files/tables/file_bytes.hpp"
 
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+// Recognizes file formats and text encodings that the table reader does not support, so that the error can suggest a conversion.
 #include "files/tables/foreign_formats.hpp"
 
 #include <iconv.h>

@@ -1,3 +1,4 @@
+// Infers the columns of a bar or tick file that has no header, from the values in its first rows.
 #include "files/tables/headerless.hpp"
 
 #include <algorithm>
@@ -33,9 +34,9 @@ std::optional<double> value_of(const std::string& cell) {
   return std::strtod(number->text.c_str(), nullptr);
 }
 
-bool has_time(const std::string& cell, bool of_day_alone) {
+bool has_time(const std::string& cell, bool time_of_day_only) {
   const auto time = written_time(cell, DateOrder::day_first);
-  return time && (of_day_alone ? !time->day && time->of_day : time->day.has_value());
+  return time && (time_of_day_only ? !time->day && time->of_day : time->day.has_value());
 }
 
 // Whether offsets `high` and `low` hold the extremes of the four columns starting at `from`. One row in twenty may be invalid.
@@ -120,11 +121,11 @@ std::optional<Row> tick_names(const std::vector<Row>& rows) {
 
 }  // namespace
 
-std::optional<HeaderlessForm> headerless_form(const RowTexts& rows, std::string_view what) {
+std::optional<HeaderlessForm> headerless_form(const RowTexts& rows, std::string_view table_kind) {
   for (const char separator : {',', ';', '\t', '|'}) {
     const std::vector<Row> first = first_rows(rows, separator);
     if (first.empty()) continue;
-    const auto names = what == "bars" ? bar_names(first) : what == "ticks" ? tick_names(first) : std::nullopt;
+    const auto names = table_kind == "bars" ? bar_names(first) : table_kind == "ticks" ? tick_names(first) : std::nullopt;
     if (names) return HeaderlessForm{separator, *names};
   }
   return std::nullopt;

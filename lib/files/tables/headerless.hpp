@@ -15,7 +15,7 @@ struct HeaderlessForm {
   std::vector<std::string> names;  // one name per column, empty for an unused column
 };
 
-// Infers the columns from the buffered rows. `what` is "bars" or "ticks". Returns nullopt if the rows are not such a table.
-std::optional<HeaderlessForm> headerless_form(const RowTexts& rows, std::string_view what);
+// Infers the columns from the buffered rows. `table_kind` is "bars" or "ticks". Returns nullopt if the rows are not such a table.
+std::optional<HeaderlessForm> headerless_form(const RowTexts& rows, std::string_view table_kind);
 
 }  // namespace tally

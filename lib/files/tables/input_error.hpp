@@ -23,11 +23,11 @@ enum class InputProblem {
 
 // what() returns "FILE:LINE: CAUSE", or "FILE: CAUSE" if the error concerns the whole file.
 struct InputError : TextFileError {
-  InputError(InputProblem its_problem, const std::string& file, std::size_t its_line, const std::string& its_cause)
-      : TextFileError(file + (its_line == 0 ? "" : ":" + std::to_string(its_line)) + ": " + its_cause),
-        problem(its_problem),
-        line(its_line),
-        cause(its_cause) {}
+  InputError(InputProblem kind, const std::string& file, std::size_t line_number, const std::string& reason)
+      : TextFileError(file + (line_number == 0 ? "" : ":" + std::to_string(line_number)) + ": " + reason),
+        problem(kind),
+        line(line_number),
+        cause(reason) {}
 
   InputProblem problem;
   std::size_t line;  // one-based, or 0 for the whole file

@@ -1,3 +1,4 @@
+// Converts a table that is stored as JSON (arrays, records, or records keyed by time) to CSV rows for the common table reader.
 #include "files/tables/json_rows.hpp"
 
 #include <algorithm>

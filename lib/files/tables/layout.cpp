@@ -1,3 +1,4 @@
+// Detects the layout of a table file (header, columns, number and date formats) from its first rows, which hold() buffers.
 #include "files/tables/layout.hpp"
 
 #include "files/tables/layout_search.hpp"

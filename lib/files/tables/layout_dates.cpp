@@ -1,4 +1,5 @@
-// Detection of the day/month order in a table's dates.
+// Detection of the day/month order in a table's dates, from the buffered ("held") rows. Results go to `search.found`, whose
+// `taken` list collects notes for the user.
 #include <set>
 
 #include "files/tables/cell_formats.hpp"

@@ -1,4 +1,6 @@
-// Detection of a table's header, and mapping of its columns to their standard names.
+// Detection of a table's header, and mapping of its columns to their standard names. Results go to `search.found`. There,
+// `written` has the file's own column names, `taken` collects notes for the user, and `documented` stays true only for the
+// standard format. rows.held() gives the buffered first rows.
 #include "files/tables/foreign_formats.hpp"
 #include "files/tables/headerless.hpp"
 #include "files/tables/layout_search.hpp"
@@ -24,7 +26,8 @@ bool names_another_column(LayoutSearch& search, const std::string& key, const Kn
 
 // Finds `column` among the unassigned header cells. Uses the name given by --columns if there is one, otherwise the standard
 // name, otherwise the best alias.
-std::optional<std::size_t> place_of(LayoutSearch& search, const KnownColumn& column, const std::vector<std::string>& keys) {
+std::optional<std::size_t> find_header_column(LayoutSearch& search, const KnownColumn& column,
+                                              const std::vector<std::string>& keys) {
   const std::string standard_key = name_key(column.name);
   const std::string* const mapped = search.mapping.of(column.name);
   const std::string mapped_key = mapped ? name_key(*mapped) : "";
@@ -54,7 +57,7 @@ bool name_columns(LayoutSearch& search, const std::vector<std::string>& header) 
   for (const bool mapped : {true, false})  // columns mapped by --columns take precedence
     for (const KnownColumn& column : search.kind.columns)
       if ((search.mapping.of(column.name) != nullptr) == mapped)
-        if (const auto at = place_of(search, column, keys)) search.found.names[*at] = column.name;
+        if (const auto at = find_header_column(search, column, keys)) search.found.names[*at] = column.name;
   const auto has_all = [&](std::string_view names) {
     while (!names.empty()) {
       const std::string_view name = names.substr(0, names.find(' '));

@@ -1,4 +1,5 @@
-// Detection of a table's decimal separator and of the unit of its prices.
+// Detection of a table's decimal separator and of the unit of its prices. Results go to `search.found`, whose `taken` list
+// collects notes for the user.
 #include "files/tables/cell_formats.hpp"
 #include "files/tables/layout_search.hpp"
 
@@ -7,8 +8,8 @@ namespace {
 
 bool holds_numbers(const LayoutSearch& search, std::size_t column) {
   if (search.kind.columns.empty()) return column != search.found.time;
-  const auto known = std::ranges::find(search.kind.columns, search.found.names[column], &KnownColumn::name);
-  return known != search.kind.columns.end() && known->number;
+  const auto definition = std::ranges::find(search.kind.columns, search.found.names[column], &KnownColumn::name);
+  return definition != search.kind.columns.end() && definition->number;
 }
 
 void find_decimal(LayoutSearch& search) {

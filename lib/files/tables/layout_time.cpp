@@ -1,4 +1,5 @@
-// Detection of the columns that hold a row's date and time.
+// Detection of the columns that hold a row's date and time. Results go to `search.found`. There, `written` has the file's own
+// column names, `taken` collects notes for the user, and `documented` stays true only for the standard format.
 #include <array>
 
 #include "files/tables/layout_search.hpp"
@@ -6,30 +7,31 @@
 namespace tally {
 namespace {
 
-enum class TimeContent { nothing, time_of_day, date, moment };
+enum class TimeContent { nothing, time_of_day, date, date_and_time };
 
 TimeContent time_content_of(LayoutSearch& search, std::size_t column) {
-  TimeContent most = TimeContent::nothing;
+  TimeContent most_complete = TimeContent::nothing;
   search.sample(20, [&] {
     const auto time = written_time(search.cells[column], DateOrder::day_first);
     if (time)
-      most = std::max(most, time->day ? (time->of_day ? TimeContent::moment : TimeContent::date) : TimeContent::time_of_day);
+      most_complete = std::max(
+          most_complete, time->day ? (time->of_day ? TimeContent::date_and_time : TimeContent::date) : TimeContent::time_of_day);
     return true;
   });
-  return most;
+  return most_complete;
 }
 
 // Returns the index of `key` in a --columns value such as "Date+Time", or npos.
 std::size_t index_in_time_mapping(std::string_view mapped, std::string_view key) {
-  for (std::size_t place = 0;; ++place) {
+  for (std::size_t rank = 0;; ++rank) {
     const std::size_t plus = mapped.find('+');
-    if (name_key(mapped.substr(0, plus)) == key) return place;
+    if (name_key(mapped.substr(0, plus)) == key) return rank;
     if (plus == std::string_view::npos) return plus;
     mapped.remove_prefix(plus + 1);
   }
 }
 
-void take_time(LayoutSearch& search, std::size_t column, std::optional<std::size_t> of_day) {
+void select_time_column(LayoutSearch& search, std::size_t column, std::optional<std::size_t> of_day) {
   search.found.time = column;
   search.found.time_of_day = of_day;
   const std::string& written = search.found.written[column];
@@ -55,7 +57,7 @@ bool find_serial_dates(LayoutSearch& search, const std::vector<std::size_t>& can
     return i != *date && (time_content_of(search, i) == TimeContent::time_of_day ||
                           search.all_cells(i, [](std::string_view cell) { return serial_time_of_day(cell).has_value(); }));
   });
-  take_time(search, *date, of_day == candidates.end() ? std::nullopt : std::optional(*of_day));
+  select_time_column(search, *date, of_day == candidates.end() ? std::nullopt : std::optional(*of_day));
   search.found.serial_dates = true;
   search.found.serial_times =
       !search.all_cells(*date, [](std::string_view cell) { return !serial_date(cell).value_or(WrittenTime{}).of_day; });
@@ -76,7 +78,7 @@ bool find_time_by_content(LayoutSearch& search, std::optional<std::size_t> of_da
       continue;  // any large number would parse as a Unix time
     const TimeContent content = time_content_of(search, i);
     if (content < TimeContent::date) continue;
-    take_time(search, i, content == TimeContent::date ? of_day : std::nullopt);
+    select_time_column(search, i, content == TimeContent::date ? of_day : std::nullopt);
     return true;
   }
   return false;
@@ -89,27 +91,27 @@ void find_time_column(LayoutSearch& search) {
   const std::string* const mapped = search.mapping.of("time");
   for (std::size_t i = 0; i < search.found.names.size(); ++i) {
     const std::string key = name_key(search.found.written[i].empty() ? search.found.names[i] : search.found.written[i]);
-    std::size_t place = place_among(time_names, key);
+    std::size_t rank = place_among(time_names, key);
     if (mapped)
-      place = index_in_time_mapping(*mapped, key);
+      rank = index_in_time_mapping(*mapped, key);
     else if (search.found.written[i].empty() && search.found.names[i].empty() && i == 0 && search.found.rows_before > 0)
-      place = time_names.size();
-    if (place != std::string_view::npos && (mapped || !search.is_known(i))) candidates.emplace_back(place, i);
+      rank = time_names.size();  // an unnamed first column ranks after every known name
+    if (rank != std::string_view::npos && (mapped || !search.is_known(i))) candidates.emplace_back(rank, i);
   }
   std::sort(candidates.begin(), candidates.end());
   std::optional<std::size_t> date, of_day;
-  for (const auto& [place, i] : candidates) {
+  for (const auto& [rank, i] : candidates) {
     const TimeContent content = time_content_of(search, i);
-    if (content == TimeContent::moment) return take_time(search, i, std::nullopt);
+    if (content == TimeContent::date_and_time) return select_time_column(search, i, std::nullopt);
     if (content == TimeContent::date && !date) date = i;
-    if (content == TimeContent::time_of_day && !of_day && place < time_names.size()) of_day = i;
+    if (content == TimeContent::time_of_day && !of_day && rank < time_names.size()) of_day = i;
   }
-  if (date) return take_time(search, *date, of_day);
+  if (date) return select_time_column(search, *date, of_day);
   std::vector<std::size_t> named;  // the unnamed first column may hold row numbers
-  for (const auto& [place, i] : candidates)
-    if (place < time_names.size()) named.push_back(i);
+  for (const auto& [rank, i] : candidates)
+    if (rank < time_names.size()) named.push_back(i);
   if (find_serial_dates(search, named) || (!mapped && find_time_by_content(search, of_day))) return;
-  if (!named.empty()) take_time(search, named.front(), std::nullopt);
+  if (!named.empty()) select_time_column(search, named.front(), std::nullopt);
 }
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// Parses formatted numbers in table cells: thousands separators, decimal commas, currency signs, exponents and suffixes such as
+// K.
 #include "files/tables/number_text.hpp"
 
 #include <algorithm>
@@ -14,14 +16,14 @@ constexpr int decimals_max = 18;  // further decimals after applying an exponent
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-bool take(std::string_view& text, std::string_view prefix) {
+bool consume_number_prefix(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;
   text.remove_prefix(prefix.size());
   return true;
 }
 template <std::size_t N>
-bool take_any(std::string_view& text, const std::array<std::string_view, N>& of) {
-  return std::any_of(of.begin(), of.end(), [&](std::string_view one) { return take(text, one); });
+bool consume_any_prefix(std::string_view& text, const std::array<std::string_view, N>& prefixes) {
+  return std::any_of(prefixes.begin(), prefixes.end(), [&](std::string_view one) { return consume_number_prefix(text, one); });
 }
 
 constexpr std::array<std::string_view, 4> currency_signs = {"$", "\xE2\x82\xAC", "\xC2\xA3", "\xC2\xA5"};  // euro, pound, yen
@@ -56,23 +58,23 @@ struct Digits {
 bool read_digits(std::string_view& text, char decimal, Digits& digits) {
   const std::array<std::string_view, 1> other = {decimal == ',' ? "." : ","};
   std::size_t group = 0;  // digits since the last separator
-  bool grouped = false, pointed = false;
+  bool grouped = false, has_point = false;
   while (!text.empty()) {
     if (is_digit(text.front())) {
       digits.all += text.front();
-      digits.decimals += pointed ? 1 : 0;
+      digits.decimals += has_point ? 1 : 0;
       ++group;
       text.remove_prefix(1);
       continue;
     }
-    if (text.front() == decimal && !pointed) {
+    if (text.front() == decimal && !has_point) {
       if (grouped && group != 3) return false;
-      pointed = true;
+      has_point = true;
       text.remove_prefix(1);
       continue;
     }
     std::string_view rest = text;
-    if (pointed || group == 0 || !(take_any(rest, digit_group_separators) || take_any(rest, other))) break;
+    if (has_point || group == 0 || !(consume_any_prefix(rest, digit_group_separators) || consume_any_prefix(rest, other))) break;
     if (rest.size() < 2 || !is_digit(rest[0]) || !is_digit(rest[1])) break;
     if (grouped && group != 3 && group != 2) return false;
     if (!grouped && group > 3) return false;
@@ -80,7 +82,7 @@ bool read_digits(std::string_view& text, char decimal, Digits& digits) {
     group = 0;
     text = rest;
   }
-  return !digits.all.empty() && (!grouped || pointed || group == 3);
+  return !digits.all.empty() && (!grouped || has_point || group == 3);
 }
 
 // An exponent is accepted only if it is signed or follows decimals, as programs print it. A text like 1e3 is usually not a
@@ -114,10 +116,10 @@ std::optional<NumberText> number_text(std::string_view cell, char decimal) {
   if (negative) text = text.substr(1, text.size() - 2);
   for (bool more = true; more;) {
     text = trimmed(text);
-    if (take_any(text, minus_signs))
+    if (consume_any_prefix(text, minus_signs))
       negative = !negative;
     else
-      more = take(text, "+") || take_any(text, currency_signs);
+      more = consume_number_prefix(text, "+") || consume_any_prefix(text, currency_signs);
   }
   Digits digits;
   if (!read_digits(text, decimal, digits)) return std::nullopt;
@@ -132,7 +134,7 @@ std::optional<NumberText> number_text(std::string_view cell, char decimal) {
     text = {};
   }
   std::string_view unit = text;
-  if (take_any(text, currency_signs) && text.empty()) unit = {};
+  if (consume_any_prefix(text, currency_signs) && text.empty()) unit = {};
   if (!unit.empty() && (is_digit(unit.front()) || unit.front() == '.' || unit.front() == ',')) return std::nullopt;
   return NumberText{(negative ? "-" : "") + digits.text(), unit};
 }
@@ -152,6 +154,7 @@ std::optional<char> decimal_sign_in(std::string_view cell) {
   return thousands ? std::nullopt : std::optional(sign);
 }
 
+// True for a missing value: an empty cell, or a placeholder such as N/A.
 bool says_nothing(std::string_view cell) {
   if (cell.empty()) return true;
   if (cell.size() > 5 || is_digit(cell.front())) return false;
