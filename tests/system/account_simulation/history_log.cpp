@@ -1,3 +1,5 @@
+// The log of one account simulation run. It counts the messages and situations that occur (coverage), and can also write them as
+// text for a failure report.
 #include "tests/system/account_simulation/history_log.hpp"
 
 #include <algorithm>
@@ -70,11 +72,11 @@ void HistoryLog::take_input(const Message& input) {
 
 void HistoryLog::take_event(const Event& event) {
   const Message& body = event.body;
-  const bool decided = event.stream.kind != EntityKind::none || std::holds_alternative<EntityStopped>(body);
+  const bool is_decision = event.stream.kind != EntityKind::none || std::holds_alternative<EntityStopped>(body);
   if (detail_ == LogDetail::everything ? row_of(body).about.speaker == Speaker::shard
-                                       : detail_ == LogDetail::money && decided && is_about_money(body))
+                                       : detail_ == LogDetail::money && is_decision && is_about_money(body))
     text += "      " + line_for(body);
-  if (!decided) return;
+  if (!is_decision) return;
 
   ++coverage.messages[body.index()];
   if (const auto* denial = std::get_if<CommandDenied>(&body)) coverage.count(denial->rule.text());

@@ -1,4 +1,5 @@
-// Commands about one investor's money and subscriptions, including invalid and repeated ones.
+// Random steps of the account simulation: commands about one investor's money and subscriptions, including invalid and repeated
+// ones. `World` is the simulated account, and its oracle is an independent ledger of the expected balances.
 #include <algorithm>
 
 #include "tests/system/account_simulation/generators.hpp"
@@ -161,6 +162,7 @@ void repeat_command(World& world, Random& random) {
 
 }  // namespace
 
+// Columns: name, relative frequency, which scenarios use the step, the message types that it covers, and its function.
 std::vector<Generator> investor_generators() {
   return {
       {"deposit", 5, Usage::always, {"DepositFunds"}, deposit},

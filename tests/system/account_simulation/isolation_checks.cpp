@@ -1,3 +1,5 @@
+// Account simulation checks that compare the investors' statements before and after each input. One investor's command must not
+// change another's ledger, and a denied command must change nothing.
 #include "tests/system/account_simulation/isolation_checks.hpp"
 
 #include <algorithm>
@@ -7,7 +9,7 @@
 namespace tally::account_simulation {
 namespace {
 
-// The investor whose own ledger a command is about.
+// Returns the message's investor if the message is one of `Commands`, and an empty id otherwise.
 template <class... Commands>
 InvestorId investor_among(const Message& message) {
   InvestorId investor;
@@ -53,27 +55,27 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
                      ReleaseCapital, SetInvestorCeiling, FollowPlan, KeepCash, RebalanceInvestors>(*input);
 
   // The prices that are recorded with a command can complete a waiting cross, loss limit, close-out, withdrawal or investment.
-  std::set<InvestorId> excused;
+  // The investors affected by that are exempt from the comparison.
+  std::set<InvestorId> exempt;
   bool denied = false;
-  bool trading_went_on = false;
+  bool batch_formed = false;
   for (const Message* event : events) {
     if (const auto* denial = std::get_if<CommandDenied>(event)) denied = denied || (!key.empty() && denial->key == key);
     // A reversal with a bad stop ratio is accepted as a flat signal. Only its entry is denied.
     if (const auto* signal = std::get_if<SignalReceived>(event); signal && signal->key == key && signal->direction.value == 0)
       return;
-    if (const auto* cleared = std::get_if<PayoutCleared>(event); cleared && cleared->key != key)
-      excused.insert(cleared->investor);
-    if (const InvestorId closing = investor_among<LossLimitReached, LossLimitClosed>(*event); !closing.empty())
-      excused.insert(closing);
+    if (const auto* cleared = std::get_if<PayoutCleared>(event); cleared && cleared->key != key) exempt.insert(cleared->investor);
+    if (const InvestorId at_loss_limit = investor_among<LossLimitReached, LossLimitClosed>(*event); !at_loss_limit.empty())
+      exempt.insert(at_loss_limit);
     if (const auto* margin = std::get_if<MarginUpdated>(event); margin && margin->status == MarginStatus::closed_out)
-      excused.insert(margin->investor);
+      exempt.insert(margin->investor);
     if (const auto* released = std::get_if<CapitalReleased>(event); released && released->key != key)
-      excused.insert(released->investor);
+      exempt.insert(released->investor);
     if (const auto* cross = std::get_if<InternalNettingSettled>(event))
-      for (const SplitRow& row : cross->rows) excused.insert(row.investor);
+      for (const SplitRow& row : cross->rows) exempt.insert(row.investor);
     if (const auto* due = std::get_if<InvestmentDue>(event); due && due->key != key)
-      for (const InvestmentRow& row : due->rows) excused.insert(row.investor);
-    trading_went_on = trading_went_on || std::holds_alternative<NettingBatchFormed>(*event);
+      for (const InvestmentRow& row : due->rows) exempt.insert(row.investor);
+    batch_formed = batch_formed || std::holds_alternative<NettingBatchFormed>(*event);
 
     const auto* cancel = std::get_if<OpeningsCancelRequested>(event);
     if (cancel && !actor.empty() && cancel->key == key && !oracle_.owns(actor, SubscriptionId(cancel->scope.name)))
@@ -82,14 +84,14 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
   if (!denied && actor.empty()) return;
 
   constexpr std::string_view denial_invariant = "a denied command changes no table, export or view";
-  if (denied && tables_changed && !trading_went_on && excused.empty())
+  if (denied && tables_changed && !batch_formed && exempt.empty())
     violate(denial_invariant, row_of(*input).name, "changed a table");
-  for (const InvestorStatement& now : statement.investors) {
-    if (excused.contains(now.investor) || (!denied && now.investor == actor)) continue;
-    const auto earlier = std::ranges::find(*before, now.investor, &InvestorStatement::investor);
-    if (earlier == before->end() || !same_ledger(*earlier, now))
+  for (const InvestorStatement& current : statement.investors) {
+    if (exempt.contains(current.investor) || (!denied && current.investor == actor)) continue;
+    const auto earlier = std::ranges::find(*before, current.investor, &InvestorStatement::investor);
+    if (earlier == before->end() || !same_ledger(*earlier, current))
       violate(denied ? denial_invariant : "one investor's command changes no other investor's ledger", row_of(*input).name,
-              "changed the statement of", now.investor);
+              "changed the statement of", current.investor);
   }
 }
 

@@ -1,3 +1,7 @@
+// Tolerances for the test that runs one history twice: with punctual broker reports, and with late ones.
+//
+// Interest and account charges are divided among the investors by their daily balances. A "share" here is an investor's part of
+// such a posting. A late report delays a fee correction, which changes those balances for some days, and thus the shares.
 #include "tests/system/account_simulation/late_bounds.hpp"
 
 #include "actors/treasury/calendar.hpp"
@@ -15,14 +19,14 @@ Money sum_of_sizes(const std::map<InvestorId, Money>& amounts) {
   return sum;
 }
 
-// The first terms are those of the account's currency.
+// The most interest that `balance` can earn or cost in one day. The first terms are those of the account's currency.
 Money daily_interest_max(const TreasuryState& treasury, Money balance) {
   if (treasury.interest.empty()) return {};
   const InterestTerms& terms = treasury.interest.front();
   return scaled(balance, std::max(terms.credit_rate, terms.debit_rate), Ratio::whole(terms.days_per_year), Rounding::up);
 }
 
-// The differences that fees make to the balances, summed over the investors and the days of a fact's period.
+// How far fees make the two runs' balances differ, summed over the investors and over the days that the posting covers.
 Money misplaced_fee_days(const FactRecord& record, const CostTrail& late, const CostTrail& punctual) {
   Money sum;
   const Time from = record.fact.period_from.value();
@@ -82,8 +86,8 @@ Money daily_interest_on_fees(const TreasuryState& treasury, const CostTrail& one
   return daily_interest_max(treasury, fraction_of(sum_of_sizes(differences), 1, 2));
 }
 
-// If weights with the sum W change by D in all, a share of an amount changes by at most amount x D / W. The weights of a posting
-// with accruals are those accruals, and it shares only its difference to them.
+// If weights with the sum W change by D in total, a share of an amount changes by at most amount x D / W. If a posting was
+// accrued daily, the accruals are its weights, and only the difference between the posting and the accruals is divided.
 Money share_difference_max(const TreasuryState& treasury, const CostTrail& late, const CostTrail& punctual) {
   Money bound;
   if (treasury.facts.accruals.contains({})) {

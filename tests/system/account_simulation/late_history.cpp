@@ -1,3 +1,7 @@
+// Checks that late broker reports lead to the same books as punctual ones, by running one random two-week history both ways.
+//
+// "News" is any report that can be delayed: a trade bust or correction, a liquidation, or a fact (a corporate action or a cash
+// posting such as interest).
 #include "tests/system/account_simulation/late_history.hpp"
 
 #include "actors/host/deterministic/verify.hpp"

@@ -21,7 +21,7 @@ Coverage check_late_seed(std::uint64_t seed, LogDetail detail) {
 
 }  // namespace
 
-TEST_CASE("Late equals on time: each investor ends with the same equity in whatever order news is booked") {
+TEST_CASE("Late equals on time: each investor ends with the same equity in whatever order reports are booked") {
   constexpr std::uint64_t seeds = 24;
   const std::uint64_t only = simulation::number_from("TALLY_SEED", 0);
   const std::uint64_t first = only != 0 ? only : simulation::number_from("TALLY_SIMULATION_FIRST", 1);
@@ -38,7 +38,7 @@ TEST_CASE("Late equals on time: each investor ends with the same equity in whate
   }
 }
 
-TEST_CASE("A provider's share is the same if late news moves other residuals to the buffer") {
+TEST_CASE("A provider's share is the same if late reports move different rounding residuals to the buffer") {
   for (const std::uint64_t seed : {40U, 80U, 120U, 144U}) check_late_seed(seed, LogDetail::none);
 }
 

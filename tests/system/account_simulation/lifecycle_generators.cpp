@@ -1,4 +1,5 @@
-// Generators that import investors with existing holdings, and that close investors' accounts.
+// Random steps of the account simulation that import investors with existing holdings, close investors' accounts, and write off
+// their debts. The oracle is the simulation's independent ledger.
 #include "actors/investor/first_deposit.hpp"
 #include "node/views/statements/reports.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
@@ -7,7 +8,8 @@
 namespace tally::account_simulation {
 namespace {
 
-// Returns what the lot adds to the equity, in dollars. The broker's cash has a future at its full notional.
+// Adds an imported lot to the broker's positions, and returns the equity that it adds, in dollars. The model broker books a
+// future against cash at its full notional, so a future adds none.
 Money deliver_to_broker(AccountingWorld& world, const OpeningRow& lot) {
   const Money value = traded_value(lot.product, world.broker().price(lot.product), lot.quantity);
   const bool margined = accounting_universe().definition(lot.product).margin.has_value();
@@ -29,7 +31,7 @@ std::vector<OpeningRow> some_opening_lots(AccountingWorld& world, InvestorId inv
   return lots;
 }
 
-// Returns whether the import is booked.
+// Has a second operator approve the import if it needs that. Returns whether the import is booked.
 bool approve_import(AccountingWorld& world, const ImportBalances& command, Random& random) {
   if (!world.newest_request() || world.newest_request()->key != command.key) return true;
   const std::uint64_t number = world.newest_request()->number;
@@ -86,9 +88,9 @@ void check_closed(AccountingWorld& world, InvestorId investor) {
     if (holding.euros < Money{} && !is_covered_dust) violate(invariant, id, "has euros of", holding.euros);
   }
   const auto is_insolvent = [&](const auto& other) { return world.oracle().equity(other.first) < Money{}; };
-  const Money left = world.oracle().equity(investor) - world.oracle().receivables(investor);
-  if (left > Money::whole(20) && std::ranges::none_of(world.oracle().investors(), is_insolvent))  // parts of lots remain
-    violate(invariant, investor, "is left with", left);
+  const Money remaining = world.oracle().equity(investor) - world.oracle().receivables(investor);
+  if (remaining > Money::whole(20) && std::ranges::none_of(world.oracle().investors(), is_insolvent))  // parts of lots remain
+    violate(invariant, investor, "is left with", remaining);
   world.log().coverage.count("closed investor checked");
 }
 
@@ -114,7 +116,7 @@ void close_some_investor(AccountingWorld& world, Random& random) {
   check_closed(world, investor);
 }
 
-// A newcomer is charged more than they have.
+// Creates an investor, usually charges them more than they have, and checks the write-off of the debt.
 void write_off_debtor(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
   world.show_all_prices();
@@ -138,6 +140,7 @@ void write_off_debtor(AccountingWorld& world, Random& random) {
 
 }  // namespace
 
+// Columns: name, relative frequency, the message types that the step covers, and its function.
 std::vector<AccountingGenerator> lifecycle_generators() {
   return {{"import opening balances", 2, {"ImportBalances"}, import_newcomer},
           {"close an investor", 2, {"CloseInvestor", "ReleaseReserve"}, close_some_investor},

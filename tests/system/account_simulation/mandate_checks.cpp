@@ -1,3 +1,5 @@
+// Account simulation checks that each subscription stays within its mandate: its terms, the operator's ceilings, its loss limit
+// and the venue's permissions. The take*() functions consume journal events. The oracle is an independent ledger.
 #include "tests/system/account_simulation/mandate_checks.hpp"
 
 #include <algorithm>
@@ -72,21 +74,21 @@ void MandateChecks::take_update(const SubscriptionUpdated& updated) {
 }
 
 void MandateChecks::take_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const {
-  const auto names = [&](SubscriptionField field) { return change.only && std::ranges::count(*change.only, field) > 0; };
+  const auto lists_field = [&](SubscriptionField field) { return change.only && std::ranges::count(*change.only, field) > 0; };
   // Whether an operator sets the field. Also checks that a partial change leaves the other fields alone.
-  const auto sets = [&](SubscriptionField field, auto member) {
-    const auto expected = !change.only || names(field) ? change.terms.*member : mandate.terms.*member;
+  const auto operator_sets = [&](SubscriptionField field, auto member) {
+    const auto expected = !change.only || lists_field(field) ? change.terms.*member : mandate.terms.*member;
     if (updated.terms.*member != expected && !oracle_.entity_has_stopped())
       violate("a change sets exactly the fields that it names", boost::describe::enum_to_string(field, ""), "of",
               change.subscription);
-    return !change.by_investor && (!change.only || names(field));
+    return !change.by_investor && (!change.only || lists_field(field));
   };
-  if (sets(SubscriptionField::leverage_max, &SubscriptionTerms::leverage_max))
+  if (operator_sets(SubscriptionField::leverage_max, &SubscriptionTerms::leverage_max))
     mandate.leverage_ceiling = change.terms.leverage_max;
-  if (sets(SubscriptionField::risk_fraction, &SubscriptionTerms::risk_fraction))
+  if (operator_sets(SubscriptionField::risk_fraction, &SubscriptionTerms::risk_fraction))
     mandate.risk_ceiling = change.terms.risk_fraction;
-  if (sets(SubscriptionField::active, &SubscriptionTerms::active)) mandate.switched_off = !change.terms.active;
-  if (names(SubscriptionField::loss_limit) || (!change.only && change.loss_limit)) mandate.loss_limit = change.loss_limit;
+  if (operator_sets(SubscriptionField::active, &SubscriptionTerms::active)) mandate.switched_off = !change.terms.active;
+  if (lists_field(SubscriptionField::loss_limit) || (!change.only && change.loss_limit)) mandate.loss_limit = change.loss_limit;
 }
 
 // A part of a plan may name a different contract than its subscription, so all parts with the same source count.

@@ -13,13 +13,13 @@ class MandateChecks {
     Ratio risk_ceiling = Ratio::whole(1);
     bool switched_off = false;  // by an operator
     std::optional<Money> loss_limit;
-    bool exiting = false;    // for a loss limit that was reached
-    bool flattened = false;  // by an operator, and no ordinary signal has arrived since
+    bool exiting = false;    // the position is being closed because the loss limit was reached
+    bool flattened = false;  // an operator has flattened it, and no ordinary signal has arrived since
   };
 
   MandateChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
 
-  // Call after the oracle has taken the event.
+  // Consumes the next journal event. Call it after the oracle (the simulation's independent ledger) has consumed the event.
   void take(const Message& event);
   // Call between inputs, while no entity is stopped.
   void check_loss_limits() const;

@@ -1,3 +1,8 @@
+// The account simulation's unreliable broker. It keeps the true cash and positions, and randomly loses or refuses requests. Its
+// reports wait in an outbox, so that the test can delay, reorder or lose them.
+//
+// A drift is a reconciliation break. A fact is a report of a balance change that belongs to no order. A balance change is `known`
+// once the account could have learned of it, from a report or a reconciliation.
 #include "tests/system/account_simulation/model_broker.hpp"
 
 #include <algorithm>
@@ -32,10 +37,10 @@ std::size_t ModelBroker::apply(ProductId product, Quantity quantity, Money cash)
 }
 
 void ModelBroker::mark_reported(std::size_t change) {
-  BalanceChange& made = changes_[change];
-  if (made.reported) return;
-  made.reported = made.known = true;
-  reported_.add(made.product, made.quantity, made.cash);
+  BalanceChange& record = changes_[change];
+  if (record.reported) return;
+  record.reported = record.known = true;
+  reported_.add(record.product, record.quantity, record.cash);
 }
 
 // ---- orders
@@ -56,10 +61,10 @@ ExecutionReported ModelBroker::report_on(const BrokerOrder& order, ExecutionType
 
 void ModelBroker::place(const OrderCommanded& command, Random& random, bool reliable) {
   if (orders_.contains(command.order)) violate("no order is sent twice", command.order);
-  const std::int64_t luck = reliable ? 0 : random.below(100);
-  const SendOutcome outcome = luck < 94 ? SendOutcome::sent : luck < 96 ? SendOutcome::refused_locally : SendOutcome::ambiguous;
+  const std::int64_t roll = reliable ? 0 : random.below(100);
+  const SendOutcome outcome = roll < 94 ? SendOutcome::sent : roll < 96 ? SendOutcome::refused_locally : SendOutcome::ambiguous;
   outbox_.push_back({OrderSendReported{command.order, outcome, ""}});
-  if (outcome == SendOutcome::refused_locally || luck >= 98) return;
+  if (outcome == SendOutcome::refused_locally || roll >= 98) return;
 
   const BrokerOrder& order = orders_[command.order] = {command, {}, ExecutionType::accepted};
   if (!reliable && random.chance(5)) return close(command.order, ExecutionType::rejected);
@@ -114,11 +119,11 @@ std::optional<Price> ModelBroker::trade_price(const BrokerOrder& order, Random& 
 
 void ModelBroker::fill(const ClientOrderId& id, Quantity quantity, Random& random) {
   BrokerOrder& order = orders_.at(id);
-  const std::optional<Price> at = trade_price(order, random);
-  if (!at) return;
+  const std::optional<Price> fill_price = trade_price(order, random);
+  if (!fill_price) return;
   const ProductId product = order.command.batch.product;
   const bool buys = order.command.side == Side::buy;
-  const Money value = market_value(product, *at, quantity);
+  const Money value = market_value(product, *fill_price, quantity);
 
   FeeKind kind = FeeKind::cash;
   if (scenario_.spot && buys && universe().definition(product).multiplier == 1 && random.chance(50)) kind = FeeKind::in_kind;
@@ -136,7 +141,7 @@ void ModelBroker::fill(const ClientOrderId& id, Quantity quantity, Random& rando
   trade.report = report_on(order, ExecutionType::trade);
   trade.report.execution = next_id("trade-");
   trade.report.last_quantity = quantity;
-  trade.report.last_price = trade.price = *at;
+  trade.report.last_price = trade.price = *fill_price;
   trade.report.fee = fee;
   trade.change = apply(product, trade.gross() - trade.kept, (buys ? -value : value) - fee);
   trades_.push_back(trade);
@@ -282,7 +287,7 @@ const BrokerTrade* ModelBroker::trade(const ExecutionId& execution) const {
   return found == trades_.end() ? nullptr : &*found;
 }
 
-// ---- what the account can know
+// ---- the balance changes that the account can know of
 
 Money ModelBroker::knowable_equity() const {
   Money equity = balances_.cash;

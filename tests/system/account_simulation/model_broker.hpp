@@ -1,5 +1,7 @@
-// A broker that keeps the account's true cash and positions. Every change of them is recorded, together with whether the account
-// has been told of it. Reports wait in an outbox, so that they can be delayed, reordered, repeated or lost.
+// The account simulation's broker, which keeps the true cash and positions. It records every balance change, and whether the
+// change has been reported to the account. Reports wait in an outbox, so that they can be delayed, reordered, repeated or lost.
+//
+// An "account state" is the broker's response to a reconciliation query. A fact reports a change that belongs to no order.
 #pragma once
 
 #include <map>
@@ -9,7 +11,7 @@
 
 namespace tally::account_simulation {
 
-using BookingKey = std::pair<InvestorId, IdempotencyKey>;  // of a deposit or a payout
+using BookingKey = std::pair<InvestorId, IdempotencyKey>;  // identifies a deposit or a payout
 
 struct Balances {
   Money cash;
@@ -34,8 +36,8 @@ struct BrokerTrade {
   Money foreign_fee;         // the value of a fee in another asset
   Price price;               // after corrections
   bool busted = false;
-  bool ordered = true;  // false: not an order of the account
-  std::size_t change = 0;
+  bool ordered = true;     // false: not an order of the account
+  std::size_t change = 0;  // the index of its balance change
 
   Quantity gross() const { return report.side == Side::buy ? report.last_quantity : -report.last_quantity; }
 };
@@ -65,7 +67,7 @@ class ModelBroker {
   Price price(ProductId product) const { return prices_.at(product); }
   void set_price(ProductId product, Price price) { prices_[product] = price; }
 
-  // ---- requests from the account
+  // ---- requests from the account, which fail at random unless `reliable` is set
   void place(const OrderCommanded& command, Random& random, bool reliable);
   void cancel(const OrderCancelCommanded& command, Random& random, bool reliable);
   void change(const OrderChangeCommanded& command, Random& random, bool reliable);
@@ -103,7 +105,7 @@ class ModelBroker {
   BrokerReport take_report(std::size_t index);
   void lose_report(std::size_t index);
 
-  // ---- the truth
+  // ---- the broker's true records
   const Balances& balances() const { return balances_; }
   const Balances& reported() const { return reported_; }  // the sum of the changes that were reported to the account
   const std::vector<BrokerTrade>& trades() const { return trades_; }
@@ -113,7 +115,7 @@ class ModelBroker {
   // Whether anything happened that the account's own orders and the reports delivered in order do not explain.
   bool has_cause_for_drift() const { return cause_for_drift_; }
 
-  // ---- what the account can know
+  // ---- the balance changes that the account can know of
   // The account's equity, before losses that it cannot know of yet.
   Money knowable_equity() const;
   bool is_verified(std::size_t change) const { return change < verified_; }
@@ -127,7 +129,7 @@ class ModelBroker {
     Quantity quantity;
     Money cash;
     bool reported = false;
-    bool known = false;
+    bool known = false;  // the account could have learned of it, from a report or a reconciliation
   };
 
   Time stamp();

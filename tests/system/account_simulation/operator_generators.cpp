@@ -1,4 +1,5 @@
-// An operator's commands, restarts, and failures of entities.
+// Random steps of the account simulation: an operator's commands, node restarts, and injected failures of entities (the account's
+// components). `World` is the simulated account, and its oracle is an independent ledger.
 #include <algorithm>
 
 #include "actors/risk_authority/exposure.hpp"
@@ -105,7 +106,7 @@ void confirm_price(World& world, Random& random) {
 
 void request_reconciliation(World& world, Random&) { world.command(RequestReconciliation{world.next_key(), "operator"}); }
 
-// ---- drifts
+// ---- drifts (reconciliation breaks)
 
 // An assignment without an assignee, at the price that the broker's reports imply.
 ResolveDrift assignment_of(World& world, const DriftDetected& drift) {
@@ -221,6 +222,7 @@ void assign_every_drift(World& world) {
   }
 }
 
+// Columns: name, relative frequency, which scenarios use the step, the message types that it covers, and its function.
 std::vector<Generator> operator_generators() {
   return {
       {"change limits", 2, Usage::sometimes, {"ChangeLimits"}, change_risk_limits},

@@ -1,3 +1,7 @@
+// The account simulation's test oracle: an independent ledger of each investor's cash and positions. The take*() functions
+// consume journal events, and check each against the model broker's records and the commands before they book it.
+//
+// A fact is a broker's report of a change without an order, such as a dividend. `kept` is the quantity withheld as a fee in kind.
 #include "tests/system/account_simulation/oracle.hpp"
 
 #include <algorithm>
@@ -5,7 +9,7 @@
 namespace tally::account_simulation {
 namespace {
 
-// A fee in kind is shared to 1e-9 of a unit of the product, which is worth less than this.
+// A fee in kind is allocated to 1e-9 of a unit of the product. The value of that rounding is below this tolerance.
 constexpr Money fee_tolerance = one_cent;
 
 template <class Number>
@@ -231,7 +235,7 @@ void Oracle::take_correction(const FillCorrected& corrected, Time at) {
   }
 }
 
-// ---- drifts
+// ---- drifts (reconciliation breaks)
 
 void Oracle::take_resolution(const DriftResolved& resolved) {
   constexpr std::string_view invariant = "a drift is assigned as the operator specified";

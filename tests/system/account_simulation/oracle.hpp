@@ -24,9 +24,9 @@ class Oracle {
     InvestorId investor;
     SignalSourceId source;
     ProductId product;
-    Balances balances;  // the cash includes its share of the buffer
+    Balances balances;  // the cash includes the subscription's sub-cent rounding remainders
     Money fees;
-    Money capital;  // moved in, less moved out
+    Money capital;  // capital allotted, less capital released
     Price last_trade_price{};
   };
 
@@ -46,8 +46,8 @@ class Oracle {
   // Equity at the broker's current prices.
   Money equity(const SubscriptionBook& book) const;
   Money equity(InvestorId investor) const;
-  // The part of a cash fact that each subscription should bear, by its position at the time of the fact. Empty if that is
-  // ambiguous.
+  // Each subscription's share of a payment that the broker reported, such as a dividend, by its position at that time. Empty if
+  // the shares are ambiguous.
   std::map<SubscriptionId, Money> shares_of(const VenueFactReported& fact) const;
 
   bool entity_has_stopped() const { return entity_has_stopped_; }  // at any time so far
@@ -57,7 +57,7 @@ class Oracle {
   struct Allocation {
     SubscriptionId subscription;
     Quantity quantity;
-    Quantity kept;
+    Quantity kept;  // the fee in kind
     Money fee;
   };
   struct BookedFill {

@@ -1,3 +1,8 @@
+// The bank of the payment simulation, which holds the true record of all cash movements.
+//
+// Ordinary transfers are multiples of `round_amount`. Other amounts, such as fees, must never add up to such a multiple, or they
+// could be mistaken for a transfer. `remainders_` therefore holds every sum and difference of the amounts in use, in cents modulo
+// `round_amount`, and claim_amount() refuses an amount whose remainder is among them.
 #include "tests/system/account_simulation/payment_bank.hpp"
 
 #include <algorithm>
@@ -33,6 +38,7 @@ std::optional<Money> PaymentBank::distinct_amount(Random& random, std::int64_t m
   return multiple_of(amount, round_amount) != amount && claim_amount(amount) ? std::optional(amount) : std::nullopt;
 }
 
+// Whether the books and the open transfers fully account for the bank balance.
 bool PaymentBank::is_explained() const {
   return std::ranges::none_of(movements_, [](const Movement& movement) {
     return movement.is_unbooked() || movement.is_confirmed_early() || (movement.moved && movement.is_mistyped()) ||

@@ -22,8 +22,8 @@ struct Movement {
   Money amount;               // the change of the broker's cash
   std::optional<Time> due{};  // none: a payout that nobody has ordered, or a deposit that never arrives
   bool moved = false;
-  Money booked{};           // the change of the books
-  bool announced = false;   // an announcement of it is open
+  Money booked{};           // the amount that the account has booked for it
+  bool announced = false;   // the investor has announced the deposit, and the announcement is still open
   bool pending = false;     // its booking has an open transfer
   bool left_early = false;  // a payout that had moved when the account booked it as a new one
   Movement* fee = nullptr;  // the wire fee, which moves at the same time
@@ -39,7 +39,7 @@ class PaymentBank {
 
   Movement& add(const Movement& movement) { return movements_.emplace_back(movement); }
   void move_due(Time now, HistoryLog& log);
-  // The account chooses these shares, and the accounting histories check them.
+  // Credits an investor's share of interest as the account has computed it. The accounting simulation checks those shares.
   void share_interest(InvestorId investor, Money amount) { equities_[investor] += amount; }
 
   // Registers an amount. False if it is neither round nor distinct, or if too many are in use.

@@ -33,6 +33,7 @@ Movement& new_deposit(PaymentWorld& world, Random& random, Money amount) {
   return world.bank().add({MovementKind::deposit, some_depositor(world, random), amount});
 }
 
+// The operator records the deposit. The amount that they type may be wrong.
 void record(PaymentWorld& world, Movement& deposit, Money typed) {
   std::string line = sentence("investor deposit", deposit.owner, typed);
   if (deposit.moved && !world.statement_for(deposit.owner).pending_withdrawal && world.random().chance(30))
@@ -44,7 +45,7 @@ void announce(PaymentWorld& world, Movement& deposit) {
   world.command(AnnounceDeposit{world.next_key(), OperatorId(deposit.owner.text()), deposit.owner, deposit.amount}, &deposit);
 }
 
-void work(PaymentWorld& world, Random& random) {
+void do_operator_tasks(PaymentWorld& world, Random& random) {
   world.reconcile();
   work_on_tasks(world, 1 + random.below(8));
 }
@@ -67,7 +68,7 @@ void announce_and_record(PaymentWorld& world, Random& random) {
   const bool announces_first = random.chance(60);
   announces_first ? announce(world, deposit) : record(world, deposit, deposit.amount);
   pass_time(world, random);
-  if (random.chance(60)) work(world, random);
+  if (random.chance(60)) do_operator_tasks(world, random);
   announces_first ? record(world, deposit, deposit.amount) : announce(world, deposit);
 }
 
@@ -136,7 +137,7 @@ void confirm_early(PaymentWorld& world, Random& random) {
   }
 }
 
-void leave(PaymentWorld& world, Random& random) {
+void close_an_investor(PaymentWorld& world, Random& random) {
   const std::optional<InvestorId> investor = some_payee(world, random);
   if (!investor) return;
   if (random.chance(40)) world.node().crash_after(1 + random.below(40));
@@ -166,15 +167,16 @@ void catch_up(PaymentWorld& world, Random&) { world.settle(); }
 
 const std::vector<PaymentGenerator>& payment_generators() {
   using enum Usage;
+  // Columns: relative frequency, which scenarios use the step, and the step. `off_book` steps make the bank and the books differ.
   static const std::vector<PaymentGenerator> all{
       {10, always, payment_steps::pass_time},
-      {8, always, payment_steps::work},
+      {8, always, payment_steps::do_operator_tasks},
       {1, always, payment_steps::catch_up},
       {6, always, payment_steps::slow_deposit},
       {7, always, payment_steps::withdrawal},
       {3, sometimes, payment_steps::announce_and_record},
       {2, sometimes, payment_steps::opposite_transfers},
-      {2, sometimes, payment_steps::leave},
+      {2, sometimes, payment_steps::close_an_investor},
       {2, off_book, payment_steps::mistyped_deposit},
       {2, off_book, payment_steps::unrecorded_deposit},
       {2, off_book, payment_steps::confirm_early},
@@ -194,13 +196,13 @@ Scenario payment_scenario_of(std::uint64_t seed) {
   scenario.payments = true;
   const bool off_book = random.chance(80);
   scenario.wire_fees = off_book && random.chance(50);
-  std::vector<std::size_t> urn;
+  std::vector<std::size_t> weighted_choices;
   for (std::size_t i = 0; i < payment_generators().size(); ++i) {
     const PaymentGenerator& generator = payment_generators()[i];
     if (generator.usage == Usage::always || (random.chance(60) && (off_book || generator.usage == Usage::sometimes)))
-      urn.insert(urn.end(), static_cast<std::size_t>(generator.weight), i);
+      weighted_choices.insert(weighted_choices.end(), static_cast<std::size_t>(generator.weight), i);
   }
-  for (int i = 0; i < steps; ++i) scenario.steps.push_back({random.one_of(urn), random()});
+  for (int i = 0; i < steps; ++i) scenario.steps.push_back({random.one_of(weighted_choices), random()});
   return scenario;
 }
 

@@ -1,3 +1,5 @@
+// A simulated operator for the payment simulation. The account lists open tasks, each with a remedy: printed instructions that
+// contain `tally` commands. The operator follows them literally, and decides each condition from the simulated bank's records.
 #include "tests/system/account_simulation/payment_operator.hpp"
 
 #include <algorithm>
@@ -82,7 +84,7 @@ struct RemedyStep {
   }
 };
 
-bool read_on(const RemedyStep&) { return false; }
+bool skip_sentence(const RemedyStep&) { return false; }
 bool run_as_printed(const RemedyStep& step) { return step.run_if(true, nullptr); }
 
 bool run_in_open_market(const RemedyStep& step) {
@@ -182,6 +184,7 @@ struct RemedyPhrase {
   bool (*follow)(const RemedyStep&);
 };
 
+// Maps the first words of each remedy sentence to the operator's action. The first match applies.
 constexpr RemedyPhrase remedy_phrases[] = {
     {"Order the payment", order_payment},
     {"Then run", run_as_printed},
@@ -212,18 +215,18 @@ constexpr RemedyPhrase remedy_phrases[] = {
     {"Otherwise run `tally transfer sent", run_as_printed},
     {"Run `tally subscription release", run_as_printed},
     {"Run `tally flatten", run_in_open_market},
-    {"This task then names", read_on},
-    {"The closed investor then owes it", read_on},
-    {"To bear it yourself", read_on},
-    {"Ask the investor", read_on},
-    {"That completes it", read_on},
-    {"The exact amount depends", read_on},
-    {"The books have changed", read_on},
-    {"If it cannot be collected", read_on},
-    {"It continues when", read_on},
-    {"It is paid out after", read_on},
-    {"It is paid when", read_on},
-    {"`tally alert list --all` shows", read_on},
+    {"This task then names", skip_sentence},
+    {"The closed investor then owes it", skip_sentence},
+    {"To bear it yourself", skip_sentence},
+    {"Ask the investor", skip_sentence},
+    {"That completes it", skip_sentence},
+    {"The exact amount depends", skip_sentence},
+    {"The books have changed", skip_sentence},
+    {"If it cannot be collected", skip_sentence},
+    {"It continues when", skip_sentence},
+    {"It is paid out after", skip_sentence},
+    {"It is paid when", skip_sentence},
+    {"`tally alert list --all` shows", skip_sentence},
 };
 
 bool follow_remedy(PaymentWorld& world, const HealthProblem& task) {

@@ -8,7 +8,7 @@
 
 namespace tally::account_simulation {
 
-// Reads the tasks again after each remedy. Stops early if all of them wait.
+// Follows up to `remedies_max` remedies, and reads the tasks again after each. Stops early if no task can be acted on yet.
 void work_on_tasks(PaymentWorld& world, std::int64_t remedies_max);
 
 // Runs a `tally` command about `subject`. If the account suspects a duplicate, the operator answers truthfully.

@@ -1,3 +1,8 @@
+// The payment simulation: a real account, a slow bank and a simulated operator run through weeks of deposits and payouts. Prices
+// are constant, so only payments change equity, and the books must end equal to the bank's record.
+//
+// A Movement is one cash movement at the bank. `subject_` is the movement that the current command is about. A transfer is
+// "posted" once the broker's balance or an operator confirms it. `mirror_` is a read model built from the journal.
 #include "tests/system/account_simulation/payment_world.hpp"
 
 #include <algorithm>
@@ -68,9 +73,9 @@ void PaymentWorld::settle() {
     if (tasks().empty() && std::ranges::none_of(bank_.movements(), is_open) && !is_weekend() && round > 0) return check_settled();
     pass_hours(72);
   }
-  std::string left;
-  for (const HealthProblem& task : tasks()) left += sentence("\n", task.text, task.remedy);
-  violate("the remedies end every task and every transfer", left);
+  std::string open_tasks;
+  for (const HealthProblem& task : tasks()) open_tasks += sentence("\n", task.text, task.remedy);
+  violate("the remedies end every task and every transfer", open_tasks);
 }
 
 // ---- actions
@@ -253,9 +258,9 @@ void PaymentWorld::take_booking(const InvestorLedgerUpdated& booked) {
 void PaymentWorld::take_transfer(const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   const bool is_payout = transfer.kind == TransferKind::withdrawal;
-  Movement* known = is_payout ? payouts_[transfer.key] : subject_;
-  if (transfer.kind > TransferKind::withdrawal || (is_payout && (!known || known->booked == Money{}))) return;
-  if (known) transfers_.try_emplace(transfer.number, known);
+  Movement* payment = is_payout ? payouts_[transfer.key] : subject_;
+  if (transfer.kind > TransferKind::withdrawal || (is_payout && (!payment || payment->booked == Money{}))) return;
+  if (payment) transfers_.try_emplace(transfer.number, payment);
   Movement& movement = movement_of(transfer.number);
   (is_payout || transfer.is_recorded_deposit() ? movement.pending : movement.announced) = transfer.is_open();
   open_transfers_.insert(transfer.number);
@@ -308,12 +313,12 @@ void PaymentWorld::check_holds(const AccountStatement& statement) {
   }
   if (claims > cover) violate("the holds cover every loss", "investors could withdraw", claims, "of", cover);
   if (was_explained_ && suspense >= uncovered + one_cent) violate("transfers alone cause no suspense", suspense, "is held back");
-  const bool stops = !statement.investors.empty() && statement.investors.front().withdrawal_hold == "CASH_MISSING";
+  const bool payouts_stopped = !statement.investors.empty() && statement.investors.front().withdrawal_hold == "CASH_MISSING";
   const bool is_large = statement.cash_missing > fraction_of(compared_equity_, 1, 100);
   const bool has_grown = statement.cash_missing > std::exchange(missing_, statement.cash_missing);
-  if (stops ? !is_large : is_large && has_grown)
+  if (payouts_stopped ? !is_large : is_large && has_grown)
     violate("payouts stop exactly if more than 1 % is missing", statement.cash_missing, "of", compared_equity_);
-  if (statement.cash_missing > Money{}) log_.coverage.count(stops ? "large loss" : "small loss");
+  if (statement.cash_missing > Money{}) log_.coverage.count(payouts_stopped ? "large loss" : "small loss");
 }
 
 void PaymentWorld::check_settled() {

@@ -1,4 +1,5 @@
-// Weeks of deposits and payouts through a slow bank. Prices are constant and trades are free, so only payments change equity.
+// The payment simulation: an account that runs through weeks of deposits and payouts at a slow bank, under invariant checks.
+// Prices are constant and trades are free, so only payments change equity.
 #pragma once
 
 #include "node/core/health.hpp"
@@ -15,7 +16,8 @@ class PaymentWorld {
 
   // ---- actions
   IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
-  // Returns the denial. The command's booking and its new transfer belong to `subject`.
+  // Submits a command and returns its denial, if any. `subject` is the bank movement that the command books or opens a transfer
+  // for.
   std::optional<CommandDenied> command(Message command, Movement* subject = nullptr);
   void reconcile();
   void pass_hours(std::int64_t hours);

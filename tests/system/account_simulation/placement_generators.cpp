@@ -1,4 +1,5 @@
-// A broker process that states its terms and requests further placements, with the checks of the account's responses.
+// Random steps of the account simulation that act as a broker adapter process. They report its terms and request further
+// placements (attempts to place an existing order at the broker), and check the account's responses.
 #include "actors/broker_session/broker_session.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 
@@ -28,6 +29,7 @@ void request_placement(World& world, Random& random) {
 
 }  // namespace
 
+// Columns: name, relative frequency, which scenarios use the step, the message types that it covers, and its function.
 std::vector<Generator> placement_generators() {
   return {
       {"report the broker's terms", 1, Usage::sometimes, {"BrokerTermsReported"}, report_broker_terms},

@@ -1,3 +1,9 @@
+// Account simulation checks of investment plans, which divide an investor's money among weighted parts. The take*() functions
+// consume journal events and keep an independent model of the deposits to invest and the trades that they may cause.
+//
+// A part is one subscription or, if it has `slots`, a group of subscriptions that share a pool of cash. A follower is an investor
+// who uses a plan. A Division records how one deposit is spread over the parts. A deposit is "posted" once its arrival is
+// confirmed.
 #include "tests/system/account_simulation/plan_checks.hpp"
 
 #include <algorithm>
@@ -151,6 +157,7 @@ Money PlanChecks::unpooled_cash(InvestorId investor) const {
   return cash;
 }
 
+// Records the investor's free cash and each part's equity before the deposit is divided. An unknown figure is left empty.
 void PlanChecks::value(Division& division) const {
   division.cash = unpooled_cash(division.investor) - division.reserved;
   for (const auto& [group, pool] : pools_)
@@ -173,7 +180,8 @@ void PlanChecks::value(Division& division) const {
   }
 }
 
-// `product` is empty for a group. An earlier deposit of the same journal entry may have changed the equities.
+// Records that a part received `amount` of a deposit. `product` is empty for a group. The equities are read again at the first
+// allotment, because an earlier deposit of the same journal entry may have changed them.
 void PlanChecks::add(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount) {
   const auto found = divisions_.find(step);
   if (found == divisions_.end()) return;

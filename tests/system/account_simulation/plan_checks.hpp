@@ -10,7 +10,7 @@
 
 namespace tally::account_simulation {
 
-// The figures of a history's oracle.
+// Access to the expected balances, which come from the simulation's independent ledger (the oracle).
 struct PlanLedger {
   std::function<Quantity(SubscriptionId)> position;
   std::function<Money(SubscriptionId)> equity;
@@ -23,9 +23,9 @@ class PlanChecks {
     SubscriptionUpdated terms{};
     std::int8_t direction = 0;  // the direction of the last signal
     int exit_side = 0;          // the side of a position that has to be closed
-    bool stays_flat = false;
-    bool has_moved = false;    // has rolled to another contract
-    bool keeps_level = false;  // only purchases have happened since its stop was reported
+    bool stays_flat = false;    // after a flatten, a stop or an accepted missed entry, a plan must not open a position
+    bool has_moved = false;     // has rolled to another contract
+    bool keeps_level = false;   // only purchases have happened since its stop was reported
     std::optional<Ratio> stop_ratio{};
     std::optional<Price> stop_level{};
   };
@@ -50,22 +50,24 @@ class PlanChecks {
   using DepositKey = std::pair<InvestorId, IdempotencyKey>;
   struct Deposit {
     Money amount;
-    bool is_posted = false;
-    bool is_due = false;
+    bool is_posted = false;  // its arrival is confirmed
+    bool is_due = false;     // it still has to be invested
   };
   struct Share {
     PlanPart part;
     std::optional<Money> equity{};  // before the deposit; none: unknown
     Money added{};
   };
+  // How one deposit is spread over the parts of a plan.
   struct Division {
     InvestorId investor;
     Money amount;
-    Money reserved{};
+    Money reserved{};  // the investor's other deposits that are not posted or not invested yet
     std::vector<Share> shares{};
     std::optional<Money> cash{};  // includes the deposit; empty if a debt or an unknown part has a claim on it
     Money added{};
   };
+  // The cash that a group of subscriptions shares.
   struct Pool {
     InvestorId investor;
     Money cash{};

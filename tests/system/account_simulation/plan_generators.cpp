@@ -1,3 +1,6 @@
+// Random steps of the account simulation for investment plans, which divide an investor's money among weighted parts. The steps
+// are mixed into two kinds of random history: those with an unreliable broker (World), and those with fees and corporate actions
+// (AccountingWorld).
 #include "tests/system/account_simulation/plan_generators.hpp"
 
 #include <algorithm>
@@ -74,13 +77,13 @@ PlanPart some_part(const AnyWorld& world, Random& random) {
 // An edit keeps most parts. A few plans have weights above 1.
 template <class AnyWorld>
 void set_plan(AnyWorld& world, Random& random) {
-  const auto& known = world.plans().plans();
+  const auto& existing = world.plans().plans();
   const PlanId name = some_plan(random);
-  SetPlan command{world.next_key(), universe().operator_name, {known.empty() ? PlanId("main") : name, {}, random.chance(10)}};
+  SetPlan command{world.next_key(), universe().operator_name, {existing.empty() ? PlanId("main") : name, {}, random.chance(10)}};
   std::vector<PlanPart>& parts = command.plan.parts;
-  if (known.contains(name)) {
+  if (existing.contains(name)) {
     command.action = random.chance(10) ? PlanAction::remove : PlanAction::change;
-    for (const PlanPart& part : known.at(name).parts)
+    for (const PlanPart& part : existing.at(name).parts)
       if (random.chance(75)) parts.push_back(part);
   }
   for (std::int64_t missing = 2 + random.below(3) - std::ssize(parts); missing > 0; --missing) {
@@ -161,7 +164,7 @@ void crash_while_investing(World& world, Random& random) {
 
 void rebalance_undisturbed(AccountingWorld& world, Random& random) { check_undisturbed_rebalance(world, some_plan(random)); }
 
-// The stops rest during the first trades. Then they fill, and more money arrives.
+// Invests while protective stop orders rest at the broker. Then the stops fill, and more money is invested.
 void invest_beside_stops(AccountingWorld& world, Random& random) {
   const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
   if (std::ranges::any_of(world.commands(), is_policy)) return;  // removing the stops could need an approval
@@ -203,21 +206,22 @@ void undo_top_up(AccountingWorld& world, Random& random) {
 }
 
 template <class Row>
-Scenario with_plan_steps(Scenario scenario, const std::vector<Row>& table, std::vector<std::string_view> urn) {
+Scenario with_plan_steps(Scenario scenario, const std::vector<Row>& table, std::vector<std::string_view> step_names) {
   constexpr std::size_t first_deposits = 4;
   Random random(~scenario.seed);
   const auto add = [&](std::string_view name) {
     scenario.steps.push_back({static_cast<std::size_t>(std::ranges::find(table, name, &Row::name) - table.begin()), random()});
   };
-  urn.insert(urn.end(), {"set a plan", "follow a plan", "follow a plan", "top up", "top up", "top up", "top up", "rebalance",
-                         "rebalance", "rebalance", "signal the parts", "signal the parts", "grow by hand"});
+  step_names.insert(step_names.end(),
+                    {"set a plan", "follow a plan", "follow a plan", "top up", "top up", "top up", "top up", "rebalance",
+                     "rebalance", "rebalance", "signal the parts", "signal the parts", "grow by hand"});
   scenario.plans = true;
   const std::vector<Step> others = std::exchange(scenario.steps, {});
   for (std::size_t i = 0; i < others.size(); ++i) {
     if (i == first_deposits)
       for (const char* name : {"set a plan", "signal the parts", "follow a plan", "follow a plan", "follow a plan"}) add(name);
     if (i >= first_deposits && random.chance(30))
-      add(random.one_of(urn));
+      add(random.one_of(step_names));
     else
       scenario.steps.push_back(others[i]);
   }
@@ -260,7 +264,8 @@ Scenario accounting_plan_scenario_of(std::uint64_t seed) {
                                      {"undisturbed rebalance", "undisturbed rebalance", "invest beside stops", "undo a top-up"});
 }
 
-// A retry waits for at most 15 minutes. Some halts end only with a new peak.
+// Removes every obstacle to trading, and checks that all work of the plans ends. A retry waits for at most 15 minutes. Some halts
+// end only when the equity peak is reset.
 void finish_plans(World& world) {
   if (world.oracle().input_was_quarantined()) return;
   const OperatorId by = universe().operator_name;

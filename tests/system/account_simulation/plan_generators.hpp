@@ -1,6 +1,7 @@
-// Plan histories, which add steps about investment plans to fault histories and accounting histories.
+// Random steps about investment plans for the account simulation, and the scenarios that mix them into its fault-injection
+// histories (World) and accounting histories (AccountingWorld).
 //
-// These generators have no weight, so no other history draws them.
+// These generators have a weight of zero, so no other scenario draws them.
 #pragma once
 
 #include "tests/system/account_simulation/accounting_world.hpp"
@@ -14,7 +15,7 @@ std::vector<AccountingGenerator> accounting_plan_generators();
 Scenario plan_scenario_of(std::uint64_t seed);
 Scenario accounting_plan_scenario_of(std::uint64_t seed);
 
-// Removes every obstacle, and checks that everything ends.
+// Removes every obstacle to trading, such as a halt, and checks that all deposits, resizes, rebalances and exits complete.
 void finish_plans(World& world);
 void finish_plans(AccountingWorld& world);
 

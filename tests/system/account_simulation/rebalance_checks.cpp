@@ -1,4 +1,6 @@
-// The result of a rebalance during which no price moves and nobody else trades.
+// Account simulation checks of a rebalance during which no price moves and nobody else trades. Each part of the investment plan
+// must return to its weight. A part with `slots` divides its capital among that many positions. The oracle is an independent
+// ledger.
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
@@ -26,7 +28,8 @@ Money dollar_value(AccountingWorld& world, ProductId product, Quantity quantity)
   return product == euro_share ? world.oracle().in_dollars(value) : value;
 }
 
-// Margins and strikes bound the size of a contract too, which the world checks for every entry.
+// Checks that the position has the size of a new entry with `target` as capital. Derivatives are skipped, because margins and
+// strikes also limit their size, and AccountingWorld checks that for every entry.
 void check_rebalanced_size(AccountingWorld& world, SubscriptionId subscription, Money target, Money slack) {
   const PlanChecks::Holding& holding = world.plans().holdings().at(subscription);
   const ProductDefined& product = accounting_universe().definition(holding.terms.product);
@@ -43,7 +46,8 @@ void check_rebalanced_size(AccountingWorld& world, SubscriptionId subscription, 
   world.log().coverage.count("rebalanced size checked");
 }
 
-// A part keeps the equity that its last lot needs. The costs of the trades and receivables cannot be divided either.
+// Checks each part's equity against its weight. The tolerance is one lot plus the trading costs and the receivables, none of
+// which a rebalance can move between parts.
 void check_rebalanced_weights(AccountingWorld& world, InvestorId investor, const InvestmentPlan& plan, Money costs) {
   const AccountingOracle& oracle = world.oracle();
   std::map<SubscriptionId, const PlanPart*> parts;
@@ -106,14 +110,15 @@ void check_undisturbed_rebalance(AccountingWorld& world, PlanId plan) {
 
   const auto& followers = world.plans().followers();
   const auto takes_part = [&](InvestorId investor) { return followers.contains(investor) && followers.at(investor) == plan; };
-  for (const auto& [subscription, was] : before.subscriptions()) {
-    const AccountingOracle::Holding& is = world.oracle().subscriptions().at(subscription);
+  for (const auto& [subscription, earlier] : before.subscriptions()) {
+    const AccountingOracle::Holding& current = world.oracle().subscriptions().at(subscription);
     // The broker takes some commissions in the coin, whose holders are paid for it.
-    const bool is_same = was.product == fee_coin ? world.oracle().equity(was.investor) > before.equity(was.investor) - one_cent
-                                                 : is.position == was.position && is.euros == was.euros;
-    if (!takes_part(was.investor) && !is_same) violate("a rebalance takes nothing from another investor", subscription);
+    const bool is_same = earlier.product == fee_coin
+                             ? world.oracle().equity(earlier.investor) > before.equity(earlier.investor) - one_cent
+                             : current.position == earlier.position && current.euros == earlier.euros;
+    if (!takes_part(earlier.investor) && !is_same) violate("a rebalance takes nothing from another investor", subscription);
   }
-  for (const auto& [investor, was] : before.investors()) {
+  for (const auto& [investor, earlier] : before.investors()) {
     const Money costs = before.equity(investor) - world.oracle().equity(investor);
     if (takes_part(investor))
       check_rebalanced_weights(world, investor, world.plans().plans().at(plan), abs(costs));

@@ -1,3 +1,5 @@
+// Final checks of the accounting simulation. They compare the reports built from the journal (yearly export, returns, period
+// books and history index) with the model broker and with the oracle, an independent ledger.
 #include "tests/system/account_simulation/report_checks.hpp"
 
 #include <cmath>
@@ -39,10 +41,10 @@ void check_simple_returns(const ReportSource& source, const AccountingOracle& or
     const auto own = transfers.find(statement.investor);
     if (own == transfers.end() || own->second.size() != 1 || own->second.front() <= Money{}) return;
     if (!statement.inception_return.time_weighted && insolvent.contains(statement.investor)) return;
-    Money grown = oracle.equity(statement.investor);
+    Money final_equity = oracle.equity(statement.investor);
     for (const StatementLine& line : statement.lines)
-      if (line.key.ends_with("_earned")) grown -= line.amount;  // fee income does not count as return
-    const long double net = approximately(grown) - fees.unassessed(statement.investor);
+      if (line.key.ends_with("_earned")) final_equity -= line.amount;  // fee income does not count as return
+    const long double net = approximately(final_equity) - fees.unassessed(statement.investor);
     const long double expected = net / approximately(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));
     if (std::abs(approximately(shown) - expected) > 1e-5L)

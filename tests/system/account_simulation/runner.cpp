@@ -1,3 +1,4 @@
+// Runs the account simulation over a range of seeds. A failing scenario is shrunk by removing steps, and then printed.
 #include "tests/system/account_simulation/runner.hpp"
 
 #include <ostream>

@@ -1,3 +1,5 @@
+// Builds the account simulation's scenarios (settings and random steps) from a seed, and defines the fixed products and names
+// that they all use.
 #include "tests/system/account_simulation/scenario.hpp"
 
 #include <algorithm>
@@ -49,7 +51,7 @@ Scenario scenario_of(std::uint64_t seed) {
   scenario.promptness = std::array{15, 40, 80}[static_cast<std::size_t>(random.below(3))];
   scenario.reconcile_every_ms = random.chance(30) ? 60'000 : 0;
   scenario.reconcile_overlap_ms = random.chance(50) ? 60'000 : 0;
-  const bool off_book = random.chance(70);
+  const bool off_book = random.chance(70);  // whether the broker's balances may change without an order of the account
   const bool failures = random.chance(15);
   scenario.slow_transfers = random.chance(40);
   scenario.wire_fees = off_book && random.chance(50);
@@ -63,16 +65,16 @@ Scenario scenario_of(std::uint64_t seed) {
   add_steps("add a subscription", 7);
   add_steps("signal", 4);
 
-  std::vector<std::size_t> urn;
+  std::vector<std::size_t> weighted_choices;
   for (std::size_t i = 0; i < generators().size(); ++i) {
     const Generator& generator = generators()[i];
     if (generator.weight == 0) continue;
     const bool drawn = random.chance(65);
     const bool used = generator.usage == Usage::always || (generator.usage == Usage::failure && failures) ||
                       (drawn && (generator.usage == Usage::sometimes || (generator.usage == Usage::off_book && off_book)));
-    if (used) urn.insert(urn.end(), static_cast<std::size_t>(generator.weight), i);
+    if (used) weighted_choices.insert(weighted_choices.end(), static_cast<std::size_t>(generator.weight), i);
   }
-  for (int i = 0; i < random_steps; ++i) scenario.steps.push_back({random.one_of(urn), random()});
+  for (int i = 0; i < random_steps; ++i) scenario.steps.push_back({random.one_of(weighted_choices), random()});
   return scenario;
 }
 

@@ -21,18 +21,19 @@ struct Step {
 
 struct Scenario {
   std::uint64_t seed = 0;
-  bool accounting = false;      // weeks of facts and fees at a reliable broker; it ignores the venue's settings
-  bool payments = false;        // weeks of deposits and payouts; it uses only `wire_fees`
+  // Run the accounting simulation: weeks of corporate actions and fees at a reliable broker. It ignores the venue's settings.
+  bool accounting = false;
+  bool payments = false;        // run the payment simulation, which uses only `wire_fees`
   bool spot = false;            // a cash venue, which allows neither shorts nor credit; otherwise a margin venue
   bool reports_cash = true;     // the broker's account state includes its balance
   bool slow_transfers = false;  // deposits and withdrawals may reach the broker late
   bool wire_fees = false;
-  bool confirms_early = false;  // the operator confirms each payout at once, even if it has not left
-  bool has_guarantor = false;
-  bool closes_out = false;
-  bool checks_bookings = false;
-  bool plans = false;
-  int promptness = 100;  // percentage of steps after which the broker fills and reports everything
+  bool confirms_early = false;   // the operator confirms each payout at once, even if it has not left
+  bool has_guarantor = false;    // the first investor covers the others' negative equity
+  bool closes_out = false;       // the margin close-out is enabled
+  bool checks_bookings = false;  // a reconciliation follows each step that books cash
+  bool plans = false;            // the steps include investment plans
+  int promptness = 100;          // percentage of steps after which the broker fills and reports everything
   std::int64_t reconcile_every_ms = 0;
   std::int64_t reconcile_overlap_ms = 0;
   std::vector<Step> steps;

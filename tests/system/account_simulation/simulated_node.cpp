@@ -1,3 +1,5 @@
+// A single-threaded node for the account simulation. It runs the account's real entities (its state machines) on an in-memory
+// journal, and can crash, restart, or make an entity fail. To "capture" a price is to record it with the input that needs it.
 #include "tests/system/account_simulation/simulated_node.hpp"
 
 #include "actors/entry_obstacles.hpp"
@@ -30,6 +32,7 @@ std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
   return std::make_unique<DeterministicHost>(account_program(), shard(), append, &journal_);
 }
 
+// Validates the input and fills in the fields that a real node adds on admission. Returns false if the input is refused.
 bool SimulatedNode::complete(Message& input) {
   AdmissionContext context{&journal_, shard(), clock_, one_cent, universe_.products, &market_, &names_};
   if (!is_command(input)) return admit_report(input, context);
@@ -46,6 +49,7 @@ void SimulatedNode::capture_quote(ProductId product, std::vector<Message>& captu
   captured.emplace_back(QuoteCaptured{product, {*quote_status_, ask, Ratio::parse("0.012"), clock_ + 20 * ns_per_s}});
 }
 
+// Submits the input together with the prices that it needs. Then crashes and recovers if a scheduled crash is due.
 void SimulatedNode::sequence(Message input) {
   std::vector<Message> messages;
   market_.capture(input, messages);
@@ -79,8 +83,8 @@ void SimulatedNode::start_with_wrong_clock(std::int64_t ahead_ns) {
 void SimulatedNode::run_due_inputs() {
   constexpr int inputs_max = 200;
   for (int count = 0; count < inputs_max; ++count) {
-    if (std::vector<Message> reached = host_->reached(); !reached.empty()) {
-      host_->submit(std::move(reached), clock_);
+    if (std::vector<Message> triggered_watches = host_->reached(); !triggered_watches.empty()) {
+      host_->submit(std::move(triggered_watches), clock_);
       continue;
     }
     const std::optional<Deadline> deadline = next_deadline();

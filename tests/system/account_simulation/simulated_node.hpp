@@ -1,5 +1,6 @@
-// The account's real entities on the deterministic host, with a journal in memory. It does what a node does around them: it
-// completes commands, captures prices beside inputs, wakes entities that watch prices, and fires deadlines.
+// A node for the account simulation, which runs the account's real entities (its state machines) on the deterministic host with a
+// journal in memory. Like a real node, it validates commands, records current prices with each input, wakes the entities that
+// watch prices, and fires deadlines.
 #pragma once
 
 #include <memory>
@@ -19,21 +20,21 @@ class SimulatedNode {
 
   explicit SimulatedNode(const Time& clock, const Universe& names = universe());
 
-  // Writes the fields that a node's command queue writes, and turns a revision or a fact's report into a command. False if
-  // the node refuses it.
+  // Fills in the fields that a node's command queue adds, and turns a broker's report of a trade revision, corporate action or
+  // payment into a command. Returns false if the node refuses the input.
   bool complete(Message& input);
-  // Runs the input's cascade, and then everything that falls due at the same moment.
+  // Processes the input and all events that follow from it, and then everything that falls due at the same moment.
   void submit(Message input);
   void show_price(ProductId product, Price price, BookState book);
-  // From now on, entries are capped as at a broker whose quotes have this status.
+  // From now on, the prices of entry orders are capped as at a broker whose quotes have this status.
   void set_quote_status(QuoteStatus status) { quote_status_ = status; }
   void run_due_inputs();
   std::optional<Deadline> next_deadline() const { return host_->core().next_deadline(); }
 
   // Replaces the host with one that recovers from the journal, and checks that it has the same state.
   void restart(bool from_new_snapshot);
-  // The node dies after this many more journal entries, even within a cascade, and recovers from them. An injected failure
-  // postpones that. If take_crash() returns true, the caller must submit ShardStarted.
+  // The node crashes after this many more journal entries, even in the middle of an input, and recovers from the journal. An
+  // injected failure postpones the crash. If take_crash() returns true, the caller must submit ShardStarted.
   void crash_after(std::int64_t entries) { entries_until_crash_ = entries; }
   bool take_crash() { return std::exchange(has_crashed_, false); }
   // Starts with a clock that is ahead. Its timers fire until the broker corrects it.

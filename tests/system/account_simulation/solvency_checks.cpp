@@ -1,3 +1,8 @@
+// Account simulation checks that nobody can withdraw another investor's money. The take*() functions consume journal events and
+// broker actions. Each payout and each statement is compared with the model broker and with the oracle, an independent ledger.
+//
+// A drift is a reconciliation break. A fact is a broker's report of a change without an order. A "request" is the sequence number
+// of a reconciliation query to the broker.
 #include "tests/system/account_simulation/solvency_checks.hpp"
 
 #include <algorithm>

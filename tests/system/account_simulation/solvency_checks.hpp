@@ -1,4 +1,5 @@
-// Checks that nobody can withdraw another investor's money: on every payout, and on what the statement offers after every input.
+// Account simulation checks that nobody can withdraw another investor's money. They run on every payout, and on the statement's
+// withdrawable amounts after every input.
 #pragma once
 
 #include "node/views/statement.hpp"
@@ -11,8 +12,9 @@ class SolvencyChecks {
   SolvencyChecks(const ModelBroker& broker, const Oracle& oracle, const TransferChecks& transfers)
       : broker_(broker), oracle_(oracle), transfers_(transfers) {}
 
-  // Call after the oracle and the broker have taken the event.
+  // Consumes the next journal event. Call it after the oracle (the independent ledger) and the broker have consumed the event.
   void take(const Message& event);
+  // Records the investors' shares of a cost or income that the broker has reported and nobody has assigned yet.
   void take_new_fact(const VenueFactReported& fact);
   void take_price_jump(ProductId product, Price before);
   // The books contain a figure that the broker has not confirmed, such as an operator's price.
@@ -48,15 +50,15 @@ class SolvencyChecks {
   std::map<ProductId, PriceJump> jumps_;
   std::vector<UnassignedShare> unassigned_;
   std::map<InvestorId, Severity> alerted_;  // the alerts about negative equity
-  std::uint64_t last_request_ = 0;
-  std::uint64_t reported_request_ = 0;  // the newest request that the broker has responded to
+  std::uint64_t last_request_ = 0;          // the number of the newest reconciliation request to the broker
+  std::uint64_t reported_request_ = 0;      // the newest request that the broker has responded to
   std::uint64_t request_before_booking_ = 0;
   std::map<BookingKey, std::uint64_t> request_before_payout_;
   bool cash_compared_ = false;
   std::map<ProductId, std::set<Price>> prices_;  // all prices seen so far
   Money peak_equity_;                            // the books' highest equity, at the best of those prices
   std::set<std::uint64_t> unpriced_drifts_;
-  bool comparing_ = false;     // the current input is an account state
+  bool comparing_ = false;     // the current input is the broker's response to such a request
   bool cash_missing_ = false;  // more than 1 % of the equity
   bool cash_alerted_ = false;
   bool books_unverified_ = false;

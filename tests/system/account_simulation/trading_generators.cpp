@@ -1,4 +1,4 @@
-// Signals, rolls, prices and the passing of time.
+// Random steps of the account simulation: signals, futures rolls, price moves and the passing of time.
 #include "tests/system/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {
@@ -128,6 +128,7 @@ void pass_time(World& world, Random& random) { world.advance((2 + random.below(r
 
 }  // namespace
 
+// Columns: name, relative frequency, which scenarios use the step, the message types that it covers, and its function.
 std::vector<Generator> trading_generators() {
   return {
       {"signal", 24, Usage::always, {"SendSignal"}, send_signal},

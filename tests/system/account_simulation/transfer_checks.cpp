@@ -1,3 +1,5 @@
+// Account simulation checks of deposits and payouts. A booked transfer must stay pending until it is "posted", which means that
+// the broker's balance or an operator confirms it. A reconciliation must not post a transfer that is still in transit.
 #include "tests/system/account_simulation/transfer_checks.hpp"
 
 namespace tally::account_simulation {
@@ -20,6 +22,7 @@ void TransferChecks::take(const Message& event) {
     for (const PendingTransfer& posted : completed->range->posted) take_posting(posted);
   }
   const auto* resolved = std::get_if<DriftResolved>(&event);
+  // After an operator assigns an unexplained cash difference, the rest may match any pending transfer, so those are exempt.
   if (resolved && resolved->kind == DriftKind::cash && resolved->resolution == DriftResolution::assigned && is_unexplained_)
     for (const auto& [booking, amount] : pending_) fitted_.insert(booking);
 }

@@ -9,6 +9,7 @@ class TransferChecks {
  public:
   TransferChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
 
+  // Consumes the next journal event.
   void take(const Message& event);
   // Call between inputs, while no entity is stopped.
   void check_at_rest() const;
@@ -22,11 +23,11 @@ class TransferChecks {
 
   const ModelBroker& broker_;
   const Oracle& oracle_;
-  std::map<BookingKey, Money> pending_;  // a payout is negative
-  std::set<BookingKey> unlisted_payouts_;
-  std::set<BookingKey> fitted_;  // transfers that match the remainder after an operator assigned an inexact difference
-  bool is_unexplained_ = false;
-  bool has_balance_ = false;
+  std::map<BookingKey, Money> pending_;    // a payout is negative
+  std::set<BookingKey> unlisted_payouts_;  // booked payouts for which the account lists no transfer yet
+  std::set<BookingKey> fitted_;            // transfers that match the remainder after an operator assigned an inexact difference
+  bool is_unexplained_ = false;            // pending transfers did not explain the balance at the last reconciliation
+  bool has_balance_ = false;               // the broker has reported a cash balance
 };
 
 }  // namespace tally::account_simulation

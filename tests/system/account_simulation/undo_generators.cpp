@@ -1,6 +1,8 @@
-// Corrections: value dates, postings and undos.
+// Random steps of the accounting simulation that correct the books: backdated transfers, postings of accrued costs, and undos.
 //
-// Two copies of the account run through the same days. In one, an operator makes a mistake at the start and undoes it at the end.
+// To check an undo, two copies of the account run through the same days. In one, an operator makes a mistake at the start and
+// undoes it at the end. The other is the control. A fact is a corporate action or cash posting, and a drift is a reconciliation
+// break.
 #include "tests/system/account_simulation/undo_generators.hpp"
 
 #include "actors/subscription/subscription.hpp"
@@ -107,12 +109,14 @@ Message some_mistake(AccountCopy& mistaken, AccountCopy& control, Random& random
 }
 
 void compare_subscriptions(AccountCopy& undone, AccountCopy& control, const std::string& name) {
-  undone.states().for_each<Subscription>([&](Symbol key, const Subscription::State& is) {
-    const Subscription::State& was = control.states().state<Subscription>(key);
-    if (is.position != was.position || is.lots != was.lots || is.ended != was.ended)
-      violate(undo_invariant, "after", name, SubscriptionId(key), "has other lots, and holds", is.position, "of", was.position);
-    if (is.realized != was.realized || is.fees != was.fees)
-      violate(undo_invariant, "after", name, SubscriptionId(key), "has realized", is.realized, "instead of", was.realized);
+  undone.states().for_each<Subscription>([&](Symbol key, const Subscription::State& actual) {
+    const Subscription::State& expected = control.states().state<Subscription>(key);
+    if (actual.position != expected.position || actual.lots != expected.lots || actual.ended != expected.ended)
+      violate(undo_invariant, "after", name, SubscriptionId(key), "has other lots, and holds", actual.position, "of",
+              expected.position);
+    if (actual.realized != expected.realized || actual.fees != expected.fees)
+      violate(undo_invariant, "after", name, SubscriptionId(key), "has realized", actual.realized, "instead of",
+              expected.realized);
   });
 }
 
@@ -212,6 +216,7 @@ void post_accruals(AccountingWorld& world, Random& random) {
 }  // namespace
 }  // namespace undo_steps
 
+// Columns: name, relative frequency, the message types that the step covers, and its function.
 std::vector<AccountingGenerator> undo_generators() {
   return {{"undo a mistake", 4, {"ReverseBooking"}, undo_steps::undo_a_mistake},
           {"transfer with a value date", 4, {"AmendBooks"}, undo_steps::transfer_with_value_date},

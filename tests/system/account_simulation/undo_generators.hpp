@@ -1,4 +1,5 @@
-// The invariant that a mistake and its undo leave everybody as they were.
+// Random steps of the accounting simulation that correct the books. They check that undoing a mistaken booking restores every
+// investor's figures.
 #pragma once
 
 #include "tests/system/account_simulation/accounting_world.hpp"

@@ -1,3 +1,6 @@
+// Account simulation checks that every view of the account agrees with the oracle, an independent ledger. The views are the
+// statement, the reporting tables, the published topics, the ledger export and the API. AccountMirror is the read model that is
+// built from the journal.
 #include "tests/system/account_simulation/view_checks.hpp"
 
 #include <algorithm>
@@ -15,11 +18,11 @@ const TopicFilter& pnl_topic() {
   return filter;
 }
 
-Rows api_rows(AccountMirror& mirror, std::string_view path, const Principal& who) {
+Rows api_rows(AccountMirror& mirror, std::string_view path, const Principal& principal) {
   static const RemoteJournal unconnected("", 0);
   Named parameters;
   parameters.set("limit", "1000");
-  QueryContext query{mirror, unconnected, who, parameters};
+  QueryContext query{mirror, unconnected, principal, parameters};
   const auto read = std::ranges::find(reads(), path, &Read::path);
   if (read == reads().end()) violate("the API agrees with the oracle", "there is no read", path);
   return read->rows(query);
@@ -177,13 +180,13 @@ void ViewChecks::check_api() {
   Positions held;
   Positions filled;
   for (const auto& [investor, book] : oracle_.investors()) {
-    const Principal who{word(investor), Role::investor, word(investor), {}, {}};
-    for (const KeyedRow& row : api_rows(mirror_, "investors", who))
-      if (row.key != who.of || Money::parse(api_field(row, "virtual_capital")) != oracle_.equity(investor))
+    const Principal principal{word(investor), Role::investor, word(investor), {}, {}};
+    for (const KeyedRow& row : api_rows(mirror_, "investors", principal))
+      if (row.key != principal.of || Money::parse(api_field(row, "virtual_capital")) != oracle_.equity(investor))
         violate(invariant, investor, "sees an equity of", api_field(row, "virtual_capital"), "for", row.key);
 
     const auto add_rows = [&, &owner = investor](std::string_view path, std::string_view field, Positions& positions) {
-      for (const KeyedRow& row : api_rows(mirror_, path, who)) {
+      for (const KeyedRow& row : api_rows(mirror_, path, principal)) {
         const SubscriptionId subscription(api_field(row, "subscription"));
         if (!oracle_.owns(owner, subscription)) violate(invariant, owner, "sees", subscription, "in", path);
         positions[{subscription, ProductId(api_field(row, "product"))}] += Quantity::parse(api_field(row, field));

@@ -1,4 +1,5 @@
-// Checks that the statement, the tables, the topics, the ledger export and the API's read models all agree with the oracle.
+// Account simulation checks that the statement, the reporting tables, the published topics, the ledger export and the API's read
+// models all agree with the oracle, an independent ledger.
 #pragma once
 
 #include "actors/tables/account_tables.hpp"
@@ -16,9 +17,9 @@ class ViewChecks {
  public:
   ViewChecks(const Journal& journal, const Oracle& oracle);
 
-  // Folds the next entry into the tables and topics. Returns whether a table changed, other than by an alert or a price.
+  // Applies the next journal entry to the tables and topics. Returns whether a table changed, other than by an alert or a price.
   bool take(const Entry& entry);
-  // As of the journal's end, at these prices.
+  // Returns the account statement as of the journal's end, valued at these prices.
   const AccountStatement& statement(const std::vector<MarkCaptured>& marks);
 
   // Call the checks between inputs, while no entity is stopped. The first two are cheap enough for every input.

@@ -1,3 +1,8 @@
+// The driver of the account simulation. It runs a scenario's random steps against a real account and an unreliable model broker.
+// After every input, it passes the new journal events to the oracle (an independent ledger) and to each invariant check.
+//
+// A drift is a reconciliation break. A revision is a trade bust or price correction. SimulatedNode::complete() validates a
+// command and fills in the fields that a node adds.
 #include "tests/system/account_simulation/world.hpp"
 
 #include <algorithm>
@@ -190,6 +195,7 @@ void World::submit_report(const BrokerReport& report) {
   command(RequestReconciliation{next_key(), "the venue revised an unknown trade"});
 }
 
+// Notifies the checks that the account could not apply this revision, so its books may differ from the broker's.
 void World::miss_revision(const IdempotencyKey& key) {
   const auto revision = revisions_.find(key);
   if (revision == revisions_.end()) return;
@@ -199,7 +205,7 @@ void World::miss_revision(const IdempotencyKey& key) {
   broker_.mark_unknown(revision->second);
 }
 
-// A slow payment must then show as a drift.
+// Confirms every collected payout, even if the money has not left. A payment still in transit must then show as a drift.
 void World::confirm_payouts_early() {
   if (!node_.stopped().empty()) return;
   for (const auto& [number, transfer] : std::map(node_.state<Transfers>(node_.shard()).open)) {
@@ -287,18 +293,18 @@ void World::observe(const Message* input) {
   if (node_.stopped().empty()) {
     const auto* state = input ? std::get_if<VenueStateReported>(input) : nullptr;
     if (state && state->complete && answers_.at(state->request) == changes_before) check_reconciliation(*state, events);
-    const AccountStatement& now = statement();
-    views_.check_statement(now);
-    if (!entries.empty()) views_.check_tables_and_topics(now);
+    const AccountStatement& current = statement();
+    views_.check_statement(current);
+    if (!entries.empty()) views_.check_tables_and_topics(current);
     transfers_.check_at_rest();
     balances_.check_against_reports();
-    solvency_.check_statement(now);
+    solvency_.check_statement(current);
     mandates_.check_loss_limits();
     if (scenario_.closes_out) close_outs_.check_at_rest();
     entries_.check_at_rest(node_);
     plans_.check_at_rest();
     if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
-    isolation_.check(input, events, now, tables_changed);
+    isolation_.check(input, events, current, tables_changed);
   } else {
     isolation_.skip();
   }

@@ -1,5 +1,5 @@
-// One account, its broker and its market, under all checks. Generators act on the account only through this class, which checks
-// the invariants after every input and throws Violation.
+// The account simulation's environment: one account, its broker and its market. Generators (the random steps) act on the account
+// only through this class, which checks the invariants after every input and throws Violation.
 #pragma once
 
 #include "tests/system/account_simulation/balance_checks.hpp"
@@ -25,7 +25,7 @@ class World {
   // ---- actions
   IdempotencyKey next_key(std::string_view prefix = "k");
   void command(Message command);
-  // Submits a command as if the command queue had completed it just before a competing one was recorded.
+  // Submits a command without the node's admission checks, as if it had passed them just before a competing command was recorded.
   void command_uncompleted(const Message& command);
   void report(Message report);
   void deliver(std::size_t outbox_index);
