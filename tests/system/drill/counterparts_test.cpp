@@ -18,8 +18,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t at_once = 3;  // drills run in parallel, because they mostly wait
-constexpr int tries = 3;            // on a busy machine, nodes may fail to start
+constexpr std::size_t parallel_drills = 3;  // drills run in parallel, because they mostly wait
+constexpr int tries = 3;                    // on a busy machine, nodes may fail to start
 
 // In these scripts, `$2` is the node's directory and `$real` is the real program. The file `$struck` exists once fault injection
 // has begun.
@@ -95,7 +95,7 @@ void write_program(const fs::path& file, const std::string& real, const std::str
 }
 
 // Runs the drill. Returns an empty string if it reports the expected violation, and a description of the mismatch otherwise.
-std::string fault_of(const Counterpart& one) {
+std::string run_counterpart(const Counterpart& one) {
   const auto fault = std::ranges::find(faults(), one.drill, &Fault::name);
   if (fault == faults().end()) return "there is no such drill";
   if (!fault->missing({}).empty()) return "";  // this machine cannot run the drill
@@ -131,10 +131,10 @@ std::string fault_of(const Counterpart& one) {
 // name instead, and an empty value selects all.
 std::vector<Counterpart> selected_counterparts() {
   std::vector<Counterpart> found;
-  std::set<const std::string*> ways;
+  std::set<const std::string*> scripts_seen;
   const char* named = std::getenv("TALLY_DRILL");
   for (const Counterpart& one : counterparts)
-    if (named ? std::string_view(one.drill).find(named) != std::string_view::npos : ways.insert(&one.node).second)
+    if (named ? std::string_view(one.drill).find(named) != std::string_view::npos : scripts_seen.insert(&one.node).second)
       found.push_back(one);
   return found;
 }
@@ -157,7 +157,7 @@ TEST_CASE("A drill reports a violation of its invariant") {
       std::string why = "not tried";
       for (int time = 0; time < tries && !why.empty(); ++time) {
         try {
-          why = fault_of(*one);
+          why = run_counterpart(*one);
         } catch (const std::exception& failed) {
           why = failed.what();
         }
@@ -168,7 +168,7 @@ TEST_CASE("A drill reports a violation of its invariant") {
   };
   {
     std::vector<std::jthread> threads;
-    for (std::size_t thread = 0; thread < at_once; ++thread) threads.emplace_back(work);
+    for (std::size_t thread = 0; thread < parallel_drills; ++thread) threads.emplace_back(work);
   }
   for (const auto& [drill, why] : wrong) {
     CAPTURE(drill, why);

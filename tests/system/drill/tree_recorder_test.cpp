@@ -1,4 +1,4 @@
-// The phases into which a drill divides its samples of the supervision tree.
+// Tests of how a failure drill groups its samples of the actor supervision tree into phases.
 #include "app/drill/tree_recorder.hpp"
 
 #include "tests/support/catch.hpp"

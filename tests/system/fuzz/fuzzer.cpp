@@ -1,3 +1,5 @@
+// The libFuzzer entry points. The environment variable TALLY_READER selects the parser to fuzz. Its sample inputs are written to
+// the corpus directory as seeds.
 #include "tests/system/fuzz/fuzzer.hpp"
 
 #include <cstdlib>
@@ -9,7 +11,7 @@
 
 namespace {
 
-const tally::fuzz::Reader& chosen() {
+const tally::fuzz::Reader& selected_reader() {
   static const tally::fuzz::Reader* const reader = [] {
     const char* const name = std::getenv("TALLY_READER");
     for (const tally::fuzz::Reader& one : tally::fuzz::readers())
@@ -25,7 +27,7 @@ const tally::fuzz::Reader& chosen() {
 }  // namespace
 
 extern "C" int LLVMFuzzerInitialize(int* count, char*** arguments) {
-  const tally::fuzz::Reader& reader = chosen();
+  const tally::fuzz::Reader& reader = selected_reader();
   for (int i = 1; i < *count; ++i) {
     const std::filesystem::path directory = (*arguments)[i];
     if (!std::filesystem::is_directory(directory)) continue;
@@ -40,6 +42,6 @@ extern "C" int LLVMFuzzerInitialize(int* count, char*** arguments) {
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  chosen().read({reinterpret_cast<const char*>(data), size});
+  selected_reader().read({reinterpret_cast<const char*>(data), size});
   return 0;
 }

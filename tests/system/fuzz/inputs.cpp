@@ -1,3 +1,4 @@
+// Helpers for the fuzz targets: an input as an in-memory file, a scratch directory, multi-part inputs and sample files.
 #include "tests/system/fuzz/inputs.hpp"
 
 #include <sys/mman.h>

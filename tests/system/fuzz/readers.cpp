@@ -1,3 +1,5 @@
+// The table of fuzz targets. Each parser of external input has two functions here. One feeds it an input and returns whether it
+// was accepted. The other, named in the plural, returns sample inputs. accepts<E>() treats the exception E as a proper refusal.
 #include "tests/system/fuzz/readers.hpp"
 
 #include <boost/json/object.hpp>
@@ -260,6 +262,7 @@ std::vector<std::string> chain_files() {
           "market,date,name\nNYSE,2024-01-01,New Year\n"};
 }
 
+// A segment of a tape, which is a recording of market data.
 bool tape_segment(std::string_view input) {
   const InMemory file(input);
   bool any = false;
@@ -281,7 +284,7 @@ std::vector<std::string> tape_segments() {
   return {std::string(wire::text_of(bytes))};
 }
 
-// An export of one shard, as import_journal() takes it.
+// The exported journal of one shard (an account or a venue), as import_journal() reads it.
 bool export_file(std::string_view input) {
   const fs::path place = scratch_directory() / "import";
   fs::create_directories(place / "shard");

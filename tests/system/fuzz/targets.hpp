@@ -1,5 +1,6 @@
-// The fuzz targets in targets/, as Reader::read and Reader::samples. Each source describes the form of its input. A target adds
-// checksums, compression and base64 itself, so that a damaged input reaches the parser behind them.
+// Declarations of the fuzz targets in targets/. Each check_*() function parses one input and returns whether it was accepted, and
+// each *_samples() function returns seed inputs. Each source file describes its input format. A target adds checksums,
+// compression and base64 itself, so that a damaged input reaches the parser behind them.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// Fuzz target for a broker adapter's standard output. There are no pending requests, so the id of a response is the name of its
-// method.
+// Fuzz target for the JSON lines that a broker adapter writes to standard output. The fuzzer has no requests to match responses
+// with, so it uses a response's id as the name of the method.
 #include <boost/json/parse.hpp>
 
 #include "node/broker/external/report_translation.hpp"

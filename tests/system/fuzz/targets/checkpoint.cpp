@@ -40,7 +40,7 @@ void restore_and_save(StrategyCheckpoint::Member& member) {
   member.missed = MissedTrades::resumed(member.missed).checkpoint();
 }
 
-// The state after some minute bars, within an anchor bar.
+// Returns a strategy's checkpoint after 63 minute bars, in the middle of an anchor bar (a bar of the strategy's own timeframe).
 StrategyCheckpoint::Member member_after_bars(const std::string& strategy_file) {
   const strategy::ProgramPtr program = load_strategy(strategy_file, "strategy.yaml");
   std::vector<StrategyBinding> bindings;

@@ -13,7 +13,7 @@
 namespace tally::fuzz {
 namespace {
 
-// The input's length selects the time zone, so that it remains a file that the commands can read.
+// The time zone is chosen by the input's length. An option inside the input would make it unreadable for the real commands.
 TableOptions import_options(std::string_view input) {
   TableOptions options;
   options.file_zone = input.size() % 2 == 0 ? "" : "America/New_York";
