@@ -1,4 +1,6 @@
-"""A slow booking delays no stop-loss, and the stored bars stay within their bound."""
+"""Tests of a long-running account: a slow booking must not delay a stop-loss, and the stored bars must stay within their size
+limit.
+"""
 
 import json
 import os

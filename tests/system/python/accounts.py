@@ -1,4 +1,7 @@
-"""A test account whose clock follows its bars, without trading costs, for the accounting commands. Day 1 is 2026-03-01."""
+"""A base class for tests of the accounting commands.
+
+The account has no trading costs, and its clock follows the bars that are played. Day 1 is 2026-03-01.
+"""
 
 import datetime
 import json
@@ -29,6 +32,7 @@ class AccountTest(ProgramTest):
         self.node = self.start_node("data")
 
     def do(self, command):
+        """Runs a `tally` command, waits for its fills, and returns its output."""
         return self.settled(*command.split())
 
     def read(self, command):
@@ -49,14 +53,14 @@ class AccountTest(ProgramTest):
         return arguments
 
     def play(self, day, **prices):
-        """Afterwards the account's time is the end of `day`."""
+        """Plays one bar for each product, which advances the account's time to the end of `day`."""
         self.tally("play", *self.bars(day, prices), "--data", "data")
 
     def signal(self, name, product, direction):
         return self.do(f"signal send --source {name} --product {product} --direction {direction} --stop 0.01")
 
     def hold(self, name, product, notional, capital=100000):
-        """The investor, the subscription and its signal source share one name."""
+        """Creates an investor with a position of `notional`. The investor, the subscription and its source share one name."""
         self.do(f"investor deposit {name} {capital}")
         self.do(f"subscription add {name} --investor {name} --source {name} --product {product} --capital {capital} "
                 f"--risk 1 --leverage 1 --notional-max {abs(notional)}")
@@ -69,6 +73,7 @@ class AccountTest(ProgramTest):
         return {row["subscription"]: Decimal(row["position"]) for row in self.read("subscription list")}
 
     def shares(self, fact):
+        """Returns each investor's share of the fact (a corporate action or payment) with this number."""
         return {row["investor"]: Decimal(row["amount"]) for row in self.read(f"fact show {fact}")["rows"] if row["amount"] != "0"}
 
     def check_books(self):

@@ -1,4 +1,4 @@
-"""An account from `tally init` trades at a bundled adapter's mock, and must stay green without an operator.
+"""A soak test: an account from `tally init` trades at an adapter's mock broker, and must stay healthy without an operator.
 
 The mock fills in parts, lists fills late, processes some orders after a timeout, and refuses others during a halt.
 TALLY_SOAK_FILLS sets the number of fills.
@@ -59,7 +59,7 @@ class Soak:
         return broker.get("live") and broker.get("connected") and self.status().returncode == 0
 
     def assert_green(self):
-        """The status is that of the last health check, which may be from before the fill."""
+        """Waits until `tally status` reports no problem. It shows the last health check, which may precede the fill."""
         self.wait(lambda: self.status().returncode == 0, pause=0.5)
 
     def critical_alerts(self):

@@ -1,4 +1,7 @@
-"""Tests of the bundled adapters. They run in a network namespace with only loopback, because default hosts are real."""
+"""Support for the tests of the bundled broker adapters.
+
+The tests run in a network namespace with only loopback, so that an adapter cannot reach its real default host.
+"""
 
 import fcntl
 import json

@@ -1,4 +1,4 @@
-"""Dividends, splits, settlements, currencies and fees in backtests."""
+"""Tests of facts (dividends, splits and other corporate actions or payments), currencies and fees in backtests."""
 
 import csv
 import gzip
@@ -15,7 +15,7 @@ DAYS = weekdays(300)
 
 class Facts(BacktestTest):
     def hold(self, closes, facts, rules="long: close > 0", **configuration):
-        """Enters at the second open. Each fact is the index of its day, and its other cells."""
+        """Backtests a position entered at the second open. Each fact is a day's index and the rest of its CSV row."""
         self.prices("x.csv", closes)
         self.strategy(rules)
         self.write("facts.csv", HEADER + "".join(f"{DAYS[day]},{row}{',' * (8 - row.count(','))}\n" for day, row in facts))

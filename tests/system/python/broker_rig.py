@@ -1,4 +1,7 @@
-"""An account that trades SPY through a broker process. The test writes broker.yaml, with the venue `test` and `self.listen`."""
+"""A base class for tests of an account that trades SPY through a broker process.
+
+The test must write broker.yaml, with the venue name `test` and the address `self.listen`.
+"""
 
 import json
 import re
@@ -37,7 +40,7 @@ class BrokerTest(ProgramTest):
         return json.loads(self.do(command + " --json"))
 
     def join(self, name, cash):
-        """The investor, the subscription and its signal source share one name. An entry is for a fifth of the cash."""
+        """Adds an investor, with a subscription and a signal source of the same name. Each position uses a fifth of the cash."""
         self.do(f"investor deposit {name} {cash}")
         self.do(f"subscription add {name} --investor {name} --source {name} --product SPY --capital {cash} --risk 0.02 "
                 "--leverage 1")

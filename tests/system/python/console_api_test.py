@@ -1,4 +1,4 @@
-"""Facts, fees, transfers, groups and statements through the HTTP API, with the rights of each role."""
+"""Tests of corporate actions, fees, transfers, groups and statements through the HTTP API, with each role's permissions."""
 
 import json
 import subprocess

@@ -1,4 +1,7 @@
-"""A real node and `tally broker external`, with the example adapter and its mock broker."""
+"""A test base class that runs a real node against the example adapter and its mock broker.
+
+The "host" is the `tally broker external` process, which runs the adapter and keeps its data in the directory `record`.
+"""
 
 import json
 import shutil
@@ -88,6 +91,7 @@ external:
         self.await_clean_books()
 
     def node(self, *arguments):
+        """Runs a `tally` command against the node."""
         return self.tally(*arguments, "--data", "data")
 
     def signal(self, direction):
@@ -95,6 +99,7 @@ external:
                        *([] if direction == "flat" else ["--stop", "0.1"]))
 
     def working(self):
+        """Returns the mock broker's open orders."""
         with self.broker.lock:
             return [dict(order) for order in self.broker.orders if order["state"] == "working"]
 
@@ -123,6 +128,7 @@ external:
         self.eventually(lambda: text in json.dumps(self.events(topic)))
 
     def post(self, kind, cash=0, **fields):
+        """Adds an account activity, such as a fee or a dividend, at the mock broker."""
         with self.broker.lock:
             self.broker.cash += Decimal(cash)
             self.broker.activities.append({"id": str(len(self.broker.activities)), "kind": kind, "time": now(), **fields})

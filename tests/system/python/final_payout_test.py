@@ -1,4 +1,4 @@
-"""Payouts, seals, reserves and write-offs from the command line and the API, at a broker that reports its cash."""
+"""Tests of payouts, period closes (seals), reserves and write-offs, at a broker that reports its cash balance."""
 
 import json
 import shlex

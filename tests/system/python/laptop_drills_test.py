@@ -1,4 +1,4 @@
-"""One seed of each drill that loses a machine, and the checks by which they fail."""
+"""Tests of the failure drills in which a cluster loses a machine: one seed of each, and that their checks can fail."""
 
 import json
 import os

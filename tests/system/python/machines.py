@@ -37,9 +37,11 @@ class MachinesTest(ProgramTest):
         self.eventually(lambda: self.ask(machine, "ping"))
 
     def lose(self, machine):
+        """Simulates the loss of a machine by killing its node."""
         self.kill(self.nodes.pop(machine))
 
     def ask(self, machine, op, **fields):
+        """Sends a request to the node's control socket. Returns the response, or None if the node is not running."""
         with socket.socket(socket.AF_UNIX) as control, control.makefile() as responses:
             if control.connect_ex(str(self.home(machine) / "data/node.sock")) != 0:
                 return None
@@ -61,6 +63,7 @@ class MachinesTest(ProgramTest):
         self.eventually(lambda: text in (self.home(machine) / "data/log/node.log").read_text())
 
     def lead(self, machine):
+        """Transfers leadership to this machine, and waits until it hosts an account."""
         self.eventually(lambda: self.ask(machine, "cluster_transfer", to=machine)
                         and any(group["hosted"] for group in self.ask(machine, "cluster_status")["groups"]))
 

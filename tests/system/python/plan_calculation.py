@@ -1,6 +1,7 @@
-"""A separate calculation of the investors on one plan. It reads nothing from the account or the broker.
+"""An independent reference model of the books of an investor on an investment plan. It reads nothing from the system.
 
-Every part has a leverage of 1 and invests all its capital. Costs are per share, so each investor's books are exact to the cent.
+The plan has two single products, a rotation that holds SLOTS of its products at a time, and cash. Every part has a leverage of 1
+and invests all its capital. Costs are per share, so each investor's books are exact to the cent.
 """
 
 from __future__ import annotations
@@ -25,7 +26,10 @@ def cents(amount: Decimal) -> Decimal:
 
 
 def divide(amount: Decimal, parts: list[tuple[Decimal, Decimal]]) -> list[Decimal]:
-    """Each part is a weight and an equity. Bisects for the equity per weight to which `amount` lifts the poorest parts."""
+    """Divides `amount` among `parts`, which are (weight, equity) pairs, starting with the most underweight.
+
+    It bisects for the level of equity per weight to which `amount` can raise them.
+    """
     def shares(level: Decimal) -> list[Decimal]:
         return [max(level * weight - max(equity, ZERO), ZERO) for weight, equity in parts]
     low, high = ZERO, Decimal(10**9)
@@ -49,7 +53,7 @@ class Pocket:
 class Books:
     def __init__(self) -> None:
         self.free, self.pockets = Pocket(), {product: Pocket() for product in [*SINGLES, *ROTATION]}
-        self.pool = self.in_transit = ZERO  # parts of the unallotted cash
+        self.pool = self.in_transit = ZERO  # parts of the unallotted cash: the rotation's cash, and pending deposits
         self.management = self.high_water_mark = self.hurdle = self.commissions = ZERO
         self.charged = {"management": ZERO, "performance": ZERO}
         self.is_invested = False
@@ -115,7 +119,7 @@ class Books:
         self._refill_pool()
 
     def _refill_pool(self) -> None:
-        """A member of the rotation keeps no spare cash."""
+        """Moves the spare cash of the rotation's subscriptions back to their shared pool."""
         for product in ROTATION:
             self._allot(product, -cents(max(self.pockets[product].equity(price=ZERO), ZERO)))
 

@@ -1,4 +1,4 @@
-"""Plans through the command line and the API. Each preview is compared with the trades that follow it."""
+"""Tests of investment plans through the command line and the API. Each preview is compared with the trades that follow."""
 
 import json
 from decimal import Decimal

@@ -1,4 +1,4 @@
-"""Three weeks of a plan on the whole stack, with crashes while money is invested."""
+"""An end-to-end test of three weeks of an investment plan, with crashes while deposits are being invested."""
 
 import unittest
 

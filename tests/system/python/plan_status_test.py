@@ -1,4 +1,4 @@
-"""The tasks and traces of deposits and rebalances. Each remedy is run as printed."""
+"""Tests of the operator tasks and traces for deposits and rebalances. Each task's remedy (its suggested command) is run."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""A year of a plan on the whole stack, with monthly top-ups."""
+"""An end-to-end test of a year of an investment plan with monthly deposits, against an independent calculation."""
 
 import unittest
 

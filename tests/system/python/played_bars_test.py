@@ -1,4 +1,4 @@
-"""`tally play` and a followed tape against the backtest of the same files."""
+"""Tests that bars fed to a node, by `tally play` or from a tape (recorded market data), trade as in a backtest."""
 
 import csv
 import json

@@ -1,4 +1,7 @@
-"""Accounts from `tally init` for the rehearsal: those of the seeded scenarios, and four years on real prices."""
+"""Creates accounts with `tally init` for rehearsals, which run the real programs against a mock broker on a fast clock.
+
+It serves the seeded scenarios, and defines four one-year runs on real prices.
+"""
 
 import json
 import subprocess
@@ -33,7 +36,7 @@ def init_account(directory, plan, adapter, *options):
 
 
 class Year(NamedTuple):
-    """The strategy is long above the 20-day average."""
+    """A one-year rehearsal on real prices, with a strategy that is long above the 20-day average."""
     year: int
     file: str
     init_options: list
@@ -43,7 +46,7 @@ class Year(NamedTuple):
     split: str = ""
 
     def create(self, product, directory):
-        """Returns the options of its rehearsal."""
+        """Creates the account, and returns the options for `tally drill rehearse`."""
         (directory / "average.yaml").write_text(json.dumps({
             "strategy": "average", "universe": ["main"], "timeframes": {"anchor": "1d"},
             "rules": {"main": {"long": "close > sma(close, 20)", "exit": "close < sma(close, 20)"}}}))

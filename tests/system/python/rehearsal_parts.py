@@ -1,4 +1,7 @@
-"""A rehearsal in which each worker hangs and crashes, and each child process freezes, while two strategies exit."""
+"""A rehearsal (an end-to-end run against a mock broker) that fails one part of the node before each strategy exit.
+
+Each worker hangs and crashes, and each child process freezes. The trades must still match the backtest.
+"""
 
 import json
 import shutil
@@ -46,7 +49,7 @@ def prepare_parts(directory, exits):
 
 
 def run_parts(share, shares):
-    """Injects one of `shares` equal parts of all possible failures. Returns whether it passed, and its report."""
+    """Divides the possible failures into `shares` sets, and injects set number `share`. Returns (passed, report)."""
     directory = Path(tempfile.mkdtemp(prefix=f"tally-rehearsal-parts-{share}-"))
     backtest = prepare_parts(directory, -(-FAILURES_MAX // shares))
     exits = sorted({signal.time for signal in backtest.signals if not signal.direction})[:-1]

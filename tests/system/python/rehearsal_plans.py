@@ -76,6 +76,7 @@ class PlanRun:
         self.counts: Counter[str] = Counter()
 
     def type(self, line: str) -> None:
+        """Runs a `tally` command as the manager."""
         self.stack.operate(*shlex.split(line), "--by", "ada")
 
     def open_account(self) -> None:
@@ -188,7 +189,11 @@ class PlanRun:
         self.await_rest()
 
     def deposit(self, investor: str, day: int, arrival_day: int) -> None:
-        """Only a first deposit arrives at night. A top-up would be divided at the prices that happen to be known at the wake."""
+        """Records a deposit in the evening. The money reaches the broker on `arrival_day`.
+
+        Only a first deposit arrives at night. A later one arrives at noon, because its division depends on prices, and the prices
+        known when the laptop wakes are unpredictable.
+        """
         self.broker.advance_to(day + EVENING)
         self.await_rest()
         is_new = investor not in self.books

@@ -1,4 +1,8 @@
-"""Seeded scenarios for the rehearsal: a shipped strategy, prices that make it trade, three investors and a kind of broker."""
+"""Seeded scenarios for rehearsals, which run the real programs against a mock broker and compare them with a backtest.
+
+A scenario has a bundled strategy, prices that make it trade, investors and a kind of broker. `facade` names a real adapter to
+use. A fact is a split or a dividend. A role is a strategy's placeholder for a product.
+"""
 
 import json
 import math

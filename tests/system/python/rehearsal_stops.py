@@ -1,6 +1,7 @@
-"""Seeded episodes for protective stops on the whole stack. Each opens a position, disturbs it, and ends in a crash.
+"""Seeded end-to-end tests of protective stops. Each episode opens a position, injects a fault, and ends in a price crash or an
+exit.
 
-No backtest has these races, so the oracles are the mock broker's books and the positions from before the crash.
+No backtest has these races, so the expected values come from the mock broker's books and the earlier positions.
 """
 
 import itertools
@@ -55,7 +56,7 @@ class EpisodeBroker(MockBroker):
     move = Exchange.move
 
     def announce(self, kind, **terms):
-        """The fact takes effect with the next bar."""
+        """Schedules a split or dividend for the next bar, and returns its time."""
         fact = {"kind": kind, "product": PRODUCT, "effective_at": (self.clock.now() // MINUTE + 1) * MINUTE, **terms}
         self.plan.facts.append(fact)
         self._facts_due.append(fact)
@@ -71,6 +72,7 @@ class EpisodeBroker(MockBroker):
 
     @contextmanager
     def ruled(self, **changes):
+        """Temporarily changes the broker's rules."""
         usual, self.rules = self.rules, replace(self.rules, **changes)
         yield
         self.rules = usual
@@ -325,7 +327,7 @@ class Episodes:
         self.seen.journal_end = None
 
     def back_up(self):
-        """Returns the orders that the backup knows."""
+        """Takes a backup, and returns the broker's orders up to that time."""
         shutil.rmtree(self.stack.directory / "backup", ignore_errors=True)
         self.stack.operate("backup", "--to", "backup")
         return list(self.broker.orders)

@@ -1,4 +1,7 @@
-"""The rehearsal of the whole stack: a few seeds in rotation, the user's command, and checks that are able to fail."""
+"""Tests of rehearsals, which run the real programs against a mock broker and compare the result with a backtest.
+
+They cover a rotating selection of seeds, `tally drill rehearse`, and that the rehearsal's checks detect planted defects.
+"""
 
 import json
 import os

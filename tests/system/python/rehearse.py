@@ -38,7 +38,7 @@ def backtest(config, out, options):
 
 
 def with_loss_limits(record):
-    """Gives the live subscriptions limits that no true loss reaches, but a split does if it is taken for a crash."""
+    """Gives the live subscriptions loss limits that no real loss reaches, but that a split mistaken for a crash would trigger."""
     for command in record.plan.commands:
         sizes = [abs(float(trade.quantity * trade.price)) for trade in record.trades
                  if trade.subscription == command.get("subscription") and trade.quantity]
@@ -71,7 +71,7 @@ def forbid_binding_limits(report, record):
 
 
 def run_year(product, options):
-    """Runs the user's command. Its files are kept."""
+    """Runs `tally drill rehearse` on a year of real prices, and keeps its files. Returns (passed, summary)."""
     directory = Path(tempfile.mkdtemp(prefix=f"tally-rehearsal-{product}-"))
     finished = subprocess.run([TALLY.resolve(), "drill", "rehearse", *YEARS[product].create(product, directory), "--life",
                                "--out", "run", "--json", *options], cwd=directory, capture_output=True, text=True)

@@ -1,4 +1,7 @@
-"""Nodes whose tallyd runs the broker process. Each has a data directory of its name, and the first one is `a`."""
+"""A test base class for nodes whose tallyd runs the broker process as a child.
+
+The nodes are named `a`, `b` and `c`, like their data directories. Commands go to the last running node by name.
+"""
 
 import json
 import shutil
@@ -56,18 +59,22 @@ class ServiceTest(ExternalTest):
         self.eventually(all_vote)
 
     def lose(self, name):
+        """Simulates the loss of a machine by killing its node."""
         self.kill(self.nodes.pop(name))
 
     def ask(self, op, name=None):
+        """Sends a request to a node's control socket, and returns the response."""
         with socket.socket(socket.AF_UNIX) as control, control.makefile() as responses:
             control.connect(str(self.folder / (name or max(self.nodes)) / "node.sock"))
             control.sendall(json.dumps({"op": op}).encode() + b"\n")
             return json.loads(responses.readline())
 
     def attempt(self, command):
+        """Runs a `tally` command that may fail."""
         return self.run_tally(*command.split(), "--data", max(self.nodes))
 
     def do(self, command):
+        """Runs a `tally` command that must succeed, and returns its output."""
         return self.tally(*command.split(), "--data", max(self.nodes))
 
     def events(self, topic):

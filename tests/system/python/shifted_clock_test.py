@@ -1,4 +1,7 @@
-"""The shifted clock of a rehearsal. Timers follow it, and real accounts and brokers refuse it."""
+"""Tests of the shifted clock, the fake time of runs against a mock broker (rehearsals).
+
+Timers must follow it, and real accounts and brokers must refuse it.
+"""
 
 import json
 import os

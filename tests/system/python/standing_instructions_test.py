@@ -1,4 +1,4 @@
-"""Standing instructions in the profile, on the command line, in the API, in the status and in backtests."""
+"""Tests of standing instructions (protective stops and margin close-out) in the profile, CLI, API, status and backtests."""
 
 import csv
 import json

@@ -1,4 +1,4 @@
-"""tally lots gives the statement's own figures, or refuses the file."""
+"""Tests that `tally lots` reproduces the positions and P&L of a broker's statement, or refuses the file."""
 
 import csv
 import json

@@ -1,4 +1,7 @@
-"""Protective stops from a node to a bundled adapter's mock. Two investors follow one source, with a stop ratio of 10 %."""
+"""A base class for tests of protective stops, from a real node to a bundled adapter's mock broker.
+
+Two investors follow one signal source, with a stop distance of 10 %.
+"""
 
 import json
 import os

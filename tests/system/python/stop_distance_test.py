@@ -1,4 +1,4 @@
-"""The warning that a position stays open beyond its stop distance, on a clock of bars."""
+"""Tests of the warning that a position is still open beyond its stop distance. Played bars drive the account's clock."""
 
 from support import ROOT, ProgramTest, main
 

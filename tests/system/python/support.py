@@ -95,7 +95,10 @@ class ProgramTest(unittest.TestCase):
         process.wait()
 
     def eventually(self, condition):
-        """Most conditions run a program, so the pauses grow with the wait."""
+        """Polls for up to a minute until `condition` is true, and returns its value.
+
+        Most conditions run a program, so the pauses grow with the wait.
+        """
         start = time.monotonic()
         while not (result := condition()):
             log = self.folder / "background.log"

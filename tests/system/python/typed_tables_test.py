@@ -1,4 +1,4 @@
-"""Opening tables as people type them, and the corrections that investors read."""
+"""Tests of importing hand-typed tables of opening balances, and of how statements explain corrections."""
 
 import json
 

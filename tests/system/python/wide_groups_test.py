@@ -1,4 +1,7 @@
-"""Groups over many products: idle products change no result of a backtest, and a group holds up to 2,000 products."""
+"""Tests of groups (subscriptions that share one pool of capital) with many products.
+
+Idle products must change no result of a backtest, and a group holds up to 2,000 products.
+"""
 
 import csv
 import datetime
