@@ -27,7 +27,7 @@ using bench::seconds_now;
 
 namespace {
 
-constexpr int signals_a_turn = 200;
+constexpr int signals_per_turn = 200;
 
 // A client's WebSocket text frame, with a mask of zero.
 std::string frame(const std::string& text) {
@@ -79,17 +79,17 @@ class Child {
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, pipe[1], STDOUT_FILENO);
     posix_spawn_file_actions_addclose(&actions, pipe[0]);
-    std::vector<char*> words;
-    for (std::string& argument : arguments) words.push_back(argument.data());
-    words.push_back(nullptr);
-    if (::posix_spawn(&pid_, words[0], &actions, nullptr, words.data(), environ) != 0) std::abort();
+    std::vector<char*> argument_pointers;
+    for (std::string& argument : arguments) argument_pointers.push_back(argument.data());
+    argument_pointers.push_back(nullptr);
+    if (::posix_spawn(&pid_, argument_pointers[0], &actions, nullptr, argument_pointers.data(), environ) != 0) std::abort();
     posix_spawn_file_actions_destroy(&actions);
     ::close(pipe[1]);
     output_ = ::fdopen(pipe[0], "r");
     std::array<char, 4'096> read{};
     while (line.find(word) == std::string::npos) {
       if (!std::fgets(read.data(), read.size(), output_)) {
-        std::fprintf(stderr, "%s said nothing of '%s'\n", words[0], word.c_str());
+        std::fprintf(stderr, "%s said nothing of '%s'\n", argument_pointers[0], word.c_str());
         std::exit(1);
       }
       line = read.data();
@@ -110,9 +110,9 @@ class Child {
   FILE* output_ = nullptr;
 };
 
-std::vector<double> turn(bench::Account& account, int& round) {
+std::vector<double> measure_latencies(bench::Account& account, int& round) {
   std::vector<double> times;
-  for (int i = 0; i < signals_a_turn; ++i) {
+  for (int i = 0; i < signals_per_turn; ++i) {
     const double began = seconds_now();
     account.signal(round++);
     times.push_back(account.wire.arrived_at - began);
@@ -151,12 +151,12 @@ int main(int argc, char** argv) {
   const std::string address = console.line.substr(at, console.line.find('/', at) - at);
   std::vector<double> alone, watched;
   int round = 0;
-  turn(account, round);  // warm-up
+  measure_latencies(account, round);  // warm-up
   for (int i = 0; i < turns; ++i) {
-    for (const double time : turn(account, round)) alone.push_back(time);
+    for (const double time : measure_latencies(account, round)) alone.push_back(time);
     const Child crowd({self.string(), "watch", address, token, std::to_string(viewers)}, "ready");
     std::this_thread::sleep_for(std::chrono::seconds(1));
-    for (const double time : turn(account, round)) watched.push_back(time);
+    for (const double time : measure_latencies(account, round)) watched.push_back(time);
   }
   std::printf("signal -> order: p50 %.3f ms alone, %.3f ms with %d viewers, ratio %.3f (goal <= 1.05)\n", median(alone) * 1e3,
               median(watched) * 1e3, viewers, median(watched) / median(alone));

@@ -1,5 +1,6 @@
-// The cost of a rebalance, as a multiple of signals that reach the same subscriptions. Each of 10,000 investors follows a plan of
-// two products, and every subscription trades in both cases. It fails if a rebalance needs more than one sale and one purchase.
+// Benchmark of the CPU time of a rebalance, relative to that of ordinary signals for the same subscriptions. Each of 10,000
+// investors follows a plan of two products, and every subscription trades in both cases. The benchmark fails if a rebalance sends
+// more than one sell order and one buy order.
 #include <algorithm>
 #include <ctime>
 #include <thread>

@@ -34,8 +34,8 @@ from mock_broker import KEY, MockBroker, Response  # noqa: E402
 ACCOUNT = "/v1/accounts/demo"
 SOURCES = 4
 WINDOWS = 6
-# The last third of the run may exceed the middle third by a factor, and then by an amount. That leaves room for the journal's
-# write buffers, and for the closed orders that the broker process remembers for eight days.
+# By unit, (factor, amount): a value in the last third of the run may be at most factor x that of the middle third + amount. That
+# leaves room for the journal's write buffers, and for the closed orders that the broker process keeps for eight days.
 TOLERANCES = {"MiB": (1.1, 16.0), "files": (1.1, 8.0), "ms": (1.5, 2.0)}
 
 

@@ -25,16 +25,19 @@ class BarsOnDisk {
   explicit BarsOnDisk(Form form)
       : path_(std::filesystem::temp_directory_path() / ("tally-bench-tables-" + std::to_string(::getpid()))) {
     std::ofstream out(path_);
-    const bool ours = form == Form::documented;
+    const bool is_native_format = form == Form::documented;
     const char separator = form == Form::semicolons ? ';' : ',';
-    if (form != Form::epoch) out << (ours ? "ts_utc,open,high,low,close,volume\n" : "Zeit;Open;High;Low;Close;Volumen\n");
+    if (form != Form::epoch)
+      out << (is_native_format ? "ts_utc,open,high,low,close,volume\n" : "Zeit;Open;High;Low;Close;Volumen\n");
     for (int i = 0; i < rows; ++i) {
       const Time at{(1'600'000'000 + std::int64_t{60} * i) * ns_per_s};
-      out << (form == Form::epoch ? std::to_string(at.ns / ns_per_ms) : ours ? iso_time(at) : iso_time(at).substr(0, 16));
+      out << (form == Form::epoch ? std::to_string(at.ns / ns_per_ms)
+              : is_native_format  ? iso_time(at)
+                                  : iso_time(at).substr(0, 16));
       for (const int cents : {0, 31, -17, 12}) {
         char price[32];
         std::snprintf(price, sizeof price, "%d%c%02d", 43'210 + i % 500 + (cents < 0 ? -1 : 0),
-                      ours || form == Form::epoch ? '.' : ',', (cents + 100) % 100);
+                      is_native_format || form == Form::epoch ? '.' : ',', (cents + 100) % 100);
         out << separator << price;
       }
       out << separator << i % 977 << '\n';
@@ -48,7 +51,7 @@ class BarsOnDisk {
   std::filesystem::path path_;
 };
 
-void counted(benchmark::State& state, const BarsOnDisk& file) {
+void report_throughput(benchmark::State& state, const BarsOnDisk& file) {
   state.SetItemsProcessed(static_cast<std::int64_t>(state.iterations()) * rows);
   state.SetBytesProcessed(static_cast<std::int64_t>(state.iterations() * std::filesystem::file_size(file.path())));
 }
@@ -71,7 +74,7 @@ void bare_loop(benchmark::State& state) {
       }
     benchmark::DoNotOptimize(lines + cells + digits);
   }
-  counted(state, file);
+  report_throughput(state, file);
 }
 BENCHMARK(bare_loop)->Unit(benchmark::kMillisecond);
 
@@ -83,7 +86,7 @@ void bar_rows(benchmark::State& state, Form form) {
     for (BarRow row; bars.next(row);) read += row.priced;
     if (read != rows) state.SkipWithError("not every row was read");
   }
-  counted(state, file);
+  report_throughput(state, file);
 }
 BENCHMARK_CAPTURE(bar_rows, documented, Form::documented)->Unit(benchmark::kMillisecond);
 BENCHMARK_CAPTURE(bar_rows, epochs_without_header, Form::epoch)->Unit(benchmark::kMillisecond);

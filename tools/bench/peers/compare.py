@@ -28,14 +28,14 @@ class Line(NamedTuple):
     evaluations: float  # per second
     before: Optional[float]  # CPU seconds of startup and warm-up
     totals: str
-    keeps: str
+    keeps: str  # the output data that the program records
 
 
 def totals_text(fills: int, gross: float, fee: float) -> str:
     return f"{fills} {gross:.4f} {fee:.6f}"
 
 
-def ours(programs: Path, mix: bool) -> List[Line]:
+def tally_rows(programs: Path, mix: bool) -> List[Line]:
     """Runs Tallystick's benchmarks, and returns their rows."""
     if mix:
         return (lines_of([str(programs / "bench_mix20"), "mix20"], {"processor time": "every event, encoded"}) +
@@ -46,14 +46,14 @@ def ours(programs: Path, mix: bool) -> List[Line]:
         "whole pipeline, nothing kept": "figures, trades and lots"})
 
 
-def lines_of(command: List[str], which: Dict[str, str]) -> List[Line]:
-    """Runs a benchmark and parses its output. `which` maps each wanted measurement to a description of the data it records."""
+def lines_of(command: List[str], wanted: Dict[str, str]) -> List[Line]:
+    """Runs a benchmark and parses its output. `wanted` maps each measurement to a description of the data it records."""
     output = subprocess.run(command, cwd=HERE.parents[2], check=True, stdout=subprocess.PIPE, universal_newlines=True).stdout
     parsed = re.search(r"(\d+) fills, gross ([-\d.]+), fee ([\d.]+)", output)
     assert parsed, output
     totals = totals_text(int(parsed[1]), float(parsed[2]), float(parsed[3]))
     lines = []
-    for name, keeps in which.items():
+    for name, keeps in wanted.items():
         speed = re.search(rf"^  {re.escape(name)} +([\d.]+) M ", output, re.MULTILINE)
         if speed:
             lines.append(Line(f"tally: {name}", float(speed[1]) * 1e6, None, totals, keeps))
@@ -86,9 +86,9 @@ def main() -> int:
     if options.python:
         lines = peer("zipline", options.peers, [str(options.programs / "tally")], "python")
     else:
-        lines = ours(options.programs, options.mix20)
+        lines = tally_rows(options.programs, options.mix20)
         lines += peer("vectorbt", options.peers, ["mix20" if options.mix20 else "sma"])
-        lines += ours(options.programs, options.mix20)  # repeated, to reveal a change in machine load
+        lines += tally_rows(options.programs, options.mix20)  # repeated, to reveal a change in machine load
     if not options.mix20:
         lines += peer("zipline", options.peers, [])
     print(f"{'':42} {'M a second':>10}  {'before, s':>9}  {'fills, gross, fee':32}  writes")

@@ -27,8 +27,8 @@ def wilder(close: Any, length: int, low: float, high: float) -> Any:
             if i == length:
                 gain, loss = (gain + up) / length, (loss + down) / length
             else:
-                rest, one = (length - 1.0) / length, 1.0 / length
-                gain, loss = gain * rest + up * one, loss * rest + down * one
+                decay, weight = (length - 1.0) / length, 1.0 / length
+                gain, loss = gain * decay + up * weight, loss * decay + down * weight
             if 100.0 * gain < low * (gain + loss):
                 signals[i, column] = 1
             elif 100.0 * gain > high * (gain + loss):
@@ -45,7 +45,7 @@ def crossing(close: Any, fast_length: int, slow_length: int) -> Any:
     return signals
 
 
-def traded(opened: Any, close: Any, signals: Any) -> workload.Totals:
+def simulate(opened: Any, close: Any, signals: Any) -> workload.Totals:
     """Executes the signal of each close at the next open, and returns the totals."""
     wanted = np.zeros(close.shape, np.int8)
     wanted[1:] = signals[:-1]
@@ -63,17 +63,17 @@ def main() -> None:
     series = [workload.bars(symbol, count) for symbol in range(symbols)]
     opened, close = (np.column_stack([getattr(bars, name) for bars in series]).astype(float) for name in ("open", "close"))
 
-    def one() -> workload.Totals:
-        return traded(opened, close, crossing(close, workload.FAST, workload.SLOW))
+    def one_strategy() -> workload.Totals:
+        return simulate(opened, close, crossing(close, workload.FAST, workload.SLOW))
 
-    def twenty() -> workload.Totals:
+    def all_strategies() -> workload.Totals:
         results = []
         for k in range(10):
-            results.append(traded(opened, close, crossing(close, 5 + k, 20 + 3 * k)))
-            results.append(traded(opened, close, wilder(close, 7 + 2 * k, 25.0 + k, 75.0 - k)))
+            results.append(simulate(opened, close, crossing(close, 5 + k, 20 + 3 * k)))
+            results.append(simulate(opened, close, wilder(close, 7 + 2 * k, 25.0 + k, 75.0 - k)))
         return workload.Totals(*(sum(column) for column in zip(*results)))
 
-    workload.measure("vectorbt", vbt.__version__, close.size * (20 if mix else 1), twenty if mix else one,
+    workload.measure("vectorbt", vbt.__version__, close.size * (20 if mix else 1), all_strategies if mix else one_strategy,
                      int(sys.argv[2]) if len(sys.argv) > 2 else 5, "orders and trades, as columns in memory")
 
 

@@ -35,23 +35,23 @@ class Crossing:
         context.set_commission(PerDollar(workload.FEE))
         self.asset = context.sid(0)
         self.closes = [0.0] * workload.SLOW
-        self.seen, self.fast, self.slow, self.before, self.held = 0, 0.0, 0.0, 0.0, 0
+        self.bar_count, self.fast, self.slow, self.previous_gap, self.held = 0, 0.0, 0.0, 0.0, 0
 
     def handle_data(self, context: Any, data: Any) -> None:
-        close, at = data.current(self.asset, "close"), self.seen % workload.SLOW
-        self.fast += close - self.closes[(self.seen - workload.FAST) % workload.SLOW]
+        close, at = data.current(self.asset, "close"), self.bar_count % workload.SLOW
+        self.fast += close - self.closes[(self.bar_count - workload.FAST) % workload.SLOW]
         self.slow += close - self.closes[at]
         self.closes[at] = close
-        self.seen += 1
-        above = self.fast * (workload.SLOW // workload.FAST) - self.slow
-        if self.seen > workload.SLOW:
-            if self.held == 0 and self.before <= 0 < above:
+        self.bar_count += 1
+        gap = self.fast * (workload.SLOW // workload.FAST) - self.slow
+        if self.bar_count > workload.SLOW:
+            if self.held == 0 and self.previous_gap <= 0 < gap:
                 context.order(self.asset, 1)
                 self.held = 1
-            elif self.held == 1 and self.before >= 0 > above:
+            elif self.held == 1 and self.previous_gap >= 0 > gap:
                 context.order(self.asset, -1)
                 self.held = 0
-        self.before = above
+        self.previous_gap = gap
 
 
 def market(place: str, count: int) -> Tuple[Any, Any, Any]:
