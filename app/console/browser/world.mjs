@@ -1,4 +1,5 @@
-// Test fixture: a node with the demo account, its console, and a browser behind a proxy that can drop its connections.
+// Test fixture: a node with the demo account, its console, and a browser behind a proxy that can drop its connections. The user
+// ada is an operator, and ann and bob are investors.
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { Fixture, log_in } from './fixture.mjs';

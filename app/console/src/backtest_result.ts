@@ -12,7 +12,7 @@ export type Result = {
   fees: string;
   no_statistics: string;
   warnings?: string[];
-  happened: { [name: string]: number };
+  happened: { [name: string]: number }; // event counts, such as rejections
   months: { year: number; month: number; return: number | null }[];
   statistics: Statistics;
 };
@@ -21,8 +21,9 @@ export type Trials = { note: string; rows: { [column: string]: string }[] };
 export const is_result = (of: unknown): of is Result => typeof of === 'object' && of !== null && 'statistics' in of;
 export const is_trials = (of: unknown): of is Trials => typeof of === 'object' && of !== null && 'rows' in of;
 
-export type Way = 'return' | 'share' | 'money' | 'plain' | 'count' | 'time';
-export type Figure = { name: string; title: string; as: Way; better?: 'more' | 'less'; means?: string };
+export type FigureFormat = 'return' | 'share' | 'money' | 'plain' | 'count' | 'time';
+/** A statistic to display. `as` is its format, `better` the favourable direction, and `means` its tooltip. */
+export type Figure = { name: string; title: string; as: FigureFormat; better?: 'more' | 'less'; means?: string };
 
 /** The displayed statistics, most important first. */
 export const figures: Figure[] = [
@@ -61,7 +62,7 @@ export const figures: Figure[] = [
 const grouped = (value: number, places: number): string =>
   value.toLocaleString('en-US', { minimumFractionDigits: places, maximumFractionDigits: places }).replace('-', '−');
 
-export function figure_text(value: number | string | null | undefined, as: Way): string {
+export function figure_text(value: number | string | null | undefined, as: FigureFormat): string {
   if (typeof value !== 'number') return value && !/^-?(nan|inf)$/.test(value) ? value : '–';
   if (as === 'share' || as === 'return') return `${as === 'return' && value > 0 ? '+' : ''}${grouped(value * 100, 2)} %`;
   if (as === 'count') return grouped(value, 0);
@@ -75,6 +76,7 @@ export function figure_text(value: number | string | null | undefined, as: Way):
   return grouped(value, 2);
 }
 
+/** One statistic, formatted: its value in the first run (`here`), in the second (`there`), and their difference (`by`). */
 export type Difference = { figure: Figure; here: string; there: string; by: string; better: boolean | undefined };
 
 /**
@@ -106,7 +108,7 @@ export function differences(here: Statistics, there: Statistics): { differ: Diff
 export type Line = { text: string; only?: 'here' | 'there' };
 
 /** A line diff by longest common subsequence. `only` marks a line that is in just one text. Empty if the texts are too long. */
-export function compared(here: string, there: string): Line[] {
+export function line_diff(here: string, there: string): Line[] {
   const [a, b] = [here.trimEnd().split('\n'), there.trimEnd().split('\n')];
   if (a.length * b.length > 4_000_000) return [];
   const common = Array.from({ length: a.length + 1 }, () => new Uint32Array(b.length + 1));

@@ -1,5 +1,5 @@
-// Condition of an account as the page must present it: the server's status, corrected for what the browser knows about its own
-// connection. The page is live only while a recent status has confirmed it. Pure.
+// Derives the account status that the page shows. It combines the server's last status with the state of the browser's own
+// connection. The page counts as live only while a recent status confirms it. Pure.
 import type { AccountStatus, ClusterNodeRow, ConsoleStatus, StatusProblem, StrategyCondition } from './api';
 import { type ProblemRow, problem_rows, unknown_problem } from './codes';
 
@@ -44,31 +44,32 @@ const disconnected: StatusProblem = {
 /** Problems that may concern only the serving node. Without a leader, this node may be the one that is cut off. */
 const local_problems = ['DISCONNECTED', 'NODE_UNREACHABLE', 'NO_LEADER'];
 
-/** `cut_since` is the time at which the connection was lost, if it is down. */
+/** `disconnected_at` is the time at which the connection was lost, if it is down. */
 export function condition_of(
   account: string,
   latest: ReceivedStatus | undefined,
-  cut_since: number | undefined,
+  disconnected_at: number | undefined,
   now: number,
 ): Condition {
-  const own = latest?.status.accounts.find((each) => each.account === account);
+  const account_status = latest?.status.accounts.find((each) => each.account === account);
   const silence_ms = latest ? Math.max(0, now - latest.received_at) : 0;
-  const reachable = silence_ms <= status_timeout_ms && (cut_since === undefined || now - cut_since <= reconnect_grace_ms);
-  const problems = reachable ? (own?.problems ?? []) : [disconnected];
-  const current = reachable && cut_since === undefined && own?.current === true;
+  const reachable =
+    silence_ms <= status_timeout_ms && (disconnected_at === undefined || now - disconnected_at <= reconnect_grace_ms);
+  const problems = reachable ? (account_status?.problems ?? []) : [disconnected];
+  const current = reachable && disconnected_at === undefined && account_status?.current === true;
   const failed_here = problems.some(({ code }) => local_problems.includes(code));
   return {
     ...headline(problems[0], current),
     current,
     reachable,
     node: latest?.status.node ?? '',
-    leader: reachable ? known_leader(own) : undefined,
-    age_ms: own?.age_ms === undefined ? undefined : Number(own.age_ms) + silence_ms,
-    broker: (current && own?.broker) || 'unknown',
-    mode: own?.mode,
+    leader: reachable ? known_leader(account_status) : undefined,
+    age_ms: account_status?.age_ms === undefined ? undefined : Number(account_status.age_ms) + silence_ms,
+    broker: (current && account_status?.broker) || 'unknown',
+    mode: account_status?.mode,
     problems,
-    tasks: (current && own?.tasks) || [],
-    strategies: (current && own?.strategies) || [],
+    tasks: (current && account_status?.tasks) || [],
+    strategies: (current && account_status?.strategies) || [],
     alternatives: failed_here ? other_consoles(latest?.status.nodes ?? []) : [],
   };
 }
@@ -78,8 +79,8 @@ function headline(worst: StatusProblem | undefined, current: boolean): Pick<Cond
   return current ? { label: 'Up to date', tone: 'live' } : { label: 'Connecting', tone: 'waiting' };
 }
 
-const known_leader = (own: AccountStatus | undefined): string | undefined =>
-  own?.problems.some(({ code }) => code === 'NODE_UNREACHABLE') ? undefined : own?.leader;
+const known_leader = (account_status: AccountStatus | undefined): string | undefined =>
+  account_status?.problems.some(({ code }) => code === 'NODE_UNREACHABLE') ? undefined : account_status?.leader;
 
 const other_consoles = (nodes: ClusterNodeRow[]): ClusterNodeRow[] =>
   nodes

@@ -1,12 +1,12 @@
 // The products and strategies of the chosen account's configuration.
 import type { ConfigListing, Deployments, ProductSetup } from './api';
 import { request, useFetched } from './request';
-import { here } from './route';
+import { current_route } from './route';
 
-export const of_account = (path: string): string => `/accounts/${encodeURIComponent(here().account)}${path}`;
+export const account_path = (path: string): string => `/accounts/${encodeURIComponent(current_route().account)}${path}`;
 
-export const useProducts = () => useFetched<ProductSetup>(of_account('/products'));
-export const useDeployments = () => useFetched<Deployments>(of_account('/deployments'));
+export const useProducts = () => useFetched<ProductSetup>(account_path('/products'));
+export const useDeployments = () => useFetched<Deployments>(account_path('/deployments'));
 
 /** The start and the end of a date input's day in UTC, or undefined if the input is empty. */
 export const day_start = (date: string): string | undefined => (date ? `${date}T00:00:00Z` : undefined);
@@ -22,6 +22,7 @@ let last_base: { key: string; version: string } | undefined;
  * same idempotency key gets the same version.
  */
 export async function base_version(key: string): Promise<string> {
-  if (last_base?.key !== key) last_base = { key, version: (await request<ConfigListing>('GET', of_account('/config'))).version };
+  if (last_base?.key !== key)
+    last_base = { key, version: (await request<ConfigListing>('GET', account_path('/config'))).version };
   return last_base.version;
 }

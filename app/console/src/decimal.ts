@@ -53,9 +53,10 @@ export function times(a: string, b: string): string {
 export function ratio(a: string, b: string, places: number): string | undefined {
   const [x, y] = [exact(a), exact(b)];
   if (y.units === 0n) return undefined;
-  const more = places + y.places - x.places;
-  const [over, under] = more >= 0 ? [x.units * 10n ** BigInt(more), y.units] : [x.units, y.units * 10n ** BigInt(-more)];
-  return to_text({ units: divided(over, under), places });
+  const shift = places + y.places - x.places;
+  const [numerator, denominator] =
+    shift >= 0 ? [x.units * 10n ** BigInt(shift), y.units] : [x.units, y.units * 10n ** BigInt(-shift)];
+  return to_text({ units: divided(numerator, denominator), places });
 }
 
 /** Rounds or pads to exactly `places` decimal places. */

@@ -3,7 +3,7 @@
 import type { FactKind } from './api';
 import { grouped, percent, sign, signed, size } from './decimal';
 import { kind_title } from './fact_forms';
-import { field_title, in_short } from './message_text';
+import { field_title, fields_summary } from './message_text';
 import { capitalized } from './rules';
 import { at_ns, moment } from './time';
 
@@ -168,4 +168,5 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   DeadlineSet: ({ at }) => `Set a timer for ${time(at)}`,
 };
 
-export const event_text = (message: string, body: unknown): string => descriptions[message]?.(body as Body) ?? in_short(body);
+export const event_text = (message: string, body: unknown): string =>
+  descriptions[message]?.(body as Body) ?? fields_summary(body);

@@ -1,26 +1,26 @@
 // The dialog that closes positions at market. Flattening is a separate decision, and is never part of a halt.
 import { useState } from 'react';
 import type { FlattenTold } from './api';
-import { below, useRequest } from './request';
+import { post_to_account, useRequest } from './request';
 import { Quantity } from './parts/figures';
-import { Refused } from './parts/shown';
+import { ErrorNotice } from './parts/shown';
 
 type Scope = { kind: 'investor' | 'subscription' | 'source'; name: string };
 
 export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
-  const [sure, set_sure] = useState(false);
-  const close = useRequest((key) => below<FlattenTold>('/flatten', { confirm: true, ...(scope && { scope }) }, key));
+  const [confirming, set_confirming] = useState(false);
+  const close = useRequest((key) => post_to_account<FlattenTold>('/flatten', { confirm: true, ...(scope && { scope }) }, key));
   if (close.answer) return <ClosingPositions of={close.answer} />;
   return (
     <div className="row">
-      {sure ? (
+      {confirming ? (
         <button className="stop" onClick={() => void close.run()} disabled={close.busy}>
           {close.busy ? 'Closing…' : 'Confirm: close at market now'}
         </button>
       ) : (
-        <button onClick={() => set_sure(true)}>Close all positions{scope && ` of ${scope.name}`}…</button>
+        <button onClick={() => set_confirming(true)}>Close all positions{scope && ` of ${scope.name}`}…</button>
       )}
-      {close.problem && <Refused problem={close.problem} />}
+      {close.problem && <ErrorNotice problem={close.problem} />}
     </div>
   );
 }
@@ -33,12 +33,12 @@ export function ClosingPositions({ of: { positions, remarks } }: { of: FlattenTo
         {positions.map(({ subscription, product, held, left, closed }) => (
           <li key={subscription}>
             <span>
-              {subscription}: <Quantity of={held} way /> {product}
+              {subscription}: <Quantity of={held} with_sign /> {product}
             </span>
             <span className="muted">
               {!closed ? (
                 <>
-                  <Quantity of={left} way /> still to close
+                  <Quantity of={left} with_sign /> still to close
                 </>
               ) : (
                 'closed'

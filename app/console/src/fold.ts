@@ -1,8 +1,8 @@
-// Folds the stream's frames into the current rows of a watched API path. Pure.
+// Applies WebSocket frames to the cached rows of a subscribed API path, like a reducer. Pure.
 // An update or a snapshot may span several frames. It becomes visible atomically, with its last frame.
 import type { Frame } from './wire';
 
-export type Held = {
+export type CachedRows = {
   rows: ReadonlyMap<string, unknown>;
   draft?: Map<string, unknown>; // the rows of an update that is still arriving
   reached: boolean; // whether a complete snapshot has arrived
@@ -12,28 +12,28 @@ export type Held = {
   next?: string; // the cursor of the next page, if there is one
 };
 
-export const nothing: Held = { rows: new Map(), reached: false };
+export const empty_cache: CachedRows = { rows: new Map(), reached: false };
 
-type Piece = Extract<Frame, { begin: true } | { reached: boolean }>;
+type RowFrame = Extract<Frame, { begin: true } | { reached: boolean }>;
 
-export function fold(held: Held, piece: Piece): Held {
-  if ('begin' in piece) return { ...held, draft: new Map() };
-  const draft = held.draft ?? new Map(held.rows);
-  for (const key of piece.gone ?? []) draft.delete(key);
-  for (const [key, row] of piece.rows ?? []) draft.set(key, row);
-  if (!piece.reached) return { ...held, draft };
+export function apply_frame(cache: CachedRows, frame: RowFrame): CachedRows {
+  if ('begin' in frame) return { ...cache, draft: new Map() };
+  const draft = cache.draft ?? new Map(cache.rows);
+  for (const key of frame.gone ?? []) draft.delete(key);
+  for (const [key, row] of frame.rows ?? []) draft.set(key, row);
+  if (!frame.reached) return { ...cache, draft };
   return {
     rows: draft,
     reached: true,
-    offset: piece.offset,
-    at: piece.at,
-    place: piece.place,
-    ...(piece.next && { next: piece.next }),
+    offset: frame.offset,
+    at: frame.at,
+    place: frame.place,
+    ...(frame.next && { next: frame.next }),
   };
 }
 
 /** Discards a partial update after a disconnect. The server sends it again. */
-export const cut = ({ draft: _, ...held }: Held): Held => held;
+export const without_draft = ({ draft: _, ...cache }: CachedRows): CachedRows => cache;
 
 /** Returns the rows in display order: newest first if they have a journal offset, otherwise by key. */
 export function in_order<Row>(rows: ReadonlyMap<string, unknown>): Row[] {

@@ -5,18 +5,18 @@ import { ExportList, ExportMenu } from './parts/csv_download';
 import { InvestorNames } from './parts/investor_name';
 import { useFetched } from './request';
 import { places_of } from './decimal';
-import { Mark } from './login';
+import { Logo } from './login';
 import { Help, useKeys } from './keys';
 import { useMe } from './me';
 import { Menu, ScreenTabs } from './menu';
 import { AccountZone } from './parts/calendar';
 import { Currency, MoneyPlaces } from './parts/figures';
-import { Empty, Loading, Refused } from './parts/shown';
-import { go, useRoute } from './route';
+import { Empty, Loading, ErrorNotice } from './parts/shown';
+import { navigate, useRoute } from './route';
 import { menu_of, screens_of } from './screens';
 import { Search } from './search';
 import { StatusBanners, StatusIndicator, TradingMode } from './status';
-import { Stop } from './stop';
+import { HaltButton } from './stop';
 import { ThemeButton } from './theme';
 import { TimeBar } from './time_bar';
 import type { Problem } from './wire';
@@ -44,12 +44,12 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   );
 
   useEffect(() => {
-    if (route.screen === 'money') go({}, true); // redirects an old URL
+    if (route.screen === 'money') navigate({}, true); // redirects an old URL
   }, [route]);
 
   const first = all[0]?.account;
   useEffect(() => {
-    if (!route.account && first) go({ account: first }, true);
+    if (!route.account && first) navigate({ account: first }, true);
   }, [route.account, first]);
   useEffect(() => {
     document.title = [...route.rest.slice(0, 1), screen?.title, 'Tallystick'].filter(Boolean).join(' · ');
@@ -90,18 +90,18 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         <ExportMenu list={set_export_list} />
         <TradingMode />
         <StatusIndicator nodes={screen?.node_names} />
-        <Stop />
+        <HaltButton />
       </header>
       <nav id="menu" className={open === 'menu' ? 'open' : ''} aria-label="Screens">
         <div className="brand">
-          <Mark />
+          <Logo />
           Tallystick
         </div>
         {all.length > 1 ? (
           <select
             aria-label="Account"
             value={route.account}
-            onChange={(event) => go({ account: event.target.value, rest: [], at: undefined })}
+            onChange={(event) => navigate({ account: event.target.value, rest: [], at: undefined })}
           >
             {all.map(({ account }) => (
               <option key={account}>{account}</option>
@@ -143,7 +143,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
             </Currency.Provider>
           </MoneyPlaces.Provider>
         ) : (
-          <NoAccount known={accounts.answer !== undefined} problem={accounts.problem} />
+          <NoAccount loaded={accounts.answer !== undefined} problem={accounts.problem} />
         )}
       </main>
       {/* A past moment always has the bar, which is the way back to the present. */}
@@ -154,12 +154,12 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   );
 }
 
-function NoAccount({ known, problem }: { known: boolean; problem: Problem | undefined }): JSX.Element {
-  if (known)
+function NoAccount({ loaded, problem }: { loaded: boolean; problem: Problem | undefined }): JSX.Element {
+  if (loaded)
     return (
       <Empty>
         No trading account exists yet. To create an account, start the trading server with <code>tallyd</code>.
       </Empty>
     );
-  return problem ? <Refused problem={problem} /> : <Loading />;
+  return problem ? <ErrorNotice problem={problem} /> : <Loading />;
 }

@@ -1,4 +1,6 @@
-// Ends a download of price history whose pages barely advance in time. Mirrors node/venue/history_progress.hpp.
+// Aborts a download of price history whose pages barely advance in time, as node/venue/history_progress.hpp does. Pages are
+// checked in groups. The download ends if one group covers fewer than `intervals_min` bar intervals, or if `empty_groups_max`
+// groups in a row have no bars and cover fewer than `empty_intervals_min` intervals each.
 const group_pages = 20;
 const intervals_min = 10;
 const empty_intervals_min = 100;

@@ -2,25 +2,25 @@
 import { useEffect, useRef } from 'react';
 import { Dialog } from './parts/dialog';
 import { close_actor } from './parts/actor';
-import { go, here } from './route';
+import { navigate, current_route } from './route';
 import type { Screen } from './screens';
 import { step } from './time_bar';
 
 export function useKeys(screens: Screen[], open: (what: 'search' | 'help') => void): void {
-  const after_g = useRef(0);
+  const g_pressed_at = useRef(0);
   useEffect(() => {
     const press = (event: KeyboardEvent): void => {
       const target = event.target as Element;
       if (event.ctrlKey || event.metaKey || event.altKey || target.closest('input,textarea,select,dialog')) return;
-      const goes = Date.now() - after_g.current < 1500;
-      after_g.current = 0;
-      const screen = goes ? screens.find(({ key }) => key === event.key) : undefined;
-      if (screen) go({ screen: screen.name, rest: [], query: new URLSearchParams() });
+      const follows_g = Date.now() - g_pressed_at.current < 1500;
+      g_pressed_at.current = 0;
+      const screen = follows_g ? screens.find(({ key }) => key === event.key) : undefined;
+      if (screen) navigate({ screen: screen.name, rest: [], query: new URLSearchParams() });
       else if (event.key === '/') open('search');
       else if (event.key === '?') open('help');
-      else if (event.key === 'g') after_g.current = Date.now();
+      else if (event.key === 'g') g_pressed_at.current = Date.now();
       else if (event.key === 'j' || event.key === 'k') document.querySelector<HTMLElement>('main tr[tabindex="0"]')?.focus();
-      else if (event.key === 'Escape' && here().query.has('actor')) close_actor();
+      else if (event.key === 'Escape' && current_route().query.has('actor')) close_actor();
       else if (event.key === '[') step(-1);
       else if (event.key === ']') step(1);
       else return;

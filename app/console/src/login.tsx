@@ -3,10 +3,10 @@ import { useState, type FormEvent } from 'react';
 import type { Me } from './api';
 import { request, useRequest } from './request';
 import { CodeField } from './parts/credentials';
-import { Refused } from './parts/shown';
+import { ErrorNotice } from './parts/shown';
 import type { Problem } from './wire';
 
-export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
+export function Login({ on_login }: { on_login: (me: Me) => void }): JSX.Element {
   const [name, set_name] = useState('');
   const [password, set_password] = useState('');
   const [code, set_code] = useState<string>(); // undefined until the server requires one
@@ -20,7 +20,7 @@ export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     const me = await login.run();
-    if (me) entered(me);
+    if (me) on_login(me);
   };
   const change_user = (next: string): void => {
     set_code(undefined);
@@ -28,13 +28,13 @@ export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
   };
   return (
     <LoginForm title="Log in" submit={submit}>
-      <NameAndPassword name={name} set_name={change_user} password={password} set_password={set_password} known />
+      <NameAndPassword name={name} set_name={change_user} password={password} set_password={set_password} existing_user />
       {code !== undefined && (
         <CodeField value={code} set={set_code} focus>
           Code from your app, or a recovery code
         </CodeField>
       )}
-      {login.problem && login.problem.rule !== 'CODE_REQUIRED' && <Refused problem={login.problem} />}
+      {login.problem && login.problem.rule !== 'CODE_REQUIRED' && <ErrorNotice problem={login.problem} />}
       <button className="main" disabled={login.busy}>
         {login.busy ? 'Logging in…' : 'Log in'}
       </button>
@@ -42,14 +42,14 @@ export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
   );
 }
 
-export function First({ token, entered }: { token: string; entered: (me: Me) => void }): JSX.Element {
+export function FirstOperatorForm({ token, on_login }: { token: string; on_login: (me: Me) => void }): JSX.Element {
   const first = useRequest((_key, name: string, password: string) => request<Me>('POST', '/first', { token, name, password }));
   const [name, set_name] = useState('');
   const [password, set_password] = useState('');
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     const me = await first.run(name, password);
-    if (me) entered(me);
+    if (me) on_login(me);
   };
   return (
     <LoginForm title="Create the first operator" submit={submit}>
@@ -58,7 +58,7 @@ export function First({ token, entered }: { token: string; entered: (me: Me) => 
         other users.
       </p>
       <NameAndPassword name={name} set_name={set_name} password={password} set_password={set_password} />
-      {first.problem && <Refused problem={first.problem} />}
+      {first.problem && <ErrorNotice problem={first.problem} />}
       <button className="main" disabled={first.busy}>
         Create operator
       </button>
@@ -66,19 +66,19 @@ export function First({ token, entered }: { token: string; entered: (me: Me) => 
   );
 }
 
-// If `known` is set, the browser offers its saved password. Otherwise it offers to generate a new one.
+// If `existing_user` is set, the browser offers its saved password. Otherwise it offers to generate a new one.
 const NameAndPassword = ({
   name,
   set_name,
   password,
   set_password,
-  known = false,
+  existing_user = false,
 }: {
   name: string;
   set_name: (name: string) => void;
   password: string;
   set_password: (password: string) => void;
-  known?: boolean;
+  existing_user?: boolean;
 }): JSX.Element => (
   <>
     <label>
@@ -92,7 +92,7 @@ const NameAndPassword = ({
         type="password"
         value={password}
         onChange={(event) => set_password(event.target.value)}
-        autoComplete={known ? 'current-password' : 'new-password'}
+        autoComplete={existing_user ? 'current-password' : 'new-password'}
         required
       />
     </label>
@@ -110,7 +110,7 @@ export const LoginForm = ({
 }): JSX.Element => (
   <main className="door">
     <form onSubmit={submit}>
-      <Mark />
+      <Logo />
       <h1>{title}</h1>
       {children}
     </form>
@@ -118,7 +118,7 @@ export const LoginForm = ({
 );
 
 /** The logo: a tally mark for five. */
-export const Mark = (): JSX.Element => (
+export const Logo = (): JSX.Element => (
   <svg className="mark" viewBox="0 0 20 20" width="20" height="20" aria-hidden>
     <path d="M4 3v14M8 3v14M12 3v14M16 3v14M1.5 14.5l17-9" />
   </svg>

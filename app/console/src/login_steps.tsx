@@ -1,10 +1,10 @@
 // The steps between an invitation and the first screen: choosing a password, a required second factor, and a missing account.
 import { useEffect, useState, type FormEvent } from 'react';
 import type { LinkDetails, Me } from './api';
-import { LoginForm, Mark } from './login';
-import { sees_all } from './me';
+import { LoginForm, Logo } from './login';
+import { is_staff } from './me';
 import { CodeField, PasswordField } from './parts/credentials';
-import { Loading, Refused } from './parts/shown';
+import { Loading, ErrorNotice } from './parts/shown';
 import { request, useFetched, useRequest } from './request';
 import { SecondFactorSetup } from './screens/second_factor';
 
@@ -49,7 +49,7 @@ export function PasswordLink({ link }: { link: string }): JSX.Element {
   if (finished)
     return (
       <LoginForm title={details.problem ? 'This link does not work' : 'Your password is set'} submit={submit}>
-        {details.problem && <Refused problem={details.problem} />}
+        {details.problem && <ErrorNotice problem={details.problem} />}
         <button className="main">Go to login</button>
       </LoginForm>
     );
@@ -70,7 +70,7 @@ export function PasswordLink({ link }: { link: string }): JSX.Element {
               Confirmation code from the second operator
             </CodeField>
           )}
-          {save.problem && <Refused problem={save.problem} />}
+          {save.problem && <ErrorNotice problem={save.problem} />}
           <button className="main" disabled={save.busy}>
             Set password
           </button>
@@ -82,21 +82,21 @@ export function PasswordLink({ link }: { link: string }): JSX.Element {
   );
 }
 
-export const is_complete = (me: Me): boolean => !me.needs_second_factor && (sees_all(me) || me.account !== '');
+export const is_complete = (me: Me): boolean => !me.needs_second_factor && (is_staff(me) || me.account !== '');
 
-export function IncompleteLogin({ me, entered, leave }: { me: Me; entered: (me: Me) => void; leave: () => void }): JSX.Element {
+export function IncompleteLogin({ me, on_login, leave }: { me: Me; on_login: (me: Me) => void; leave: () => void }): JSX.Element {
   return (
     <main className="door">
       <div className="login-step">
-        <Mark />
+        <Logo />
         {me.needs_second_factor ? (
           <>
             <h1>Set up a second factor</h1>
             <p>Your account requires a code from an authenticator app at each login.</p>
-            <SecondFactorSetup done={() => entered({ ...me, needs_second_factor: false })} />
+            <SecondFactorSetup done={() => on_login({ ...me, needs_second_factor: false })} />
           </>
         ) : (
-          <MissingAccount entered={entered} />
+          <MissingAccount on_login={on_login} />
         )}
         <button onClick={leave}>Log out</button>
       </div>
@@ -104,11 +104,11 @@ export function IncompleteLogin({ me, entered, leave }: { me: Me; entered: (me: 
   );
 }
 
-function MissingAccount({ entered }: { entered: (me: Me) => void }): JSX.Element {
+function MissingAccount({ on_login }: { on_login: (me: Me) => void }): JSX.Element {
   const { answer } = useFetched<Me>('/me');
   useEffect(() => {
-    if (answer?.account) entered(answer);
-  }, [answer, entered]);
+    if (answer?.account) on_login(answer);
+  }, [answer, on_login]);
   return (
     <>
       <h1>Your login has no account yet</h1>

@@ -4,13 +4,13 @@ import { useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 import type { Me } from './api';
 import { request } from './request';
-import { First, Login } from './login';
+import { FirstOperatorForm, Login } from './login';
 import { Frame } from './frame';
 import { IncompleteLogin, is_complete, PasswordLink, usePasswordLink } from './login_steps';
 import { MeContext } from './me';
-import { Loading, Refused } from './parts/shown';
+import { Loading, ErrorNotice } from './parts/shown';
 import { stream } from './stream';
-import { useLink } from './watch';
+import { useConnection } from './watch';
 import type { Problem } from './wire';
 
 function Page(): JSX.Element {
@@ -23,10 +23,10 @@ function Page(): JSX.Element {
     if (me || token) return undefined;
     let timer = 0;
     const load_user = (): void => {
-      request<Me>('GET', '/me').then(entered, (refused: Problem) => {
-        const unknown = refused.status === 401;
-        set_problem(unknown ? undefined : refused);
-        if (unknown) set_me(null);
+      request<Me>('GET', '/me').then(on_login, (refused: Problem) => {
+        const logged_out = refused.status === 401;
+        set_problem(logged_out ? undefined : refused);
+        if (logged_out) set_me(null);
         else timer = window.setTimeout(load_user, 2000); // the server may still be starting
       });
     };
@@ -39,7 +39,7 @@ function Page(): JSX.Element {
   }, [me]);
   // If the session ends while the page is open, the stream just disconnects. Query the server to find out whether that is the
   // cause.
-  const { phase } = useLink();
+  const { phase } = useConnection();
   useEffect(() => {
     if (!me || phase !== 'cut') return;
     request<Me>('GET', '/me').then(
@@ -48,7 +48,7 @@ function Page(): JSX.Element {
     );
   }, [phase]);
 
-  const entered = (who: Me): void => {
+  const on_login = (who: Me): void => {
     if (token) history.replaceState(null, '', '#/');
     set_token(undefined);
     set_problem(undefined);
@@ -60,11 +60,11 @@ function Page(): JSX.Element {
   };
 
   if (link) return <PasswordLink key={link} link={link} />;
-  if (token) return <First token={token} entered={entered} />;
+  if (token) return <FirstOperatorForm token={token} on_login={on_login} />;
   if (problem)
     return (
       <main className="door">
-        <Refused problem={problem} />
+        <ErrorNotice problem={problem} />
       </main>
     );
   if (me === undefined)
@@ -73,8 +73,8 @@ function Page(): JSX.Element {
         <Loading />
       </main>
     );
-  if (me === null) return <Login entered={entered} />;
-  if (!is_complete(me)) return <IncompleteLogin me={me} entered={entered} leave={leave} />;
+  if (me === null) return <Login on_login={on_login} />;
+  if (!is_complete(me)) return <IncompleteLogin me={me} on_login={on_login} leave={leave} />;
   return (
     <MeContext.Provider value={me}>
       <Frame leave={leave} />

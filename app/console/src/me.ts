@@ -14,5 +14,5 @@ export const MeContext = createContext<Me>({
 });
 export const useMe = (): Me => useContext(MeContext);
 
-export const sees_all = (me: Me): boolean => me.role === 'operator' || me.role === 'auditor';
-export const operates = (me: Me): boolean => me.role === 'operator';
+export const is_staff = (me: Me): boolean => me.role === 'operator' || me.role === 'auditor';
+export const is_operator = (me: Me): boolean => me.role === 'operator';

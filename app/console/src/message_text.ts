@@ -1,4 +1,4 @@
-// A message as one line of text. Pure.
+// Formats a journal message as one line of text. Pure.
 import { at_ns, moment } from './time';
 
 export const field_title = (name: string): string => name.replace(/_$/, '').replace(/_/g, ' ');
@@ -16,7 +16,7 @@ function field_text(name: string, value: unknown): string | undefined {
 }
 
 /** The plain fields, without unset ones and those that only the server needs. The page of a journal entry shows them all. */
-export function in_short(body: unknown): string {
+export function fields_summary(body: unknown): string {
   if (body === null || typeof body !== 'object') return String(body);
   return Object.entries(body)
     .flatMap(([name, value]) => field_text(name, value) ?? [])

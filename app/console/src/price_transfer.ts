@@ -1,6 +1,6 @@
 // Chunked transfers of a product's price history: the download from the broker, and the upload into the configuration.
 import type { BrokerPricePage, PriceUpload, StoredPrices } from './api';
-import { of_account } from './configuration';
+import { account_path } from './configuration';
 import { progress_check } from './history_progress';
 import { request } from './request';
 import type { Problem } from './wire';
@@ -10,7 +10,7 @@ const file_bytes_max = 8 << 20;
 const attempts_max = 6;
 
 const refusal = (detail: string): Problem => ({ title: 'No prices were stored', status: 400, detail });
-const product_path = (product: string): string => of_account(`/products/${encodeURIComponent(product)}`);
+const product_path = (product: string): string => account_path(`/products/${encodeURIComponent(product)}`);
 
 async function base64_of(piece: Blob): Promise<string> {
   const bytes = await piece.arrayBuffer().catch(() => Promise.reject(refusal('The file has changed. Choose it again.')));

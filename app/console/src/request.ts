@@ -1,7 +1,7 @@
 // HTTP requests to the server. A change carries an idempotency key, so a retry with the same key is applied only once.
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { CommandTold } from './api';
-import { here } from './route';
+import { current_route } from './route';
 import type { Problem } from './wire';
 
 export type Command = { message: string; [field: string]: unknown };
@@ -47,13 +47,13 @@ export async function request<Result>(
       };
 }
 
-/** POSTs to a path relative to the selected account, as in below('/stop', {reason}, key). */
-export const below = <Result>(path: string, body: unknown, key: string): Promise<Result> =>
-  request<Result>('POST', `/accounts/${encodeURIComponent(here().account)}${path}`, body, key);
+/** POSTs to a path relative to the selected account, as in post_to_account('/stop', {reason}, key). */
+export const post_to_account = <Result>(path: string, body: unknown, key: string): Promise<Result> =>
+  request<Result>('POST', `/accounts/${encodeURIComponent(current_route().account)}${path}`, body, key);
 
-export const command = (body: Command, key: string): Promise<CommandTold> => below<CommandTold>('/commands', body, key);
+export const command = (body: Command, key: string): Promise<CommandTold> => post_to_account<CommandTold>('/commands', body, key);
 
-export type Doing<Result, Args extends unknown[]> = {
+export type RequestState<Result, Args extends unknown[]> = {
   run: (...args: Args) => Promise<Result | undefined>;
   busy: boolean;
   answer: Result | undefined;
@@ -67,25 +67,25 @@ export type Doing<Result, Args extends unknown[]> = {
  * While the outcome is unknown, a retry with the same arguments reuses the idempotency key.
  */
 export function useRequest<Result, Args extends unknown[]>(
-  what: (key: string, ...args: Args) => Promise<Result>,
-): Doing<Result, Args> {
+  send: (key: string, ...args: Args) => Promise<Result>,
+): RequestState<Result, Args> {
   const [state, set_state] = useState<{ busy: boolean; answer?: Result; problem?: Problem; args?: string }>({ busy: false });
-  const open = useRef<{ key: string; args: string }>();
-  const latest = useRef(what);
-  latest.current = what;
+  const unresolved = useRef<{ key: string; args: string }>();
+  const latest = useRef(send);
+  latest.current = send;
   const run = useCallback(async (...args: Args) => {
     const args_json = JSON.stringify(args);
-    const key = open.current?.args === args_json ? open.current.key : new_key();
-    open.current = { key, args: args_json };
+    const key = unresolved.current?.args === args_json ? unresolved.current.key : new_key();
+    unresolved.current = { key, args: args_json };
     set_state({ busy: true });
     try {
       const answer = await latest.current(key, ...args);
-      open.current = undefined;
+      unresolved.current = undefined;
       set_state({ busy: false, answer });
       return answer;
     } catch (thrown) {
       const problem = thrown as Problem;
-      if (problem.kind === undefined) open.current = undefined;
+      if (problem.kind === undefined) unresolved.current = undefined;
       set_state({ busy: false, problem, args: args_json });
       return undefined;
     }
@@ -93,7 +93,7 @@ export function useRequest<Result, Args extends unknown[]>(
   const forget = useCallback(() => set_state({ busy: false }), []);
   const { busy, answer, problem, args = '' } = state;
   const mark_as_another = (): void => {
-    open.current = { key: `tally:another:${new_key()}`, args };
+    unresolved.current = { key: `tally:another:${new_key()}`, args };
   };
   const is_duplicate = problem?.rule === 'DEPOSIT_DUPLICATE' || problem?.rule === 'WITHDRAWAL_DUPLICATE';
   return { run, busy, answer, problem, forget, ...(is_duplicate && { mark_as_another }) };
@@ -107,7 +107,7 @@ const is_outage = (problem: Problem | undefined): boolean =>
 export function useFetched<Result>(
   path: string,
   every_ms: number | 'once' = 5000,
-): { answer: Result | undefined; problem: Problem | undefined; again: () => void } {
+): { answer: Result | undefined; problem: Problem | undefined; reload: () => void } {
   const [state, set_state] = useState<{ answer?: Result; problem?: Problem }>({});
   const requests = useRef({ path, sent: 0, shown: 0 }).current;
   requests.path = path;
@@ -134,5 +134,5 @@ export function useFetched<Result>(
     const timer = setTimeout(load, outage_retry_ms);
     return () => clearTimeout(timer);
   }, [load, every_ms, state]);
-  return { answer: state.answer, problem: state.problem, again: load };
+  return { answer: state.answer, problem: state.problem, reload: load };
 }

@@ -1,9 +1,10 @@
-// Types and requests for the models that filter strategies' entries. The types match `tally model list --json`.
-import { below } from './request';
+// Types and requests for the prediction models that can veto a strategy's entry signals. The types match `tally model list
+// --json`.
+import { post_to_account } from './request';
 import { useWatch, type Watch } from './watch';
 
 // A calibration bin: `said` is the predicted probability, and `came` is the observed frequency.
-export type Tenth = { rows: number; said: string; came: string };
+export type CalibrationBin = { rows: number; said: string; came: string };
 
 export type Feature = {
   feature: string;
@@ -22,10 +23,11 @@ export type ModelProduct = {
   answers?: number; // the number of known outcomes among the last 500 predictions
   loss?: number;
   loss_of_base_rate?: number;
-  reliability?: Tenth[];
+  reliability?: CalibrationBin[];
 };
 
-export type Damped = {
+/** A model's effect on one strategy. It withholds entry signals while its confidence is below `least`. */
+export type FilteredStrategy = {
   strategy: string;
   least: string;
   withheld: number;
@@ -46,15 +48,15 @@ export type Model = {
   by: string;
   reason: string;
   here: boolean; // whether the leader has the model's file
-  trouble: string;
+  trouble: string; // why the model cannot be loaded, or empty
   before?: string; // the model to which a rollback returns
   switched?: { by: string; why: string }; // `by` is empty after an automatic fallback
-  trained?: { label: string; why: string; base_rate: string; auc: string; reliability: Tenth[] };
+  trained?: { label: string; why: string; base_rate: string; auc: string; reliability: CalibrationBin[] };
   products: ModelProduct[];
-  strategies: Damped[];
+  strategies: FilteredStrategy[];
 };
 
 export const useModels = (): Watch<Model> => useWatch('models', {}, 'now') as Watch<Model>;
 
 export const switch_model = (key: string, model: string, to: Mode | 'back'): Promise<unknown> =>
-  below(`/models/${encodeURIComponent(model)}`, { to }, key);
+  post_to_account(`/models/${encodeURIComponent(model)}`, { to }, key);

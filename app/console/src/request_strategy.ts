@@ -1,5 +1,5 @@
 // Types and requests for the account's strategies. The type matches `tally strategy list --json`.
-import { below } from './request';
+import { post_to_account } from './request';
 import { useWatch, type Watch } from './watch';
 
 export type Strategy = {
@@ -7,7 +7,8 @@ export type Strategy = {
   version: number;
   running: boolean;
   file: string;
-  roles: { role: string; product: string; direction: number }[];
+  roles: { role: string; product: string; direction: number }[]; // a role is a name that the rules use for a product
+  // The next five fields count the entry signals that were blocked, by cause.
   withheld_switched_off: number;
   withheld_rate_limit: number;
   withheld_stop: number;
@@ -24,5 +25,5 @@ export type Strategy = {
 export const useStrategies = (): Watch<Strategy> => useWatch('strategies', {}, 'now') as Watch<Strategy>;
 
 export const switch_strategy = (key: string, strategy: string, running: boolean): Promise<unknown> =>
-  below(`/strategies/${encodeURIComponent(strategy)}`, { running }, key);
-export const read_files_again = (key: string): Promise<unknown> => below('/strategies', {}, key);
+  post_to_account(`/strategies/${encodeURIComponent(strategy)}`, { running }, key);
+export const reload_strategy_files = (key: string): Promise<unknown> => post_to_account('/strategies', {}, key);

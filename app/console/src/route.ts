@@ -13,7 +13,7 @@ export type Route = {
 export const current_screen = (name: string): string =>
   ['transfers', 'undo', 'facts', 'reconciliation'].includes(name) ? 'money' : name;
 
-export function read(hash: string): Route {
+export function parse_route(hash: string): Route {
   const [path = '', search = ''] = hash.replace(/^#\/?/, '').split('?', 2);
   const [account = '', screen = '', ...rest] = path.split('/').map(decoded);
   const query = new URLSearchParams(search);
@@ -23,7 +23,7 @@ export function read(hash: string): Route {
   return { account, screen: current_screen(screen), rest: rest.filter((part) => part !== ''), at, query };
 }
 
-export function write({ account, screen, rest, at, query }: Route): string {
+export function format_route({ account, screen, rest, at, query }: Route): string {
   const path = [account, screen, ...rest].map(encodeURIComponent).join('/');
   const all = new URLSearchParams(query);
   if (at) all.set('at', at);
@@ -32,15 +32,16 @@ export function write({ account, screen, rest, at, query }: Route): string {
 }
 
 /** The URL of a screen for the current account and moment, as in to('investors', 'bea'). */
-export const to = (screen: string, ...rest: string[]): string => write({ ...here(), screen, rest, query: new URLSearchParams() });
+export const to = (screen: string, ...rest: string[]): string =>
+  format_route({ ...current_route(), screen, rest, query: new URLSearchParams() });
 
-export const here = (): Route => read(location.hash);
+export const current_route = (): Route => parse_route(location.hash);
 
-/** Navigates. With `quietly`, it replaces the browser's history entry instead of adding one. */
-export function go(change: Partial<Route>, quietly = false): void {
-  const hash = write({ ...here(), ...change });
+/** Navigates. With `replace`, it replaces the browser's history entry instead of adding one. */
+export function navigate(change: Partial<Route>, replace = false): void {
+  const hash = format_route({ ...current_route(), ...change });
   if (hash === location.hash) return;
-  if (quietly) history.replaceState(null, '', hash);
+  if (replace) history.replaceState(null, '', hash);
   else history.pushState(null, '', hash);
   dispatchEvent(new HashChangeEvent('hashchange'));
 }
@@ -56,7 +57,7 @@ const listen = (listener: () => void): (() => void) => {
 
 export function useRoute(): Route {
   const hash = useSyncExternalStore(listen, () => location.hash);
-  return useMemo(() => read(hash), [hash]);
+  return useMemo(() => parse_route(hash), [hash]);
 }
 
 function decoded(part: string): string {

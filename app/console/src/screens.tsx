@@ -10,7 +10,7 @@ import { Fees } from './screens/fees';
 import { Investors } from './screens/investors';
 import { Journal } from './screens/journal';
 import { MoneyScreen } from './screens/money';
-import { Now } from './screens/now';
+import { OverviewScreen } from './screens/now';
 import { Orders } from './screens/orders';
 import { Users } from './screens/users';
 import { Products } from './screens/products';
@@ -19,7 +19,7 @@ import { Risk } from './screens/risk';
 import { Signals } from './screens/signals';
 import { Statements } from './screens/statements';
 import { Strategies } from './screens/strategies';
-import { Why } from './screens/why';
+import { TradeTrace } from './screens/why';
 
 export type Screen = {
   name: string; // as used in the URL
@@ -36,13 +36,13 @@ export type MenuEntry = { title: string; screens: [Screen, ...Screen[]] };
 const entry = (...screens: MenuEntry['screens']): MenuEntry => ({ title: screens[0].title, screens });
 
 const charts: Screen = { name: 'charts', title: 'Price charts', key: 'h', view: Charts };
-const trace: Screen = { name: 'why', title: 'Trade trace', key: 'w', view: Why, node_names: true, time_bar: true };
+const trace: Screen = { name: 'why', title: 'Trade trace', key: 'w', view: TradeTrace, node_names: true, time_bar: true };
 const actors: Screen = { name: 'actors', title: 'Actors', key: 'a', view: Actors, node_names: true, time_bar: true };
 const own_login: Screen = { name: 'people', title: 'My login', key: 'p', view: Users };
 
 const staff: MenuEntry[][] = [
   [
-    entry({ name: 'now', title: 'Overview', key: 'n', view: Now }),
+    entry({ name: 'now', title: 'Overview', key: 'n', view: OverviewScreen }),
     entry({ name: 'alerts', title: 'Alerts', key: 'x', view: Alerts }),
   ],
   [

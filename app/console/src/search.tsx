@@ -1,17 +1,17 @@
 // The search dialog, which jumps to a screen or an item by part of its name.
 import { useMemo, useRef, useState, type KeyboardEvent } from 'react';
-import { sees_all, useMe } from './me';
+import { is_staff, useMe } from './me';
 import { Dialog } from './parts/dialog';
 import { to } from './route';
 import { screens_of } from './screens';
 import { useWatch } from './watch';
 
-type Hit = { name: string; what: string; href: string };
+type Hit = { name: string; description: string; href: string };
 const shown_max = 12;
 
 export function Search({ close }: { close: () => void }): JSX.Element {
   const me = useMe();
-  const investors = useWatch(sees_all(me) && 'investors');
+  const investors = useWatch(is_staff(me) && 'investors');
   const holdings = useWatch(me.role !== 'provider' && 'subscriptions');
   const [text, set_text] = useState('');
   const [chosen, set_chosen] = useState(0);
@@ -19,33 +19,34 @@ export function Search({ close }: { close: () => void }): JSX.Element {
 
   const all = useMemo<Hit[]>(
     () => [
-      ...screens_of(me.role).map(({ name, title }) => ({ name: title, what: 'screen', href: to(name) })),
+      ...screens_of(me.role).map(({ name, title }) => ({ name: title, description: 'screen', href: to(name) })),
       ...investors.rows.map(({ investor, name }) => ({
         name: name || investor,
-        what: name ? `investor ${investor}` : 'investor',
+        description: name ? `investor ${investor}` : 'investor',
         href: to('investors', investor),
       })),
       ...holdings.rows.map(({ subscription, investor, source, product }) => ({
         name: subscription,
-        what: `${investor} follows ${source} on ${product}`,
+        description: `${investor} follows ${source} on ${product}`,
         href: to('investors', investor, subscription),
       })),
     ],
     [investors.rows, holdings.rows, me.role],
   );
   const hits = useMemo(() => {
-    const wanted = text.trim().toLowerCase();
-    const found = all.filter(({ name, what }) => `${name} ${what}`.toLowerCase().includes(wanted));
-    if (/^\S+#\d+$/.test(wanted)) found.unshift({ name: text.trim(), what: 'trade trace', href: to('why', text.trim()) });
-    if (/^\d+$/.test(wanted) && sees_all(me)) found.unshift({ name: wanted, what: 'journal entry', href: to('journal', wanted) });
+    const needle = text.trim().toLowerCase();
+    const found = all.filter(({ name, description }) => `${name} ${description}`.toLowerCase().includes(needle));
+    if (/^\S+#\d+$/.test(needle)) found.unshift({ name: text.trim(), description: 'trade trace', href: to('why', text.trim()) });
+    if (/^\d+$/.test(needle) && is_staff(me))
+      found.unshift({ name: needle, description: 'journal entry', href: to('journal', needle) });
     return found
-      .sort((a, b) => Number(!a.name.toLowerCase().startsWith(wanted)) - Number(!b.name.toLowerCase().startsWith(wanted)))
+      .sort((a, b) => Number(!a.name.toLowerCase().startsWith(needle)) - Number(!b.name.toLowerCase().startsWith(needle)))
       .slice(0, shown_max);
   }, [all, text]);
 
-  const key = (event: KeyboardEvent): void => {
-    const by = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
-    if (by) set_chosen((chosen + by + hits.length) % Math.max(1, hits.length));
+  const on_key_down = (event: KeyboardEvent): void => {
+    const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
+    if (step) set_chosen((chosen + step + hits.length) % Math.max(1, hits.length));
     else if (event.key === 'Enter') list.current?.querySelectorAll('a')[chosen]?.click();
     else return;
     event.preventDefault();
@@ -61,18 +62,18 @@ export function Search({ close }: { close: () => void }): JSX.Element {
         placeholder="Investor, subscription, screen or trade (such as ann-btc#2)"
         value={text}
         autoFocus
-        onKeyDown={key}
+        onKeyDown={on_key_down}
         onChange={(event) => {
           set_text(event.target.value);
           set_chosen(0);
         }}
       />
       <ul id="hits" role="listbox" ref={list}>
-        {hits.map(({ name, what, href }, index) => (
+        {hits.map(({ name, description, href }, index) => (
           <li key={href + name} id={`hit-${index}`} role="option" aria-selected={index === chosen}>
             <a href={href} tabIndex={-1} onClick={close}>
               {name}
-              <span className="muted">{what}</span>
+              <span className="muted">{description}</span>
             </a>
           </li>
         ))}

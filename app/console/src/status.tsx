@@ -3,22 +3,22 @@ import { useEffect, useState } from 'react';
 import type { ClusterNodeRow, StatusProblem } from './api';
 import { banners_of, condition_of, label_of, type Condition } from './condition';
 import { useLatestStatus } from './latest_status';
-import { operates, sees_all, useMe } from './me';
+import { is_operator, is_staff, useMe } from './me';
 import { with_names } from './names';
 import { useNames } from './parts/investor_name';
 import { to, useRoute } from './route';
 import { capitalized, sentence } from './rules';
 import { Resume } from './stop';
 import { stream } from './stream';
-import { count_for, remedy_of, waiting_in } from './tasks';
-import { span } from './time';
-import { useLink } from './watch';
+import { count_for, remedy_of, pending_tasks } from './tasks';
+import { format_duration } from './time';
+import { useConnection } from './watch';
 import './status.css';
 
 /** Renders the caller again every second, because the condition gets worse when nothing arrives. */
 export function useCondition(): Condition {
   const { account } = useRoute();
-  const link = useLink();
+  const link = useConnection();
   const latest = useLatestStatus();
   const [, tick] = useState(0);
   useEffect(() => {
@@ -69,7 +69,7 @@ export function StatusIndicator({ nodes }: { nodes?: boolean }): JSX.Element {
         )}
         <div title="Time since this page last had confirmation that its data is complete">
           <dt>Data age</dt>
-          <dd className="figure">{age_ms === undefined ? 'unknown' : age_ms < 3000 ? '< 3 s' : span(age_ms)}</dd>
+          <dd className="figure">{age_ms === undefined ? 'unknown' : age_ms < 3000 ? '< 3 s' : format_duration(age_ms)}</dd>
         </div>
       </dl>
     </div>
@@ -80,7 +80,7 @@ export function StatusBanners(): JSX.Element | null {
   const me = useMe();
   const { screen, at } = useRoute();
   const { problems: all, current, reachable, alternatives } = useCondition();
-  const listed_below = sees_all(me) && current && !at && (screen === 'now' || screen === ''); // on the overview
+  const listed_below = is_staff(me) && current && !at && (screen === 'now' || screen === ''); // on the overview
   const problems = all.filter(({ severity }) => severity === 'critical' || !listed_below);
   if (problems.length === 0) return null;
   return (
@@ -100,7 +100,7 @@ export function StatusBanners(): JSX.Element | null {
               ))}
             </details>
           )}
-          {problem.code === 'TRADING_HALTED' ? operates(me) && <Resume /> : <RemedyLink of={problem} />}
+          {problem.code === 'TRADING_HALTED' ? is_operator(me) && <Resume /> : <RemedyLink of={problem} />}
           {!reachable && <button onClick={() => stream.retry()}>Retry now</button>}
           {index === 0 && alternatives.length > 0 && <Alternatives nodes={alternatives} />}
         </div>
@@ -112,9 +112,9 @@ export function StatusBanners(): JSX.Element | null {
 /** The number beside a screen's link in the menu. */
 export function TaskCount({ screens }: { screens: string[] }): JSX.Element | null {
   const me = useMe();
-  const waiting = waiting_in(useCondition());
+  const waiting = pending_tasks(useCondition());
   const count = screens.reduce((total, screen) => total + count_for(screen, waiting), 0);
-  return count > 0 && sees_all(me) ? (
+  return count > 0 && is_staff(me) ? (
     <span className="task-count" title="Waiting for an operator">
       {count}
     </span>

@@ -1,14 +1,14 @@
 // The Halt and Resume buttons. A halt blocks new entries and cancels open entry orders. Positions are kept and exits still run.
 import { useState, type FormEvent } from 'react';
 import type { RearmTold, StopTold } from './api';
-import { below, request, useRequest } from './request';
+import { post_to_account, request, useRequest } from './request';
 import { Flatten } from './flatten';
 import { useLatestStatus } from './latest_status';
-import { operates, useMe } from './me';
+import { is_operator, useMe } from './me';
 import { CheckField } from './parts/command_dialog';
 import { Dialog } from './parts/dialog';
 import { Quantity } from './parts/figures';
-import { Refused } from './parts/shown';
+import { ErrorNotice } from './parts/shown';
 import { useRoute } from './route';
 import { useWatch } from './watch';
 import type { Problem } from './wire';
@@ -16,13 +16,13 @@ import type { Problem } from './wire';
 const halt = (key: string, account: string): Promise<StopTold> =>
   request<StopTold>('POST', `/accounts/${encodeURIComponent(account)}/stop`, {}, key);
 
-export function Stop(): JSX.Element | null {
+export function HaltButton(): JSX.Element | null {
   const me = useMe();
   const { account } = useRoute();
   const [open, set_open] = useState(false);
   const stop = useRequest(halt);
   const others = (useLatestStatus()?.status.accounts ?? []).map((one) => one.account).filter((name) => name !== account);
-  if (!operates(me) || !account) return null;
+  if (!is_operator(me) || !account) return null;
   const press = (): void => {
     set_open(true);
     void stop.run(account);
@@ -44,7 +44,7 @@ export function Stop(): JSX.Element | null {
           <div role="status">
             {stop.problem && (
               <>
-                <Refused problem={stop.problem} />
+                <ErrorNotice problem={stop.problem} />
                 <button className="main" onClick={press}>
                   Retry halt
                 </button>
@@ -58,7 +58,7 @@ export function Stop(): JSX.Element | null {
               <h3>Close positions in {account}</h3>
               <Flatten />
               <h3>Resume trading in {account}</h3>
-              <Rearm />
+              <ResumeForm />
             </>
           )}
         </Dialog>
@@ -141,12 +141,12 @@ function HaltResult({ answer }: { answer: StopTold }): JSX.Element {
   );
 }
 
-function Rearm({ done }: { done?: () => void }): JSX.Element {
+function ResumeForm({ done }: { done?: () => void }): JSX.Element {
   const [reason, set_reason] = useState('');
   const [reset_peak, set_reset_peak] = useState(false);
   const in_drawdown = useWatch('', {}, 'now').row?.halts.some(({ rule }) => rule === 'DRAWDOWN_EXCEEDED');
   const rearm = useRequest((key, why: string, resets: boolean) =>
-    below<RearmTold>('/rearm', { reason: why, ...(resets && { reset_peak: true }) }, key),
+    post_to_account<RearmTold>('/rearm', { reason: why, ...(resets && { reset_peak: true }) }, key),
   );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -178,7 +178,7 @@ function Rearm({ done }: { done?: () => void }): JSX.Element {
         </CheckField>
       )}
       <button disabled={rearm.busy}>Resume</button>
-      {rearm.problem && <Refused problem={rearm.problem} />}
+      {rearm.problem && <ErrorNotice problem={rearm.problem} />}
     </form>
   );
 }
@@ -199,7 +199,7 @@ export function ResumeDialog({ close }: { close: () => void }): JSX.Element {
   return (
     <Dialog title={`Resume trading in ${account}`} close={close}>
       <p>Trading signals that arrived during the halt are not executed afterwards. Trading restarts with the next new signal.</p>
-      <Rearm done={close} />
+      <ResumeForm done={close} />
     </Dialog>
   );
 }

@@ -1,15 +1,15 @@
 // The strategy that the user is editing. It stays in the browser tab until it is deployed or discarded.
 import { useEffect, useState } from 'react';
 import type { DraftCheck, RoleProducts } from './api';
-import { of_account } from './configuration';
+import { account_path } from './configuration';
 import { request } from './request';
-import { here } from './route';
+import { current_route } from './route';
 import type { Problem } from './wire';
 
 /** `original` is the running version's text when the edit began. */
 export type Draft = { text: string; bind: RoleProducts[]; original?: string };
 
-const storage_key = (strategy = ''): string => `draft/${here().account}/${strategy}`;
+const storage_key = (strategy = ''): string => `draft/${current_route().account}/${strategy}`;
 
 export function store_draft(strategy: string | undefined, draft: Draft | undefined): void {
   if (draft) sessionStorage.setItem(storage_key(strategy), JSON.stringify(draft));
@@ -37,7 +37,7 @@ export function useDraftCheck(text: string, replaces: string | undefined): Check
     let is_current = true;
     const check = async (): Promise<void> => {
       try {
-        const result = await request<DraftCheck>('POST', of_account('/drafts/check'), { text, replaces });
+        const result = await request<DraftCheck>('POST', account_path('/drafts/check'), { text, replaces });
         if (is_current) set(({ valid }) => ({ text, errors: result.errors, valid: result.errors.length ? valid : result }));
       } catch (thrown) {
         if (!is_current) return;

@@ -3,17 +3,17 @@
 import type { ConsoleStatus } from './api';
 import { with_known_nodes, type ReceivedStatus } from './condition';
 import { parse_exactly } from './exact_json';
-import { cut, fold, nothing, type Held } from './fold';
+import { without_draft, apply_frame, empty_cache, type CachedRows } from './fold';
 import type { Frame, Problem, ClientFrame } from './wire';
 
-export type Link = {
+export type Connection = {
   phase: 'connecting' | 'open' | 'cut'; // the connection to the console's server. 'cut' means disconnected.
   since: number;
   why?: string;
-  again_at?: number;
+  retry_at?: number;
   node_gone?: string; // the reason, if the server responds but cannot reach its node
 };
-export type Watched = Held & { problem?: Problem };
+export type Watched = CachedRows & { problem?: Problem };
 
 const silence_ms_max = 12_000; // the server sends a frame at least every five seconds
 const linger_ms = 10_000; // an unused watch is kept this long, so that going back to a screen is instant
@@ -23,7 +23,7 @@ const linger_ms = 10_000; // an unused watch is kept this long, so that going ba
  */
 export const pause_ms = (failures: number, random: number): number => Math.min(8000, 250 * 2 ** failures) * (0.5 + random / 2);
 
-type Watch = { id: number; path: string; held: Watched; listeners: Set<() => void>; linger_timer?: number };
+type Watch = { id: number; path: string; cache: Watched; listeners: Set<() => void>; linger_timer?: number };
 
 export class Stream {
   private readonly watches = new Map<string, Watch>();
@@ -35,13 +35,16 @@ export class Stream {
   private failures = 0;
   private frame_at = 0;
   private timer = 0;
-  link: Link = { phase: 'connecting', since: Date.now() };
+  link: Connection = { phase: 'connecting', since: Date.now() };
   status: ReceivedStatus | undefined; // the latest, which outlives the connection
 
   constructor(private readonly url: string) {
     addEventListener('online', () => this.retry());
     document.addEventListener('visibilitychange', () => document.hidden || this.retry());
-    setInterval(() => this.socket && Date.now() - this.frame_at > silence_ms_max && this.lost('the connection timed out'), 1000);
+    setInterval(
+      () => this.socket && Date.now() - this.frame_at > silence_ms_max && this.on_disconnect('the connection timed out'),
+      1000,
+    );
   }
 
   start(): void {
@@ -51,11 +54,11 @@ export class Stream {
     this.frame_at = Date.now();
     socket.onopen = () => {
       this.set_link({ phase: 'open', since: Date.now() });
-      for (const watch of this.watches.values()) watch.held = cut(watch.held);
-      this.request([...this.watches.values()].filter((watch) => !watch.held.problem));
+      for (const watch of this.watches.values()) watch.cache = without_draft(watch.cache);
+      this.request([...this.watches.values()].filter((watch) => !watch.cache.problem));
     };
     socket.onmessage = (message) => this.receive(parse_exactly(String(message.data)) as Frame);
-    socket.onclose = () => this.socket === socket && this.lost();
+    socket.onclose = () => this.socket === socket && this.on_disconnect();
   }
 
   /** Closes the socket and drops all data. Called when the user logs out or changes. */
@@ -81,33 +84,33 @@ export class Stream {
   watch(path: string, listener: () => void): () => void {
     let watch = this.watches.get(path);
     if (!watch) {
-      watch = { id: this.next_id++, path, held: nothing, listeners: new Set() };
+      watch = { id: this.next_id++, path, cache: empty_cache, listeners: new Set() };
       this.watches.set(path, watch);
       this.by_id.set(watch.id, watch);
       this.request([watch]);
-    } else if (watch.held.problem && watch.listeners.size === 0) {
+    } else if (watch.cache.problem && watch.listeners.size === 0) {
       // Retry a watch that was refused earlier. The cause may have ended, for example if the first strategy has been deployed
       // since.
-      watch.held = nothing;
+      watch.cache = empty_cache;
       this.request([watch]);
     }
-    const kept = watch;
-    clearTimeout(kept.linger_timer);
-    kept.listeners.add(listener);
+    const subscribed = watch;
+    clearTimeout(subscribed.linger_timer);
+    subscribed.listeners.add(listener);
     return () => {
-      kept.listeners.delete(listener);
-      if (kept.listeners.size === 0)
-        kept.linger_timer = window.setTimeout(() => this.forget(kept), path.includes('at=') ? 0 : linger_ms);
+      subscribed.listeners.delete(listener);
+      if (subscribed.listeners.size === 0)
+        subscribed.linger_timer = window.setTimeout(() => this.forget(subscribed), path.includes('at=') ? 0 : linger_ms);
     };
   }
 
-  held(path: string): Watched {
-    return this.watches.get(path)?.held ?? nothing;
+  cache(path: string): Watched {
+    return this.watches.get(path)?.cache ?? empty_cache;
   }
 
   /** Whether every watch that has a listener has received its data or an error. */
   settled(): boolean {
-    return [...this.watches.values()].every(({ listeners, held }) => !listeners.size || held.reached || held.problem);
+    return [...this.watches.values()].every(({ listeners, cache }) => !listeners.size || cache.reached || cache.problem);
   }
 
   on_link(listener: () => void): () => void {
@@ -127,7 +130,7 @@ export class Stream {
 
   private request(watches: Watch[]): void {
     if (!watches.length) return;
-    this.send({ watch: watches.map(({ id, path, held }) => (held.place ? { id, path, since: held.place } : { id, path })) });
+    this.send({ watch: watches.map(({ id, path, cache }) => (cache.place ? { id, path, since: cache.place } : { id, path })) });
   }
 
   private forget(watch: Watch): void {
@@ -136,15 +139,15 @@ export class Stream {
     this.send({ unwatch: [watch.id] });
   }
 
-  private send(what: ClientFrame): void {
-    if (this.socket?.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(what));
+  private send(client_frame: ClientFrame): void {
+    if (this.socket?.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(client_frame));
   }
 
   private receive(frame: Frame): void {
     this.frame_at = Date.now();
     this.failures = 0;
     if ('ping' in frame) this.send({ pong: frame.ping });
-    else if ('bye' in frame) this.lost(frame.bye);
+    else if ('bye' in frame) this.on_disconnect(frame.bye);
     else if ('status' in frame) this.update_status(frame.status);
     else if ('node' in frame)
       this.set_link({
@@ -157,25 +160,25 @@ export class Stream {
   private update_watch(frame: Extract<Frame, { id: unknown }>): void {
     const watch = this.by_id.get(frame.id);
     if (!watch) return;
-    const before = watch.held;
-    watch.held = 'problem' in frame ? { ...cut(before), problem: frame.problem } : fold(before, frame);
-    if (watch.held.rows !== before.rows || watch.held.at !== before.at || watch.held.problem) {
+    const before = watch.cache;
+    watch.cache = 'problem' in frame ? { ...without_draft(before), problem: frame.problem } : apply_frame(before, frame);
+    if (watch.cache.rows !== before.rows || watch.cache.at !== before.at || watch.cache.problem) {
       for (const listener of [...watch.listeners]) listener();
     }
   }
 
-  private lost(why?: string): void {
+  private on_disconnect(why?: string): void {
     const socket = this.socket;
     this.socket = undefined;
     socket?.close();
     const wait = pause_ms(this.failures++, Math.random());
     const since = this.link.phase === 'cut' ? this.link.since : Date.now();
-    this.set_link({ phase: 'cut', since, why: why ?? this.link.why, again_at: Date.now() + wait });
+    this.set_link({ phase: 'cut', since, why: why ?? this.link.why, retry_at: Date.now() + wait });
     clearTimeout(this.timer);
     this.timer = window.setTimeout(() => this.start(), wait);
   }
 
-  private set_link(link: Link): void {
+  private set_link(link: Connection): void {
     this.link = link;
     for (const listener of [...this.link_listeners]) listener();
   }

@@ -74,7 +74,7 @@ const is_covered = ({ code, subject = '' }: StatusProblem, problems: StatusProbl
 const is_replaced_file = ({ code }: StatusProblem): boolean => code === 'CONFIG_FILE_DIFFERS';
 
 /** Returns the problems and tasks to list, worst first. Empty while the data is out of date. */
-export const waiting_in = ({ current, problems, tasks }: Pick<Condition, 'current' | 'problems' | 'tasks'>): StatusProblem[] =>
+export const pending_tasks = ({ current, problems, tasks }: Pick<Condition, 'current' | 'problems' | 'tasks'>): StatusProblem[] =>
   current
     ? [...problems, ...tasks.filter((task) => !is_covered(task, problems) && !is_replaced_file(task))].sort(
         (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),
@@ -102,7 +102,7 @@ export const obstacle_of = ({ code, severity }: Pick<StatusProblem, 'code' | 'se
 /** Returns the first reason why trading is blocked. If there is one, the overview must not state that trading is enabled. */
 export function trading_obstacle({ problems, tasks }: Pick<Condition, 'problems' | 'tasks'>): string | undefined {
   // The broker process of an earlier release reports low margin only by an alert.
-  const counts = ({ code, severity, is_alert }: StatusProblem): boolean =>
+  const is_relevant = ({ code, severity, is_alert }: StatusProblem): boolean =>
     code === 'MARGIN_LOW' ? severity === 'warning' : !is_alert && code in problem_rows;
-  return [...problems, ...tasks.filter(counts)].map(obstacle_of).find((text) => text);
+  return [...problems, ...tasks.filter(is_relevant)].map(obstacle_of).find((text) => text);
 }

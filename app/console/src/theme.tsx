@@ -3,12 +3,12 @@ import { useEffect, useState } from 'react';
 
 const themes = ['system', 'light', 'dark'] as const;
 type Theme = (typeof themes)[number];
-const words: Record<Theme, string> = { system: 'System default', light: 'Light', dark: 'Dark' };
+const theme_labels: Record<Theme, string> = { system: 'System default', light: 'Light', dark: 'Dark' };
 
-const kept = (): Theme => themes.find((theme) => theme === localStorage.getItem('theme')) ?? 'system';
+const stored_theme = (): Theme => themes.find((theme) => theme === localStorage.getItem('theme')) ?? 'system';
 
 export function ThemeButton(): JSX.Element {
-  const [theme, set_theme] = useState<Theme>(kept);
+  const [theme, set_theme] = useState<Theme>(stored_theme);
   useEffect(() => {
     if (theme === 'system') delete document.documentElement.dataset.theme;
     else document.documentElement.dataset.theme = theme;
@@ -19,9 +19,9 @@ export function ThemeButton(): JSX.Element {
     <button
       className="quiet"
       onClick={() => set_theme(next)}
-      title={`Theme: ${words[theme]}. Click to switch to ${words[next]}.`}
+      title={`Theme: ${theme_labels[theme]}. Click to switch to ${theme_labels[next]}.`}
     >
-      {theme === 'system' ? 'Auto' : words[theme]}
+      {theme === 'system' ? 'Auto' : theme_labels[theme]}
     </button>
   );
 }

@@ -69,7 +69,7 @@ export const with_dates = (zone: string, text: string): string =>
 export const moment = (at: string): string => `${day(at)}, ${clock(at)}`;
 
 /** "4 s", "12 min", "3 h", "5 days" */
-export function span(ms: number): string {
+export function format_duration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 60) return `${seconds} s`;
   if (seconds < 3600) return `${Math.floor(seconds / 60)} min`;

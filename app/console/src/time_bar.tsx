@@ -1,41 +1,41 @@
 // The time bar, which shows any screen as of a past moment. The moment is kept in the URL, and all watches of the account request
 // it. The bar counts journal entries instead of seconds, so nights without trading take no space.
 import { useEffect, useRef, useState, type FormEvent } from 'react';
-import { go, here, useRoute } from './route';
+import { navigate, current_route, useRoute } from './route';
 import { stream } from './stream';
 import { clock, day, from_input, moment, to_input, zone_name } from './time';
 import { useWatch } from './watch';
 
 const speeds = [1, 10, 50, 250]; // journal entries per second
-const beat_ms = 100;
-let stepped = (): void => undefined; // called on a manual step, to stop playback
+const playback_tick_ms = 100;
+let on_manual_step = (): void => undefined; // called on a manual step, to stop playback
 let shown: { offset: number; last: number } | undefined; // the bar's current position, for step()
 
 /** Moves one journal entry back or forward. */
 export function step(by: -1 | 1): void {
-  if (!shown || (here().at === undefined && by > 0)) return;
+  if (!shown || (current_route().at === undefined && by > 0)) return;
   const next = Math.max(1, shown.offset + by);
-  stepped();
-  go({ at: next >= shown.last ? undefined : String(next) }, here().at !== undefined);
+  on_manual_step();
+  navigate({ at: next >= shown.last ? undefined : String(next) }, current_route().at !== undefined);
 }
 
 export function TimeBar(): JSX.Element | null {
   const { at } = useRoute();
-  const now = useWatch('span', {}, 'now').row;
+  const journal_span = useWatch('span', {}, 'now').row;
   const past = useWatch(at !== undefined && 'span'); // resolves a time to an offset, and an offset to a time
   const [playing, set_playing] = useState(false);
   const [speed, set_speed] = useState(10);
   const [drag, set_drag] = useState<number>();
-  const latest = useRef({ place: 0, last: 0 });
+  const latest = useRef({ position: 0, last: 0 });
 
-  const last = Number(now?.last.offset ?? 1);
-  const answered = at === undefined ? last : Number(past.offset ?? last);
-  const place = drag ?? (at !== undefined && /^\d+$/.test(at) ? Number(at) : answered);
-  const when = at === undefined ? now?.last.at : past.at;
-  latest.current = { place, last };
-  stepped = () => set_playing(false);
+  const last = Number(journal_span?.last.offset ?? 1);
+  const resolved_offset = at === undefined ? last : Number(past.offset ?? last);
+  const position = drag ?? (at !== undefined && /^\d+$/.test(at) ? Number(at) : resolved_offset);
+  const when = at === undefined ? journal_span?.last.at : past.at;
+  latest.current = { position, last };
+  on_manual_step = () => set_playing(false);
   useEffect(() => {
-    shown = now && { offset: place, last };
+    shown = journal_span && { offset: position, last };
     return () => {
       shown = undefined; // the keys do nothing on a screen without the bar
     };
@@ -44,30 +44,30 @@ export function TimeBar(): JSX.Element | null {
   // While dragging, request the next moment only after the whole screen has loaded the current one.
   useEffect(() => {
     if (drag === undefined) return undefined;
-    const timer = setInterval(() => stream.settled() && go({ at: String(drag) }, here().at !== undefined), 50);
+    const timer = setInterval(() => stream.settled() && navigate({ at: String(drag) }, current_route().at !== undefined), 50);
     return () => clearInterval(timer);
   }, [drag]);
   useEffect(() => {
     if (!playing) return undefined;
-    let then = performance.now();
+    let last_step_at = performance.now();
     const timer = setInterval(() => {
-      const entries = Math.floor((speed * (performance.now() - then)) / 1000);
+      const entries = Math.floor((speed * (performance.now() - last_step_at)) / 1000);
       if (entries < 1 || !stream.settled()) return; // a slow server causes larger steps, not slower playback
-      then = performance.now();
-      const next = latest.current.place + entries;
+      last_step_at = performance.now();
+      const next = latest.current.position + entries;
       if (next >= latest.current.last) set_playing(false);
-      go({ at: next >= latest.current.last ? undefined : String(next) }, true);
-    }, beat_ms);
+      navigate({ at: next >= latest.current.last ? undefined : String(next) }, true);
+    }, playback_tick_ms);
     return () => clearInterval(timer);
   }, [playing, speed]);
 
-  if (!now || now.last.at.startsWith('1970')) return null; // the clock starts with the first price
+  if (!journal_span || journal_span.last.at.startsWith('1970')) return null; // the clock starts with the first price
   const play = (): void => {
-    if (at === undefined) go({ at: '1' });
+    if (at === undefined) navigate({ at: '1' });
     set_playing(!playing);
   };
   const release = (): void => {
-    if (drag !== undefined) go({ at: drag >= last ? undefined : String(drag) }, true);
+    if (drag !== undefined) navigate({ at: drag >= last ? undefined : String(drag) }, true);
     set_drag(undefined);
   };
   return (
@@ -108,7 +108,7 @@ export function TimeBar(): JSX.Element | null {
         type="range"
         min={1}
         max={last}
-        value={place}
+        value={position}
         aria-label="Selected time"
         aria-valuetext={when && moment(when)}
         onChange={(event) => {
@@ -127,7 +127,7 @@ export function TimeBar(): JSX.Element | null {
           className="main"
           onClick={() => {
             set_playing(false);
-            go({ at: undefined });
+            navigate({ at: undefined });
           }}
         >
           Back to live
@@ -139,10 +139,10 @@ export function TimeBar(): JSX.Element | null {
 
 /** Shows the selected time. A click lets the user enter another. */
 function Moment({ when }: { when: string }): JSX.Element {
-  const [typed, request] = useState<string>();
+  const [typed, set_typed] = useState<string>();
   if (typed === undefined) {
     return (
-      <button className="quiet figure" onClick={() => request(to_input(when))} title="Go to a date and time">
+      <button className="quiet figure" onClick={() => set_typed(to_input(when))} title="Go to a date and time">
         <span>{day(when)}</span> <strong>{clock(when)}</strong>
         <span className="wide"> {zone_name(when)}</span>
       </button>
@@ -150,8 +150,8 @@ function Moment({ when }: { when: string }): JSX.Element {
   }
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    if (typed) go({ at: from_input(typed) });
-    request(undefined);
+    if (typed) navigate({ at: from_input(typed) });
+    set_typed(undefined);
   };
   return (
     <form className="row" onSubmit={submit}>
@@ -161,8 +161,8 @@ function Moment({ when }: { when: string }): JSX.Element {
         aria-label={`Date and time (${zone_name(when)})`}
         value={typed}
         autoFocus
-        onChange={(event) => request(event.target.value)}
-        onKeyDown={(event) => event.key === 'Escape' && request(undefined)}
+        onChange={(event) => set_typed(event.target.value)}
+        onKeyDown={(event) => event.key === 'Escape' && set_typed(undefined)}
       />
       <button className="main">Go</button>
     </form>

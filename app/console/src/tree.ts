@@ -10,7 +10,7 @@ export type TreeLine = {
 
 const expanded_children_max = 12;
 const failures = ['stopped', 'restarting', 'failing', 'silent', 'paused', 'unreachable', 'degraded', 'no leader'];
-export const troubled = ({ state }: { state: string }): boolean => failures.includes(state);
+export const is_unhealthy = ({ state }: { state: string }): boolean => failures.includes(state);
 
 /**
  * `toggled` holds the rows that the user has expanded or collapsed, by id. By default, a large branch is collapsed unless
@@ -40,7 +40,7 @@ export function tree_lines(
     const children = children_of(row.id);
     const large =
       children.length > expanded_children_max || children[0]?.level === 'worker' || (compact && row.level === 'supervisor');
-    const by_default = matches !== undefined || !large || contains(row, troubled);
+    const by_default = matches !== undefined || !large || contains(row, is_unhealthy);
     const expanded = toggled.get(row.id) ?? by_default;
     lines.push({ row, guides, children: children.length, expanded });
     if (expanded) for (const [index, child] of children.entries()) add(child, [...guides, index < children.length - 1]);
@@ -49,4 +49,4 @@ export function tree_lines(
   return lines;
 }
 
-const failed_actor = (row: SupervisionRow): boolean => ['actor', 'worker'].includes(row.level) && troubled(row);
+const failed_actor = (row: SupervisionRow): boolean => ['actor', 'worker'].includes(row.level) && is_unhealthy(row);

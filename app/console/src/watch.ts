@@ -7,8 +7,8 @@ import { useCallback, useMemo, useRef, useSyncExternalStore } from 'react';
 import type { Reads } from './api';
 import { in_order } from './fold';
 import { useRoute } from './route';
-import { stream, type Link } from './stream';
-import { full_path, type Named } from './watch_path';
+import { stream, type Connection } from './stream';
+import { full_path, type RequestParams } from './watch_path';
 import type { Problem } from './wire';
 
 export type State = 'loading' | 'live' | 'disconnected' | 'refused' | 'past';
@@ -25,41 +25,41 @@ export type RowOf<Path extends keyof Reads> = Reads[Path] extends (infer Row)[] 
 
 export function useWatch<Path extends keyof Reads>(
   path: Path | false | undefined,
-  named: Named = {},
+  params: RequestParams = {},
   when?: 'now',
 ): Watch<RowOf<Path>> {
   type Row = RowOf<Path>;
   const { account, at: moment } = useRoute();
   const at = when === 'now' ? undefined : moment;
-  const wanted = path === false || path === undefined || !account ? null : full_path(account, path, named, undefined);
-  const full = wanted === null || path === false || path === undefined ? null : full_path(account, path, named, at);
-  const link = useLink();
-  const gone = link.phase === 'cut' || link.node_gone !== undefined;
-  const held = useSyncExternalStore(
-    useCallback((listener) => (full === null ? () => undefined : stream.watch(full, listener)), [full]),
-    () => (full === null ? null : stream.held(full)),
+  const live_url = path === false || path === undefined || !account ? null : full_path(account, path, params, undefined);
+  const url = live_url === null || path === false || path === undefined ? null : full_path(account, path, params, at);
+  const link = useConnection();
+  const disconnected = link.phase === 'cut' || link.node_gone !== undefined;
+  const cache = useSyncExternalStore(
+    useCallback((listener) => (url === null ? () => undefined : stream.watch(url, listener)), [url]),
+    () => (url === null ? null : stream.cache(url)),
   );
-  const rows = useMemo(() => (held ? in_order<Row>(held.rows) : []), [held?.rows]);
+  const rows = useMemo(() => (cache ? in_order<Row>(cache.rows) : []), [cache?.rows]);
 
   // While the time bar moves, keep the previous data until the next moment has loaded.
   const shown = useRef<{ wanted: string | null; watch: Watch<Row> }>();
   const watch = useMemo<Watch<Row>>(() => {
-    if (held?.problem) return { state: 'refused', rows: [], row: undefined, problem: held.problem };
-    if (!held?.reached) {
-      const waiting = gone ? 'disconnected' : 'loading';
+    if (cache?.problem) return { state: 'refused', rows: [], row: undefined, problem: cache.problem };
+    if (!cache?.reached) {
+      const waiting = disconnected ? 'disconnected' : 'loading';
       const before = shown.current;
-      if (wanted === null || before?.wanted !== wanted || before.watch.state === 'refused')
+      if (live_url === null || before?.wanted !== live_url || before.watch.state === 'refused')
         return { state: waiting, rows: [], row: undefined };
       return waiting === 'disconnected' ? { ...before.watch, state: waiting } : before.watch;
     }
-    const state = at !== undefined ? 'past' : gone ? 'disconnected' : 'live';
-    return { state, rows, row: rows[0], offset: held.offset, at: held.at, next: held.next };
-  }, [held, rows, gone, wanted, at]);
-  shown.current = { wanted, watch };
+    const state = at !== undefined ? 'past' : disconnected ? 'disconnected' : 'live';
+    return { state, rows, row: rows[0], offset: cache.offset, at: cache.at, next: cache.next };
+  }, [cache, rows, disconnected, live_url, at]);
+  shown.current = { wanted: live_url, watch };
   return watch;
 }
 
-export const useLink = (): Link =>
+export const useConnection = (): Connection =>
   useSyncExternalStore(
     (listener) => stream.on_link(listener),
     () => stream.link,

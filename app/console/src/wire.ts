@@ -14,12 +14,12 @@ export type Frame =
   | {
       id: number;
       rows?: [string, unknown][];
-      gone?: string[];
+      gone?: string[]; // the keys of deleted rows
       offset: Whole;
       at: Instant;
-      place: string;
-      next?: string;
-      reached: boolean;
+      place: string; // the position from which to resume after a reconnect
+      next?: string; // the cursor of the next page
+      reached: boolean; // true on the last frame of a snapshot or update
     }
   | { id: number; problem: Problem }
   | { node: { connected: boolean; why?: string } }

@@ -1,6 +1,6 @@
 import { equal, deepEqual } from 'node:assert/strict';
 import { test } from 'node:test';
-import { compared, differences, figure_text } from '../src/backtest_result';
+import { line_diff, differences, figure_text } from '../src/backtest_result';
 
 test('A comparison of two backtests lists the largest difference first, and marks the better value', () => {
   const { differ, same } = differences(
@@ -28,7 +28,7 @@ test('A missing statistic is shown as a dash and is not a difference', () => {
 });
 
 test('A diff of two configurations marks only the changed lines', () => {
-  deepEqual(compared('a\nb\nc\n', 'a\nx\nc\nd\n'), [
+  deepEqual(line_diff('a\nb\nc\n', 'a\nx\nc\nd\n'), [
     { text: 'a' },
     { text: 'b', only: 'here' },
     { text: 'x', only: 'there' },

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { event_text } from '../src/event_text';
-import { in_short } from '../src/message_text';
+import { fields_summary } from '../src/message_text';
 
 test('The sign of an amount becomes a verb', () => {
   assert.equal(event_text('Fill', { quantity: '-0.5', product: 'BTC-USD', price: '42114.43' }), 'Sold 0.5 BTC-USD at 42,114.43');
@@ -58,7 +58,7 @@ test('Every version of every event of an investor or a subscription has a senten
       assert.ok(versions.length > 0, event);
       for (const file of versions) {
         const body = JSON.parse(readFileSync(`${golden}/${file}`, 'utf8'));
-        assert.notEqual(event_text(event, body), in_short(body), `describe ${event} in event_text.ts`);
+        assert.notEqual(event_text(event, body), fields_summary(body), `describe ${event} in event_text.ts`);
         assert.doesNotMatch(event_text(event, body), /undefined|null|NaN|\[object/, file);
       }
     }

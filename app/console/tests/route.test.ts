@@ -1,7 +1,7 @@
 // Tests of the page's URLs and of API paths.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { read, write } from '../src/route';
+import { parse_route, format_route } from '../src/route';
 import { full_path } from '../src/watch_path';
 
 test('A route with special characters survives a round trip through the URL', () => {
@@ -12,14 +12,14 @@ test('A route with special characters survives a round trip through the URL', ()
     at: '2024-01-03T15:53:00Z',
     query: new URLSearchParams({ from: 'é&=' }),
   };
-  const back = read(write(route));
+  const back = parse_route(format_route(route));
   assert.deepEqual({ ...back, query: String(back.query) }, { ...route, query: String(route.query) });
 });
 
 test('An empty, partial or malformed URL is parsed without an error', () => {
-  assert.deepEqual(read('').rest, []);
-  assert.equal(read('#/demo').account, 'demo');
-  assert.equal(read('#/%zz').account, '%zz');
+  assert.deepEqual(parse_route('').rest, []);
+  assert.equal(parse_route('#/demo').account, 'demo');
+  assert.equal(parse_route('#/%zz').account, '%zz');
 });
 
 test('Values fill the placeholders of a path, and the rest become query parameters', () => {
@@ -41,5 +41,5 @@ test('URLs of former screens redirect to the Money screen and keep their paramet
     transfers: 'money?show=transfers',
     'facts/7?at=12': 'money/7?show=facts&at=12',
   };
-  for (const [old, now] of Object.entries(moved)) assert.equal(write(read(`#/demo/${old}`)), `#/demo/${now}`);
+  for (const [old, now] of Object.entries(moved)) assert.equal(format_route(parse_route(`#/demo/${old}`)), `#/demo/${now}`);
 });

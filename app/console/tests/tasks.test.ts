@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StatusProblem } from '../src/api';
-import { count_for, has_ended, remedy_of, trading_obstacle, waiting_in } from '../src/tasks';
+import { count_for, has_ended, remedy_of, trading_obstacle, pending_tasks } from '../src/tasks';
 
 const row = (code: string, rest: Partial<StatusProblem> = {}): StatusProblem => ({
   code,
@@ -12,14 +12,14 @@ const row = (code: string, rest: Partial<StatusProblem> = {}): StatusProblem => 
 
 test('The menu counts each task at its screen, including those that are not listed', () => {
   const tasks = [row('MONEY_TO_SEND', { more: 4 }), row('NODE_LOST', { is_alert: true })];
-  const waiting = waiting_in({ current: true, problems: [row('NODE_LOST')], tasks });
+  const waiting = pending_tasks({ current: true, problems: [row('NODE_LOST')], tasks });
   const counts = ['now', 'money', 'cluster', 'alerts', 'fees'].map((screen) => count_for(screen, waiting));
   assert.deepEqual(counts, [7, 5, 1, 1, 0]);
 });
 
 test('A superseded local configuration file is not listed as a task, but a refused edit is', () => {
   const problems = [row('CONFIG_FILE_OLD')];
-  assert.deepEqual(waiting_in({ current: true, problems, tasks: [row('CONFIG_FILE_DIFFERS')] }), problems);
+  assert.deepEqual(pending_tasks({ current: true, problems, tasks: [row('CONFIG_FILE_DIFFERS')] }), problems);
 });
 
 test('Every problem is an obstacle to trading, unless it is known not to be', () => {
@@ -70,7 +70,7 @@ test('A missed entry is listed once, and only a pause is an obstacle to trading'
   const problems = [row('ENTRY_MISSED', { severity: 'warning', subject: 'trend SPY', subscriptions: ['ann'] })];
   const tasks = ['ann', 'bob'].map((subject) => row('POSITIONS_DIFFER', { severity: 'info', subject }));
   assert.deepEqual(
-    waiting_in({ current: true, problems, tasks }).map(({ subject }) => subject),
+    pending_tasks({ current: true, problems, tasks }).map(({ subject }) => subject),
     ['trend SPY', 'bob'],
   );
   assert.equal(trading_obstacle({ problems, tasks }), undefined);

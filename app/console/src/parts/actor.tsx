@@ -2,17 +2,17 @@
 // The URL parameter ?actor=KIND/KEY opens it on any screen.
 import { useEffect, useRef } from 'react';
 import { event_text } from '../event_text';
-import { go, here, useRoute, write } from '../route';
+import { navigate, current_route, useRoute, format_route } from '../route';
 import { useWatch } from '../watch';
 import { EntryLink } from './entry_link';
 import { Paged, usePaged } from './paged';
-import { Shown } from './shown';
+import { WhenLoaded } from './shown';
 import { SteerActor } from './steer_actor';
 import { State } from './state';
 import { When } from './when';
 
 /** A description of each kind of actor, for display. */
-const duties: Record<string, string> = {
+const actor_descriptions: Record<string, string> = {
   signal: 'forwards trading signals to the investors who follow them',
   subscription: 'turns each trading signal into a position size for one investor',
   investor: 'holds one investor’s unallocated cash',
@@ -23,26 +23,27 @@ const duties: Record<string, string> = {
   treasury: 'allocates income, costs and fees, and checks that no withdrawal takes another investor’s money',
   transfers: 'tracks deposits, withdrawals and approvals',
 };
-export const duty_of = (entity: string): string => duties[entity.split('/')[0] ?? ''] ?? 'a component of the trading server';
+export const actor_description = (entity: string): string =>
+  actor_descriptions[entity.split('/')[0] ?? ''] ?? 'a component of the trading server';
 
 /** Returns the URL that opens an actor's panel on the current screen. */
-export function beside(entity: string): string {
-  const route = here();
+export function actor_panel_url(entity: string): string {
+  const route = current_route();
   const query = new URLSearchParams(route.query);
   query.set('actor', entity);
-  return write({ ...route, query });
+  return format_route({ ...route, query });
 }
 
 export function close_actor(): void {
   document.querySelector<HTMLElement>('main tr[aria-selected="true"]')?.focus(); // the row that opened the panel
-  const query = new URLSearchParams(here().query);
+  const query = new URLSearchParams(current_route().query);
   query.delete('actor');
-  go({ query });
+  navigate({ query });
 }
 
-const lives: Record<string, string> = { running: 'running', passive: 'idle', 'at rest': '' };
+const state_labels: Record<string, string> = { running: 'running', passive: 'idle', 'at rest': '' };
 /** The label of an actor's state. For a past moment, the server only knows whether the actor had stopped. */
-export const life_of = (state: string): string => lives[state] ?? state;
+export const state_label = (state: string): string => state_labels[state] ?? state;
 
 export function ActorPanel(): JSX.Element | null {
   const { query } = useRoute();
@@ -53,9 +54,9 @@ export function ActorPanel(): JSX.Element | null {
 function Panel({ entity }: { entity: string }): JSX.Element {
   const { at } = useRoute();
   const [kind = '', ...key] = entity.split('/');
-  const named = { kind, key: key.join('/') };
-  const view = useWatch('actors/{kind}/{key}', named);
-  const history = usePaged('actors/{kind}/{key}/history', named, 50);
+  const params = { kind, key: key.join('/') };
+  const view = useWatch('actors/{kind}/{key}', params);
+  const history = usePaged('actors/{kind}/{key}/history', params, 50);
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus(), []);
   return (
@@ -67,9 +68,9 @@ function Panel({ entity }: { entity: string }): JSX.Element {
         </button>
       </header>
       <p className="muted">
-        {kind.replace(/_/g, ' ')}: {duty_of(entity)}
+        {kind.replace(/_/g, ' ')}: {actor_description(entity)}
       </p>
-      <Shown watch={view} empty="The component did not exist yet at the selected time. Select a later time in the time bar.">
+      <WhenLoaded watch={view} empty="The component did not exist yet at the selected time. Select a later time in the time bar.">
         {({ row }) =>
           row && (
             <>
@@ -94,7 +95,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
             </>
           )
         }
-      </Shown>
+      </WhenLoaded>
       <h3>Message history</h3>
       <Paged of={history} empty="No messages yet.">
         {({ rows }) => (

@@ -4,13 +4,13 @@ import { capitalized, sentence } from '../rules';
 import type { Problem } from '../wire';
 import { DatedText } from './calendar';
 import { PlannedTrades } from './plan_preview';
-import { Refused } from './shown';
+import { ErrorNotice } from './shown';
 
 export type Previewed = BookingPreview | InvestorPreview | PlanPreview;
 export type PreviewRequest = { path: `/${string}/preview`; body: object };
 
 export function Preview({ answer, problem }: { answer?: Previewed; problem?: Problem }): JSX.Element {
-  if (problem) return <Refused problem={problem} />;
+  if (problem) return <ErrorNotice problem={problem} />;
   if (!answer) return <p className="muted">Preparing the preview…</p>;
   if ('trades' in answer) return <PlannedTrades of={answer} />;
   return (

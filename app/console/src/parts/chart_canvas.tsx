@@ -19,7 +19,7 @@ import { capitalized } from '../rules';
 import { at_ms, moment, zone_name } from '../time';
 import { tick_label, time_ticks } from '../time_axis';
 import './charts.css';
-import { Empty, Loading, Refused } from './shown';
+import { Empty, Loading, ErrorNotice } from './shown';
 
 Chart.register(BarController, BarElement, Filler, Legend, LinearScale, LineController, LineElement, PointElement, Tooltip);
 
@@ -173,7 +173,7 @@ export function Charted<Data extends { stale: boolean }>({
   children: (data: Data) => ReactNode;
 }): JSX.Element {
   if (!data && problem)
-    return problem.status >= 502 ? <Empty>The chart is unavailable: {problem.detail}</Empty> : <Refused problem={problem} />;
+    return problem.status >= 502 ? <Empty>The chart is unavailable: {problem.detail}</Empty> : <ErrorNotice problem={problem} />;
   if (!data) return computing ? <Empty>The chart is being computed from the history. It will appear here.</Empty> : <Loading />;
   return (
     <>

@@ -1,7 +1,7 @@
 // A dialog that sends one command: fields, then a summary to confirm, then the server's description of the outcome.
 import { useId, type ReactNode } from 'react';
 import { with_names } from '../names';
-import { command, useRequest, type Command, type Doing } from '../request';
+import { command, useRequest, type Command, type RequestState } from '../request';
 import { capitalized, sentence } from '../rules';
 import { with_console_steps } from '../tasks';
 import { with_plain_status } from '../transfer_steps';
@@ -11,6 +11,7 @@ import { ConfirmedForm } from './confirmed_form';
 import { Dialog } from './dialog';
 import { useNames } from './investor_name';
 
+/** `said` holds the sentences that describe the outcome, and `remarks` holds warnings and notes. */
 export type Outcome = { said: string[]; remarks: string[] };
 
 export function CommandDialog({
@@ -31,7 +32,7 @@ export function CommandDialog({
   confirm: string;
   done?: string; // shown above the server's own description of the outcome
   afterwards?: ReactNode; // shown below the server's description
-  request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget' | 'mark_as_another'>;
+  request: Pick<RequestState<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget' | 'mark_as_another'>;
   send: (preview?: Previewed) => void;
   close: () => void;
   children?: ReactNode;

@@ -1,9 +1,9 @@
 // A form that moves money, in two steps: the user fills it in, then confirms a summary. Nothing is sent before the confirmation.
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import type { Problem } from '../wire';
 import { Preview, type Previewed, type PreviewRequest } from './booking_preview';
-import { Refused } from './shown';
+import { ErrorNotice } from './shown';
 
 export function ConfirmedForm({
   summary,
@@ -21,17 +21,17 @@ export function ConfirmedForm({
   children?: ReactNode; // without fields, the form starts at its summary
 }): JSX.Element {
   const [reviewing, set_reviewing] = useState(!children);
-  const trial = useRequest((key, { path, body }: PreviewRequest) => below<Previewed>(path, body, key));
-  const blocked = request.busy || (preview !== undefined && !trial.answer);
+  const preview_request = useRequest((key, { path, body }: PreviewRequest) => post_to_account<Previewed>(path, body, key));
+  const blocked = request.busy || (preview !== undefined && !preview_request.answer);
   const question = useRef<HTMLParagraphElement>(null);
   // The focus goes to the summary and not to the button, so that pressing Enter twice confirms nothing.
   useEffect(() => question.current?.focus(), [reviewing]);
-  const load_preview = (): void => preview && void trial.run(preview);
+  const load_preview = (): void => preview && void preview_request.run(preview);
   useEffect(() => (children ? undefined : load_preview()), []);
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (!summary || request.busy) return;
-    if (reviewing && !blocked) send(trial.answer);
+    if (reviewing && !blocked) send(preview_request.answer);
     if (!reviewing) load_preview();
     set_reviewing(true);
   };
@@ -41,7 +41,7 @@ export function ConfirmedForm({
   };
   const send_as_another = (): void => {
     request.mark_as_another?.();
-    send(trial.answer);
+    send(preview_request.answer);
   };
   if (request.mark_as_another)
     return (
@@ -72,14 +72,14 @@ export function ConfirmedForm({
       <p ref={question} className="summary" tabIndex={-1}>
         {summary}
       </p>
-      {request.problem ? <Refused problem={request.problem} /> : preview && <Preview {...trial} />}
+      {request.problem ? <ErrorNotice problem={request.problem} /> : preview && <Preview {...preview_request} />}
       <div className="row">
         {children && (
-          <button type="button" onClick={back} disabled={request.busy || trial.busy}>
+          <button type="button" onClick={back} disabled={request.busy || preview_request.busy}>
             Back
           </button>
         )}
-        {trial.problem?.kind && (
+        {preview_request.problem?.kind && (
           <button type="button" onClick={load_preview}>
             Try again
           </button>

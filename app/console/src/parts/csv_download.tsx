@@ -4,7 +4,7 @@ import { createContext, useContext, useEffect, useRef, useState, type ReactNode 
 import { createPortal } from 'react-dom';
 import { download_csv, fields_of, type Field } from '../csv';
 import type { Problem } from '../wire';
-import { Refused } from './shown';
+import { ErrorNotice } from './shown';
 
 type CsvColumn<Row> = { head: ReactNode; cell: (row: Row) => ReactNode; figure?: boolean };
 type Job<Row> = { rows: Row[]; done: number; lines: Field[][]; body: HTMLTableSectionElement };
@@ -92,7 +92,7 @@ export function CsvOfRows<Row>({
   return (
     <>
       <CsvButton label={label} download={start} busy={loading || job !== undefined} />
-      <ExportEntry>{problem && <Refused problem={problem} />}</ExportEntry>
+      <ExportEntry>{problem && <ErrorNotice problem={problem} />}</ExportEntry>
       {job &&
         createPortal(
           <>

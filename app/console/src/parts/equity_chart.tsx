@@ -4,7 +4,7 @@ import type { EquityChart as Curve, EquityChartPoint } from '../api';
 import { useChartData } from '../chart_data';
 import { download_csv, type Field } from '../csv';
 import { money } from '../decimal';
-import { go, useRoute } from '../route';
+import { navigate, useRoute } from '../route';
 import { at_ms, day, moment, ms_of } from '../time';
 import { useWatch } from '../watch';
 import {
@@ -21,7 +21,7 @@ import {
   type Point,
 } from './chart_canvas';
 import { CsvButton } from './csv_download';
-import { MoneyPlaces, Share } from './figures';
+import { MoneyPlaces, Percentage } from './figures';
 import { Empty } from './shown';
 
 const range_days = { '1D': 1, '1W': 7, '1M': 30, '3M': 91, '1Y': 365, All: undefined };
@@ -100,7 +100,7 @@ function Plot({ points, view, benchmark }: PlotProps): JSX.Element {
         options.scales = { ...options.scales, marker: { type: 'linear', axis: 'y', display: false, min: 0, max: 1 } };
       }
       options.onClick = (_, [nearest]) => {
-        if (nearest && datasets[nearest.datasetIndex]?.label) go({ at: points[nearest.index]?.at });
+        if (nearest && datasets[nearest.datasetIndex]?.label) navigate({ at: points[nearest.index]?.at });
       };
       return { datasets, options };
     },
@@ -125,11 +125,15 @@ function Plot({ points, view, benchmark }: PlotProps): JSX.Element {
       <div className="chart-foot">
         <p className="muted">
           Time-weighted return since {day(first.at)}:{' '}
-          {last.time_weighted === undefined ? 'undefined, because equity was not positive' : <Share of={last.time_weighted} />}
+          {last.time_weighted === undefined ? (
+            'undefined, because equity was not positive'
+          ) : (
+            <Percentage of={last.time_weighted} />
+          )}
           {benchmark && (
             <>
               {' '}
-              ({benchmark}: <Share of={last.benchmark} />)
+              ({benchmark}: <Percentage of={last.benchmark} />)
             </>
           )}
         </p>

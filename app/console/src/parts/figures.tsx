@@ -3,7 +3,7 @@
 import { createContext, useContext, type ReactNode } from 'react';
 import { fixed_percent, grouped, money, price, sign, signed } from '../decimal';
 
-type Of = { of: string | undefined };
+type ValueProps = { of: string | undefined };
 type Foreign = { currency?: string };
 const none = <span className="faint">–</span>;
 
@@ -19,15 +19,15 @@ function usePlaces(of: string | undefined, currency: string | undefined): number
 }
 
 /**
- * An amount of money. `way` adds a sign but no colour, because a cash flow is not a gain. Pass `currency` only for a foreign
- * currency.
+ * An amount of money. `with_sign` adds a sign but no colour, because a cash flow is not a gain. Pass `currency` only for a
+ * foreign currency.
  */
-export function Money({ of, way = false, currency }: Of & Foreign & { way?: boolean }): JSX.Element {
+export function Money({ of, with_sign = false, currency }: ValueProps & Foreign & { with_sign?: boolean }): JSX.Element {
   const places = usePlaces(of, currency);
   if (of === undefined) return none;
   return (
     <data className="figure" value={of} title={of}>
-      {way ? signed(of, places) : money(of, places)}
+      {with_sign ? signed(of, places) : money(of, places)}
       {currency && ` ${currency}`}
     </data>
   );
@@ -41,19 +41,19 @@ export const Amount = ({ of }: { of: string }): JSX.Element => (
 );
 
 /** A profit or a loss. */
-export function Gain({ of, currency }: Of & Foreign): JSX.Element {
+export function Gain({ of, currency }: ValueProps & Foreign): JSX.Element {
   const places = usePlaces(of, currency);
   if (of === undefined) return none;
-  const way = sign(of) > 0 ? 'gain' : sign(of) < 0 ? 'loss' : 'even';
+  const tone = sign(of) > 0 ? 'gain' : sign(of) < 0 ? 'loss' : 'even';
   return (
-    <data className={`figure ${way}`} value={of} title={of}>
+    <data className={`figure ${tone}`} value={of} title={of}>
       {signed(of, places)}
       {currency && ` ${currency}`}
     </data>
   );
 }
 
-export const Price = ({ of }: Of): JSX.Element =>
+export const Price = ({ of }: ValueProps): JSX.Element =>
   of === undefined ? (
     none
   ) : (
@@ -63,11 +63,11 @@ export const Price = ({ of }: Of): JSX.Element =>
   );
 
 /**
- * A quantity of shares, coins or contracts, aligned at the decimal point in a column. `way` adds + for a buy and − for a sell.
+ * A quantity of shares, coins or contracts, aligned at the decimal point in a column. `with_sign` adds + (buy) or − (sell).
  */
-export function Quantity({ of, way = false }: Of & { way?: boolean }): JSX.Element {
+export function Quantity({ of, with_sign = false }: ValueProps & { with_sign?: boolean }): JSX.Element {
   if (of === undefined) return none;
-  const [whole, part] = (way ? signed(of) : grouped(of)).split('.');
+  const [whole, part] = (with_sign ? signed(of) : grouped(of)).split('.');
   return (
     <data className="figure quantity" value={of}>
       {whole}
@@ -77,7 +77,7 @@ export function Quantity({ of, way = false }: Of & { way?: boolean }): JSX.Eleme
 }
 
 /** A return: "-0.0618" is shown as −6.18 %. Set `plain` for a ratio that is not a gain, to omit the plus sign. */
-export const Share = ({ of, plain = false }: Of & { plain?: boolean }): JSX.Element =>
+export const Percentage = ({ of, plain = false }: ValueProps & { plain?: boolean }): JSX.Element =>
   of === undefined ? (
     none
   ) : (

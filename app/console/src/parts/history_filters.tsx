@@ -1,13 +1,13 @@
 // Filters and a time range for a list of history. They are kept in the address, so a filtered list can be shared.
 import { useEffect, useId, useState, type FormEvent } from 'react';
 import { id_of, type NameOf } from '../names';
-import { go, here, useRoute } from '../route';
+import { navigate, current_route, useRoute } from '../route';
 import { from_input, ms_of, to_input } from '../time';
-import type { Named } from '../watch_path';
+import type { RequestParams } from '../watch_path';
 
 /** `name` is the API's query parameter. `known` values are suggested, under their `name_of`. */
 export type FilterField = { name: string; label: string; known?: string[]; name_of?: NameOf };
-export type Filters = { named: Named; active: boolean; form: JSX.Element };
+export type Filters = { params: RequestParams; active: boolean; form: JSX.Element };
 
 export const no_match = 'Nothing matches these filters. Names must match exactly.';
 
@@ -16,28 +16,36 @@ export function useHistoryFilters(fields: FilterField[]): Filters {
   const names = Object.fromEntries(fields.map(({ name }) => [name, query.get(name) || undefined]));
   const applied = { ...names, since: valid_time(query.get('since')), until: valid_time(query.get('until')) };
   const active = Object.values(applied).some(Boolean);
-  const named = { ...names, from: applied.since, to: applied.until };
-  return { named, active, form: <FilterForm fields={fields} applied={applied} active={active} /> };
+  const params = { ...names, from: applied.since, to: applied.until };
+  return { params, active, form: <FilterForm fields={fields} applied={applied} active={active} /> };
 }
 
 const valid_time = (text: string | null): string | undefined => (text && !Number.isNaN(ms_of(text)) ? text : undefined);
 
-function apply(values: Named): void {
-  const query = new URLSearchParams(here().query);
+function apply(values: RequestParams): void {
+  const query = new URLSearchParams(current_route().query);
   for (const [name, value] of Object.entries(values)) {
     if (value) query.set(name, value);
     else query.delete(name);
   }
-  go({ query });
+  navigate({ query });
 }
 
-const as_typed = (fields: FilterField[], { since, until, ...ids }: Named): Named => ({
+const as_typed = (fields: FilterField[], { since, until, ...ids }: RequestParams): RequestParams => ({
   ...Object.fromEntries(fields.map(({ name, name_of = String }) => [name, name_of(ids[name] ?? '')])),
   since: since && to_input(since),
   until: until && to_input(until),
 });
 
-function FilterForm({ fields, applied, active }: { fields: FilterField[]; applied: Named; active: boolean }): JSX.Element {
+function FilterForm({
+  fields,
+  applied,
+  active,
+}: {
+  fields: FilterField[];
+  applied: RequestParams;
+  active: boolean;
+}): JSX.Element {
   const id = useId();
   const shown = as_typed(fields, applied);
   const [typed, set_typed] = useState(shown);

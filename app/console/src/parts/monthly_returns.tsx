@@ -3,7 +3,7 @@ import type { PeriodPerformance } from '../api';
 import { sign } from '../decimal';
 import { period_title } from '../periods';
 import { month_names } from '../time';
-import { Share } from './figures';
+import { Percentage } from './figures';
 import './monthly_returns.css';
 
 type Props = { months: PeriodPerformance[]; href?: (period: string) => string };
@@ -24,7 +24,7 @@ export function MonthlyReturns({ months, href }: Props): JSX.Element {
               return (
                 <li key={name} className={tone} title={period_title(period)}>
                   {month && href ? <a href={href(period)}>{name}</a> : <span>{name}</span>}
-                  <Share of={month?.time_weighted} />
+                  <Percentage of={month?.time_weighted} />
                 </li>
               );
             })}

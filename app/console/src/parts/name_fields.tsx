@@ -15,9 +15,16 @@ type Props = {
 
 const typed_choice = ' '; // no name contains a space
 
-function NameField({ value, set, children, none = 'Select…', other, known }: Props & { known: Map<string, string> }): JSX.Element {
+function NameField({
+  value,
+  set,
+  children,
+  none = 'Select…',
+  other,
+  options,
+}: Props & { options: Map<string, string> }): JSX.Element {
   const [typing, set_typing] = useState(false);
-  const choices = new Map([['', none], ...known]);
+  const choices = new Map([['', none], ...options]);
   if (!typing && !choices.has(value)) choices.set(value, value);
   if (other) choices.set(typed_choice, other);
   const choose = (choice: string): void => {
@@ -41,14 +48,14 @@ function NameField({ value, set, children, none = 'Select…', other, known }: P
 /** `also` adds the ids of investors who may have no deposit yet. */
 export function InvestorField({ also = [], ...props }: Props & { also?: string[] }): JSX.Element {
   const { rows } = useWatch('investors', {}, 'now');
-  const known = new Map(also.map((id) => [id, id]));
-  for (const { investor, name } of rows) known.set(investor, name ? `${name} (${investor})` : investor);
-  return <NameField {...props} known={known} />;
+  const options = new Map(also.map((id) => [id, id]));
+  for (const { investor, name } of rows) options.set(investor, name ? `${name} (${investor})` : investor);
+  return <NameField {...props} options={options} />;
 }
 
 export function SourceField(props: Props): JSX.Element {
   const strategies = useStrategies().rows.map(({ strategy }) => strategy);
   const with_source = [...useWatch('subscriptions', {}, 'now').rows, ...useWatch('signals', {}, 'now').rows];
   const names = [...strategies, ...with_source.map(({ source }) => source)].sort();
-  return <NameField other="Another source…" {...props} known={new Map(names.map((name) => [name, name]))} />;
+  return <NameField other="Another source…" {...props} options={new Map(names.map((name) => [name, name]))} />;
 }

@@ -6,9 +6,9 @@ import type { Reads } from '../api';
 import { request } from '../request';
 import { useRoute } from '../route';
 import { useWatch, type RowOf, type Watch } from '../watch';
-import { full_path, type Named } from '../watch_path';
+import { full_path, type RequestParams } from '../watch_path';
 import type { Problem } from '../wire';
-import { Shown } from './shown';
+import { WhenLoaded } from './shown';
 
 export type Pager = { number: number; newer?: () => void; older?: () => void; newest: () => void };
 export type Page<Row> = { watch: Watch<Row>; pager: Pager; all: () => Promise<Row[]> };
@@ -51,11 +51,11 @@ export function useCursor(list: string): [string | undefined, (next: string | un
   ];
 }
 
-export function usePaged<Path extends keyof Reads>(path: Path, named: Named, size = 100): Page<RowOf<Path>> {
+export function usePaged<Path extends keyof Reads>(path: Path, params: RequestParams, size = 100): Page<RowOf<Path>> {
   const { account, at } = useRoute();
-  const list = full_path(account, path, named, at);
+  const list = full_path(account, path, params, at);
   const [cursor, pager] = useCursor(list);
-  const watch = useWatch(path, { ...named, limit: String(size), cursor });
+  const watch = useWatch(path, { ...params, limit: String(size), cursor });
   return { watch, pager: pager(watch.next), all: () => all_pages(list.replace(/^\/v1/, '')) };
 }
 
@@ -72,12 +72,12 @@ export function Paged<Row>({
 }): JSX.Element {
   return (
     <div>
-      <Shown
+      <WhenLoaded
         watch={watch}
         empty={pager.older ? 'Nothing matches in this part of the history. Select Older to search further.' : empty}
       >
         {({ rows }) => children({ rows, all })}
-      </Shown>
+      </WhenLoaded>
       <PageButtons of={pager} by_name={by_name} />
     </div>
   );

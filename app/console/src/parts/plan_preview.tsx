@@ -32,10 +32,10 @@ function Trades({ label, rows }: { label: string; rows: (PreviewedOrder & { inve
               {sign(quantity) < 0 ? 'Sell' : 'Buy'} {product}
             </td>
             <td className="right">
-              <Quantity of={quantity} way />
+              <Quantity of={quantity} with_sign />
             </td>
             <td className="right">
-              <Money of={value} way />
+              <Money of={value} with_sign />
             </td>
           </tr>
         ))}

@@ -4,7 +4,7 @@ import type { CandleChart, ChartCandle, FillRow, IntentRow, SignalRow } from '..
 import { useChartData } from '../chart_data';
 import { download_csv, type Field } from '../csv';
 import { price } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { useRoute } from '../route';
 import { at_ms, moment, ms_of } from '../time';
 import { candle_index, marks_of_fills, marks_of_signals } from '../trade_marks';
@@ -77,7 +77,7 @@ function Candles({ product, subscription, source, strategy }: Props): JSX.Elemen
         {(data) =>
           data.candles.length === 0 ? (
             <Empty>
-              No bars of {product} were recorded by this time.{operates(me) && ' Start a feed, or play a price file.'}
+              No bars of {product} were recorded by this time.{is_operator(me) && ' Start a feed, or play a price file.'}
             </Empty>
           ) : (
             <Plot product={product} chart={data} marks={marks} levels={levels} />

@@ -1,6 +1,6 @@
 // The address for links and webhooks, which others open on their own devices.
 import type { Me } from '../api';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { useFetched } from '../request';
 
 /** Queries the server again, because the address may have been set since the login. */
@@ -15,7 +15,7 @@ export function LocalOnly({ origin, noun }: { origin: string; noun: string }): J
   return (
     <p>
       <strong>This {noun} works only on this machine.</strong>{' '}
-      {operates(me) ? (
+      {is_operator(me) ? (
         <>
           To get a public address, run <code>tally proxy NAME</code>.
         </>

@@ -6,8 +6,8 @@ import type { Problem } from '../wire';
 
 const no_data = 'The connection to the server is down. The data will load as soon as the page reconnects.';
 
-/** <Shown watch={orders} empty="No open orders.">{() => <Table .../>}</Shown> */
-export function Shown<Row>({
+/** <WhenLoaded watch={orders} empty="No open orders.">{() => <Table .../>}</WhenLoaded> */
+export function WhenLoaded<Row>({
   watch,
   empty,
   children,
@@ -16,14 +16,14 @@ export function Shown<Row>({
   empty: ReactNode; // shown if there are no rows. It should explain why, and what to do next.
   children: (watch: Watch<Row>) => ReactNode;
 }): JSX.Element {
-  if (watch.problem) return <Refused problem={watch.problem} />;
+  if (watch.problem) return <ErrorNotice problem={watch.problem} />;
   if (watch.rows.length) return <>{children(watch)}</>;
   if (watch.state === 'loading') return <Loading />;
   if (watch.state === 'disconnected' && !watch.at) return <Empty>{no_data}</Empty>;
   return <Empty>{empty}</Empty>;
 }
 
-/** Like Shown, for a polled resource (useFetched). The last response stays visible while the server does not respond. */
+/** Like WhenLoaded, for a polled resource (useFetched). The last response stays visible while the server does not respond. */
 export function Polled<Answer>({
   of: { answer, problem },
   children,
@@ -34,7 +34,7 @@ export function Polled<Answer>({
   const unanswered = problem?.status === 502 || problem?.status === 504;
   return (
     <>
-      {problem && !unanswered && <Refused problem={problem} />}
+      {problem && !unanswered && <ErrorNotice problem={problem} />}
       {unanswered && (
         <Empty>{answer ? 'The connection to the server is down. The data shown may be out of date.' : no_data}</Empty>
       )}
@@ -55,15 +55,15 @@ export const Loading = (): JSX.Element => (
 );
 
 /** The detail as a sentence. A denial starts with its rule code and a colon, which are left out. */
-function in_words({ detail, rule }: Problem): string {
+function detail_sentence({ detail, rule }: Problem): string {
   const code_at = rule ? detail.indexOf(`${rule}: `) : -1;
   const plain = code_at < 0 ? detail : detail.slice(code_at + `${rule}: `.length);
   return `${capitalized(plain)}${/[.!?]$/.test(plain) ? '' : '.'}`;
 }
 
-export const Refused = ({ problem }: { problem: Problem }): JSX.Element => (
+export const ErrorNotice = ({ problem }: { problem: Problem }): JSX.Element => (
   <div className="refused" role="alert">
     <strong>{problem.status === 503 && problem.kind === 'again' ? 'Temporarily unavailable' : problem.title}.</strong>{' '}
-    {in_words(problem)}
+    {detail_sentence(problem)}
   </div>
 );

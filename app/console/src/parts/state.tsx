@@ -10,11 +10,11 @@ type Fields = { [name: string]: Json };
 const is_fields = (value: Json): value is Fields => value !== null && typeof value === 'object' && !Array.isArray(value);
 
 /** `of` is any parsed JSON value. */
-export const State = ({ of }: { of: unknown }): JSX.Element => <Any of={of as Json} />;
+export const State = ({ of }: { of: unknown }): JSX.Element => <JsonValue of={of as Json} />;
 
-function Any({ of }: { of: Json }): JSX.Element {
-  if (Array.isArray(of)) return <Many of={of} />;
-  if (!is_fields(of)) return <Plain of={of} />;
+function JsonValue({ of }: { of: Json }): JSX.Element {
+  if (Array.isArray(of)) return <JsonArray of={of} />;
+  if (!is_fields(of)) return <JsonScalar of={of} />;
   const names = Object.keys(of);
   if (!names.length) return <span className="faint">none</span>;
   return (
@@ -26,7 +26,7 @@ function Any({ of }: { of: Json }): JSX.Element {
           <div key={name} className={deep ? 'deep' : ''}>
             <dt>{field_title(name)}</dt>
             <dd>
-              <Any of={value} />
+              <JsonValue of={value} />
             </dd>
           </div>
         );
@@ -35,7 +35,7 @@ function Any({ of }: { of: Json }): JSX.Element {
   );
 }
 
-function Many({ of }: { of: Json[] }): JSX.Element {
+function JsonArray({ of }: { of: Json[] }): JSX.Element {
   const first = of[0];
   if (first === undefined) return <span className="faint">none</span>;
   if (!is_fields(first))
@@ -44,7 +44,7 @@ function Many({ of }: { of: Json[] }): JSX.Element {
         {of.map((each, index) => (
           <span key={index}>
             {index > 0 && ', '}
-            <Any of={each} />
+            <JsonValue of={each} />
           </span>
         ))}
       </>
@@ -63,7 +63,7 @@ function Many({ of }: { of: Json[] }): JSX.Element {
         {of.map((row, index) => (
           <tr key={index}>
             {names.map((name) => (
-              <td key={name}>{is_fields(row) && <Any of={row[name] ?? null} />}</td>
+              <td key={name}>{is_fields(row) && <JsonValue of={row[name] ?? null} />}</td>
             ))}
           </tr>
         ))}
@@ -72,7 +72,7 @@ function Many({ of }: { of: Json[] }): JSX.Element {
   );
 }
 
-function Plain({ of }: { of: null | boolean | number | string }): JSX.Element {
+function JsonScalar({ of }: { of: null | boolean | number | string }): JSX.Element {
   if (of === null || of === '') return <span className="faint">–</span>;
   if (typeof of === 'boolean') return <>{of ? 'yes' : 'no'}</>;
   const text = String(of);

@@ -1,28 +1,28 @@
 // An operator's controls for a stopped actor: resume it, or skip the journal entry on which it fails.
 import { useState, type FormEvent } from 'react';
 import type { ActorState, CommandTold } from '../api';
-import { command, useRequest, type Doing } from '../request';
-import { operates, useMe } from '../me';
+import { command, useRequest, type RequestState } from '../request';
+import { is_operator, useMe } from '../me';
 import { useRoute } from '../route';
 import { sentence } from '../rules';
 import { Dialog } from './dialog';
 import { EntryLink } from './entry_link';
-import { Refused } from './shown';
+import { ErrorNotice } from './shown';
 
 export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
   const [open, set_open] = useState<'resume' | 'aside'>();
   const resume = useRequest((key) => command({ message: 'EntityResumed', entity: actor.entity }, key));
-  const aside = useRequest((key, input: string, cause: string) =>
+  const quarantine = useRequest((key, input: string, cause: string) =>
     command({ message: 'InputQuarantined', entity: actor.entity, input: Number(input), cause: `${me.name}: ${cause}` }, key),
   );
   const close = (): void => set_open(undefined);
   const last = actor.restarts[actor.restarts.length - 1];
-  const poison = actor.waiting[0];
+  const failing_input = actor.waiting[0];
   return (
     <>
-      <CommandResults by={[resume, aside]} />
+      <CommandResults by={[resume, quarantine]} />
       {actor.stopped && (
         <div className="refused">
           <strong>The component stopped</strong>
@@ -32,23 +32,25 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
               after {last.attempt} failed attempts on <EntryLink entry={last.input} />: {sentence(last.cause)}
             </>
           )}{' '}
-          {waits(actor.waiting.length)}
-          {operates(me) && !at && (
+          {waiting_text(actor.waiting.length)}
+          {is_operator(me) && !at && (
             <div className="row">
               <button onClick={() => set_open('resume')}>Resume component…</button>
-              {poison && <button onClick={() => set_open('aside')}>Quarantine (skip) message {poison}…</button>}
+              {failing_input && <button onClick={() => set_open('aside')}>Quarantine (skip) message {failing_input}…</button>}
             </div>
           )}
-          {!operates(me) && ' Ask an operator to resume the stopped component.'}
+          {!is_operator(me) && ' Ask an operator to resume the stopped component.'}
         </div>
       )}
-      {open === 'resume' && <Resume actor={actor} doing={resume} close={close} />}
-      {open === 'aside' && poison && <Aside actor={actor} input={poison} doing={aside} close={close} />}
+      {open === 'resume' && <Resume actor={actor} request={resume} close={close} />}
+      {open === 'aside' && failing_input && (
+        <QuarantineDialog actor={actor} input={failing_input} request={quarantine} close={close} />
+      )}
     </>
   );
 }
 
-const waits = (count: number): string =>
+const waiting_text = (count: number): string =>
   count === 0
     ? 'No messages are waiting for the stopped component.'
     : `${count} ${count === 1 ? 'message is' : 'messages are'} waiting for the stopped component.`;
@@ -57,18 +59,18 @@ const CommandResults = ({ by }: { by: { answer: CommandTold | undefined }[] }): 
   <div role="status">
     {by
       .flatMap(({ answer }) => (answer ? [...answer.said, ...answer.remarks] : []))
-      .map((said) => (
-        <p key={said}>{sentence(said)}</p>
+      .map((line) => (
+        <p key={line}>{sentence(line)}</p>
       ))}
   </div>
 );
 
-type Acts<Args extends unknown[]> = { actor: ActorState; doing: Doing<CommandTold, Args>; close: () => void };
+type DialogProps<Args extends unknown[]> = { actor: ActorState; request: RequestState<CommandTold, Args>; close: () => void };
 
-function Resume({ actor, doing, close }: Acts<[]>): JSX.Element {
+function Resume({ actor, request, close }: DialogProps<[]>): JSX.Element {
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await doing.run()) close();
+    if (await request.run()) close();
   };
   return (
     <Dialog title={`Resume ${actor.entity}`} close={close}>
@@ -78,8 +80,8 @@ function Resume({ actor, doing, close }: Acts<[]>): JSX.Element {
           positions, but cannot open new ones.
         </p>
         <p className="muted">If a component keeps failing on the same message, quarantine (skip) the message.</p>
-        {doing.problem && <Refused problem={doing.problem} />}
-        <button className="main" disabled={doing.busy}>
+        {request.problem && <ErrorNotice problem={request.problem} />}
+        <button className="main" disabled={request.busy}>
           Resume component
         </button>
       </form>
@@ -87,11 +89,11 @@ function Resume({ actor, doing, close }: Acts<[]>): JSX.Element {
   );
 }
 
-function Aside({ actor, input, doing, close }: Acts<[string, string]> & { input: string }): JSX.Element {
+function QuarantineDialog({ actor, input, request, close }: DialogProps<[string, string]> & { input: string }): JSX.Element {
   const [cause, set_cause] = useState('');
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await doing.run(input, cause)) close();
+    if (await request.run(input, cause)) close();
   };
   return (
     <Dialog title={`Quarantine (skip) message ${input}`} close={close}>
@@ -109,8 +111,8 @@ function Aside({ actor, input, doing, close }: Acts<[string, string]> & { input:
         <p className="muted">
           After you skip the failing message, resume the component so that it processes its remaining messages.
         </p>
-        {doing.problem && <Refused problem={doing.problem} />}
-        <button className="stop" disabled={doing.busy || !cause.trim()}>
+        {request.problem && <ErrorNotice problem={request.problem} />}
+        <button className="stop" disabled={request.busy || !cause.trim()}>
           Quarantine
         </button>
       </form>

@@ -2,31 +2,31 @@
 import { useMemo, useState } from 'react';
 import type { SupervisionRow } from '../api';
 import { useRoute } from '../route';
-import { tree_lines, troubled, type TreeLine } from '../tree';
-import { useLink, useWatch } from '../watch';
-import { beside, duty_of, life_of } from './actor';
+import { tree_lines, is_unhealthy, type TreeLine } from '../tree';
+import { useConnection, useWatch } from '../watch';
+import { actor_panel_url, actor_description, state_label } from './actor';
 import { EntryLink } from './entry_link';
-import { Empty, Shown } from './shown';
+import { Empty, WhenLoaded } from './shown';
 import { Table, type Column } from './table';
 import './supervision_tree.css';
 
 const searchable = ({ name, entity, state, restarts }: SupervisionRow): string =>
-  `${name} ${entity} ${state} ${life_of(state)} ${restarts === '0' ? '' : 'restarted'}`.toLowerCase();
+  `${name} ${entity} ${state} ${state_label(state)} ${restarts === '0' ? '' : 'restarted'}`.toLowerCase();
 
 /** `investor` limits the tree to that investor's actors. `search` keeps the rows that contain all of its words. */
 export function SupervisionTree({ investor, search = '' }: { investor?: string; search?: string }): JSX.Element {
   const { at } = useRoute();
   const tree = useWatch('tree', { investor }, 'now');
-  const known = useLink().phase === 'open' && tree.state !== 'disconnected';
+  const is_current = useConnection().phase === 'open' && tree.state !== 'disconnected';
   return (
-    <Shown watch={tree} empty="No actors have started yet.">
+    <WhenLoaded watch={tree} empty="No actors have started yet.">
       {({ rows }) => (
         <>
           {at && <p className="muted">The tree shows the present. Select an actor to see its state at the selected time.</p>}
-          <TreeTable rows={rows} search={search} known={known} empty="No actor matches." />
+          <TreeTable rows={rows} search={search} is_current={is_current} empty="No actor matches." />
         </>
       )}
-    </Shown>
+    </WhenLoaded>
   );
 }
 
@@ -34,11 +34,11 @@ type TreeProps = {
   rows: SupervisionRow[];
   empty: string;
   search?: string;
-  known?: boolean; // false: the states are out of date
+  is_current?: boolean; // false: the states are out of date
   recorded?: boolean; // the tree of a drill's cluster, whose actors and journal the console cannot open
 };
 
-export function TreeTable({ rows, empty, search = '', known = true, recorded = false }: TreeProps): JSX.Element {
+export function TreeTable({ rows, empty, search = '', is_current = true, recorded = false }: TreeProps): JSX.Element {
   const open = useRoute().query.get('actor');
   const [toggled, set_toggled] = useState<ReadonlyMap<string, boolean>>(new Map());
   const matches = useMemo(() => {
@@ -50,7 +50,7 @@ export function TreeTable({ rows, empty, search = '', known = true, recorded = f
   const toggle = ({ row, expanded }: TreeLine): void => set_toggled(new Map(toggled).set(row.id, !expanded));
   const columns: Column<TreeLine>[] = [
     { head: 'Name', cell: (line) => <Branch line={line} toggle={() => toggle(line)} /> },
-    { head: 'State', cell: ({ row }) => (known ? <RowState of={row} /> : <span className="muted">unknown</span>) },
+    { head: 'State', cell: ({ row }) => (is_current ? <RowState of={row} /> : <span className="muted">unknown</span>) },
     ...figures,
     ...(recorded ? [] : details),
     ...(recorded || open !== null ? [] : [purpose]),
@@ -63,7 +63,7 @@ export function TreeTable({ rows, empty, search = '', known = true, recorded = f
         rows={lines}
         all={everything}
         id={({ row }) => row.id}
-        href={recorded ? undefined : ({ row }) => (row.entity ? beside(row.entity) : undefined)}
+        href={recorded ? undefined : ({ row }) => (row.entity ? actor_panel_url(row.entity) : undefined)}
         chosen={({ row }) => row.entity === open}
         columns={columns}
       />
@@ -89,8 +89,8 @@ function Branch({ line: { row, guides, children, expanded }, toggle }: { line: T
 }
 
 const RowState = ({ of: row }: { of: SupervisionRow }): JSX.Element => (
-  <span className={troubled(row) ? 'loss' : row.state === 'leader' ? 'leader' : 'muted'}>
-    {life_of(row.state)}
+  <span className={is_unhealthy(row) ? 'loss' : row.state === 'leader' ? 'leader' : 'muted'}>
+    {state_label(row.state)}
     {row.state === 'standby' && Number(row.lag) > 0 && `, ${row.lag} behind`}
   </span>
 );
@@ -122,7 +122,7 @@ const details: Column<TreeLine>[] = [
 
 const purpose: Column<TreeLine> = {
   head: 'Purpose',
-  cell: ({ row }) => row.entity && <span className="muted">{duty_of(row.entity)}</span>,
+  cell: ({ row }) => row.entity && <span className="muted">{actor_description(row.entity)}</span>,
   wide: true,
   grow: true,
 };

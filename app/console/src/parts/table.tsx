@@ -25,55 +25,57 @@ type Props<Row> = {
 };
 
 const full_render_max = 120; // shorter tables are rendered in full
-const ahead = 12;
+const overscan_rows = 12;
 
 export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Props<Row>): JSX.Element {
   const body = useRef<HTMLTableSectionElement>(null);
   const [height, set_height] = useState(33);
   const [current, set_current] = useState(0);
-  const wanted = useRef<number>();
+  const row_to_focus = useRef<number>();
   const [from, to] = useVisibleRange(body, rows.length, height);
-  const at = Math.min(current, Math.max(0, rows.length - 1));
-  const stop = at >= from && at < to ? at : Math.min(from + ahead, to - 1); // Tab must always reach a rendered row
+  const focused_index = Math.min(current, Math.max(0, rows.length - 1));
+  // Tab must always reach a rendered row.
+  const tab_stop = focused_index >= from && focused_index < to ? focused_index : Math.min(from + overscan_rows, to - 1);
 
   useLayoutEffect(() => {
     const measured = body.current?.querySelector<HTMLElement>('tr[data-row]')?.offsetHeight;
     if (measured) set_height(measured);
   }, [rows.length > 0]);
   useEffect(() => {
-    if (wanted.current === undefined) return;
-    const row = body.current?.querySelector<HTMLElement>(`tr[data-row="${wanted.current}"]`);
+    if (row_to_focus.current === undefined) return;
+    const row = body.current?.querySelector<HTMLElement>(`tr[data-row="${row_to_focus.current}"]`);
     if (!row) return; // the row will exist after the next render
-    wanted.current = undefined;
+    row_to_focus.current = undefined;
     row.focus({ preventScroll: true });
     row.scrollIntoView({ block: 'nearest' });
   });
 
   const move = (index: number): void => {
     const next = Math.max(0, Math.min(rows.length - 1, index));
-    wanted.current = next;
+    row_to_focus.current = next;
     set_current(next);
     if (next < from || next >= to) {
       const top = body.current?.getBoundingClientRect().top ?? 0;
       scrollBy({ top: top + next * height - innerHeight / 2 });
     }
   };
-  const key = (event: KeyboardEvent): void => {
+  const on_key_down = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const page = Math.max(1, Math.floor(innerHeight / height) - 6);
     const steps: Record<string, number> = {
-      ArrowDown: at + 1,
-      j: at + 1,
-      ArrowUp: at - 1,
-      k: at - 1,
-      PageDown: at + page,
-      PageUp: at - page,
+      ArrowDown: focused_index + 1,
+      j: focused_index + 1,
+      ArrowUp: focused_index - 1,
+      k: focused_index - 1,
+      PageDown: focused_index + page,
+      PageUp: focused_index - page,
       Home: 0,
       End: rows.length - 1,
     };
     const next = steps[event.key];
     if (next !== undefined) move(next);
-    else if (event.key === 'Enter' && event.target instanceof HTMLTableRowElement) open(rows[at] && href?.(rows[at]!));
+    else if (event.key === 'Enter' && event.target instanceof HTMLTableRowElement)
+      open(rows[focused_index] && href?.(rows[focused_index]!));
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -83,7 +85,7 @@ export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Prop
     <div className="table">
       <CsvOfRows label={label} columns={columns} all={all ?? (async () => rows)} />
       <Overflow label={label}>
-        <table aria-label={label} aria-rowcount={rows.length + 1} onKeyDown={key} className={href ? 'leads' : undefined}>
+        <table aria-label={label} aria-rowcount={rows.length + 1} onKeyDown={on_key_down} className={href ? 'leads' : undefined}>
           <thead>
             <tr aria-rowindex={1}>
               {columns.map((column, index) => (
@@ -105,9 +107,9 @@ export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Prop
                 row={row}
                 index={from + index}
                 columns={columns}
-                where={href?.(row)}
+                link={href?.(row)}
                 chosen={chosen?.(row)}
-                stop={from + index === stop}
+                tab_stop={from + index === tab_stop}
                 focused={set_current}
               />
             ))}
@@ -167,8 +169,8 @@ function Overflow({ label, children }: { label: string; children: ReactNode }): 
   );
 }
 
-const open = (where: string | undefined): void => {
-  if (where !== undefined) location.hash = where;
+const open = (link: string | undefined): void => {
+  if (link !== undefined) location.hash = link;
 };
 const cell_class = ({ figure, wide, grow }: Column<never>): string =>
   [figure && 'right', wide && 'wide', grow && 'grow'].filter(Boolean).join(' ');
@@ -177,30 +179,30 @@ type LineProps<Row> = {
   row: Row;
   index: number;
   columns: Column<Row>[];
-  where: string | undefined;
+  link: string | undefined;
   chosen: boolean | undefined;
-  stop: boolean; // whether this row is the table's Tab stop
+  tab_stop: boolean; // whether this row is the table's Tab stop
   focused: (index: number) => void;
 };
 
 /** One row. It is memoized, so that scrolling does not render it again. */
-const Line = memo(function Line<Row>({ row, index, columns, where, chosen, stop, focused }: LineProps<Row>): JSX.Element {
+const Line = memo(function Line<Row>({ row, index, columns, link, chosen, tab_stop, focused }: LineProps<Row>): JSX.Element {
   const click = (event: MouseEvent): void => {
-    if (!(event.target as Element).closest('a,button,input') && !getSelection()?.toString()) open(where);
+    if (!(event.target as Element).closest('a,button,input') && !getSelection()?.toString()) open(link);
   };
   return (
     <tr
       data-row={index}
       aria-rowindex={index + 2}
       aria-selected={chosen}
-      tabIndex={stop ? 0 : -1}
+      tabIndex={tab_stop ? 0 : -1}
       onFocus={() => focused(index)}
       onClick={click}
     >
       {columns.map((column, place) => (
         <td key={place} className={cell_class(column)}>
-          {place === 0 && where !== undefined ? (
-            <a href={where} tabIndex={-1}>
+          {place === 0 && link !== undefined ? (
+            <a href={link} tabIndex={-1}>
               {column.cell(row)}
             </a>
           ) : (
@@ -219,8 +221,8 @@ function useVisibleRange(body: React.RefObject<HTMLElement>, count: number, heig
     if (count <= full_render_max) return undefined;
     const update_range = (): void => {
       const above = -(body.current?.getBoundingClientRect().top ?? 0) / height;
-      const first = Math.max(0, Math.min(count - 1, Math.floor(above / ahead) * ahead - ahead));
-      const last = first + Math.ceil(innerHeight / height / ahead) * ahead + 3 * ahead;
+      const first = Math.max(0, Math.min(count - 1, Math.floor(above / overscan_rows) * overscan_rows - overscan_rows));
+      const last = first + Math.ceil(innerHeight / height / overscan_rows) * overscan_rows + 3 * overscan_rows;
       set_range((before) => (before[0] === first && before[1] === last ? before : [first, last]));
     };
     update_range();

@@ -4,7 +4,7 @@ import { figure_text } from '../backtest_result';
 import { grouped, sign } from '../decimal';
 import { to } from '../route';
 import { exit_reason_text } from '../trade_text';
-import { Gain, Money, Price, Quantity, Share } from './figures';
+import { Gain, Money, Price, Quantity, Percentage } from './figures';
 import { InvestorName } from './investor_name';
 import { Paged, usePaged } from './paged';
 import { Table, type Column } from './table';
@@ -51,7 +51,7 @@ const profit_columns = (has_amounts: boolean, head: string, title: string): (Col
       <>
         <Gain of={row.profit} />
         <OnPhone>
-          <Share of={row.profit_ratio} />
+          <Percentage of={row.profit_ratio} />
         </OnPhone>
       </>
     ),
@@ -59,7 +59,7 @@ const profit_columns = (has_amounts: boolean, head: string, title: string): (Col
   {
     head: 'Return',
     title: 'On the value of the entry',
-    cell: (row) => <Share of={row.profit_ratio} />,
+    cell: (row) => <Percentage of={row.profit_ratio} />,
     figure: true,
     wide: has_amounts,
   },
@@ -80,7 +80,7 @@ function StopLevel({ of: { stop, sizing_stop } }: { of: OpenTradeRow }): JSX.Ele
     <>
       <Price of={stop.level} />
       <OnPhone>
-        <Share of={stop.distance} plain /> away
+        <Percentage of={stop.distance} plain /> away
       </OnPhone>
       {stop.resting && (
         <OnPhone>
@@ -126,7 +126,7 @@ function open_columns(rows: OpenTradeRow[], { investor, source }: Owner): Column
     },
     ...profit_columns(has_amounts, 'Unrealized P&L', 'In the account’s currency, before commissions'),
     { head: 'Stop', cell: (row) => <StopLevel of={row} />, figure: true },
-    has_stops && { head: 'Distance', cell: (row) => <Share of={row.stop?.distance} plain />, ...detail },
+    has_stops && { head: 'Distance', cell: (row) => <Percentage of={row.stop?.distance} plain />, ...detail },
     has_stops &&
       has_amounts && {
         head: 'Loss at stop',

@@ -1,6 +1,6 @@
 // A timestamp: the time of day, and the date if needed. The tooltip has the full time, both in the displayed zone and in UTC.
 // With `entry`, it links to the screen as of that journal entry.
-import { here, write } from '../route';
+import { current_route, format_route } from '../route';
 import { clock, moment, ms_of, short_day, zone_name } from '../time';
 
 type Props = { at: string | undefined; date?: boolean; seconds?: boolean; entry?: string };
@@ -19,7 +19,7 @@ export function When({ at, date = false, seconds = true, entry }: Props): JSX.El
     </time>
   );
   return entry ? (
-    <a className="then" href={write({ ...here(), at: entry })}>
+    <a className="then" href={format_route({ ...current_route(), at: entry })}>
       {time}
     </a>
   ) : (

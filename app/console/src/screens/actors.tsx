@@ -1,8 +1,8 @@
 // The supervision tree of the account, or the actors of one investor with a timeline of their events.
 import { useState } from 'react';
 import { event_text } from '../event_text';
-import { sees_all, useMe } from '../me';
-import { ActorPanel, beside } from '../parts/actor';
+import { is_staff, useMe } from '../me';
+import { ActorPanel, actor_panel_url } from '../parts/actor';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
@@ -16,7 +16,7 @@ import { to, useRoute } from '../route';
 export function Actors(): JSX.Element {
   const me = useMe();
   const { rest } = useRoute();
-  const investor = sees_all(me) ? rest[0] : me.of;
+  const investor = is_staff(me) ? rest[0] : me.of;
   return (
     <>
       {investor ? <InvestorActors key={investor} investor={investor} /> : <AllActors />}
@@ -55,7 +55,7 @@ function InvestorActors({ investor }: { investor: string }): JSX.Element {
   return (
     <>
       <header className="head">
-        {sees_all(me) ? (
+        {is_staff(me) ? (
           <h1>
             <Breadcrumb href={to('actors')} title="Actors" />
             <InvestorName of={investor} />
@@ -76,7 +76,7 @@ function InvestorActors({ investor }: { investor: string }): JSX.Element {
 
 function Timeline({ investor }: { investor: string }): JSX.Element {
   const filters = useHistoryFilters([]);
-  const events = usePaged('investors/{investor}/timeline', { investor, ...filters.named }, 50);
+  const events = usePaged('investors/{investor}/timeline', { investor, ...filters.params }, 50);
   return (
     <section className="timeline wrapping">
       <h2>Timeline</h2>
@@ -93,7 +93,7 @@ function Timeline({ investor }: { investor: string }): JSX.Element {
               {
                 head: 'Actor',
                 cell: ({ entity }) => (
-                  <a className="link" href={beside(entity)} title={entity}>
+                  <a className="link" href={actor_panel_url(entity)} title={entity}>
                     {entity.slice(entity.indexOf('/') + 1)}
                   </a>
                 ),

@@ -4,7 +4,7 @@ import type { ConfigResult, NewProduct, ProductSetup } from '../api';
 import { base_version, reload_notice } from '../configuration';
 import { CommandDialog, TextField } from '../parts/command_dialog';
 import { NumberField, useNumber, usePercentage } from '../parts/number_field';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { useWatch } from '../watch';
 
 type Props = { setup: ProductSetup; changed: () => void; close: () => void };
@@ -20,7 +20,7 @@ export function AddProduct({ setup: { broker_completes, products }, changed, clo
   const margin = usePercentage();
   const positions_max = useWatch('risk', {}, 'now').row?.limits.find((limit) => limit.name === 'maxOpenPositions')?.value;
   const add = useRequest(async (key, body: Omit<NewProduct, 'base'>) => {
-    const { notes } = await below<ConfigResult>('/products', { ...body, base: await base_version(key) }, key);
+    const { notes } = await post_to_account<ConfigResult>('/products', { ...body, base: await base_version(key) }, key);
     if (Number(positions_max) <= products.length)
       notes.push(`The limit on open positions is ${positions_max}. To hold more products at once, raise it under Risk and P&L`);
     changed();

@@ -1,5 +1,5 @@
 // The Alerts screen: unacknowledged alerts, followed by the account's full alert history.
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { with_names } from '../names';
 import { Ended } from '../parts/alert_ended';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
@@ -16,12 +16,12 @@ export function Alerts(): JSX.Element {
   const recent = useWatch('alerts').rows;
   const name_of = useNames();
   const filters = useHistoryFilters([{ name: 'rule', label: 'Rule', known: recent.map(({ rule }) => rule) }]);
-  const alerts = usePaged('alerts', filters.named);
+  const alerts = usePaged('alerts', filters.params);
   return (
     <>
       <header className="head">
         <h1>Alerts</h1>
-        {operates(me) && <TestNotifierButton />}
+        {is_operator(me) && <TestNotifierButton />}
       </header>
       <OpenAlerts />
       <section className="wrapping">

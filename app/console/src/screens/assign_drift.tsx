@@ -1,4 +1,5 @@
-// The dialog that assigns a reconciliation break: to a subscription or an investor, to all holders pro rata, or in shares.
+// The dialog that assigns a reconciliation break (drift): to a subscription or an investor, to all holders pro rata, or in
+// shares.
 import { useContext, useState } from 'react';
 import type { DriftRow } from '../api';
 import { command, useRequest } from '../request';

@@ -67,7 +67,7 @@ function UserEvents(): JSX.Element {
     { name: 'user', label: 'User' },
     { name: 'event', label: 'Event', known: events },
   ]);
-  const query = new URLSearchParams(Object.entries(filters.named).filter((pair): pair is [string, string] => !!pair[1]));
+  const query = new URLSearchParams(Object.entries(filters.params).filter((pair): pair is [string, string] => !!pair[1]));
   const list = filters.active ? `/audit?${query}` : '/audit';
   const [cursor, pager] = useCursor(list);
   query.set('limit', '100');

@@ -2,24 +2,32 @@
 import { useEffect, useState } from 'react';
 import type { RunDetail } from '../api';
 import { useFetched } from '../request';
-import { differences, compared, figure_text, figures, is_result, is_trials, type Result, type Trials } from '../backtest_result';
-import { operates, useMe } from '../me';
+import { differences, line_diff, figure_text, figures, is_result, is_trials, type Result, type Trials } from '../backtest_result';
+import { is_operator, useMe } from '../me';
 import { EquityLines, type Curve } from '../parts/equity_lines';
-import { Loading, Refused } from '../parts/shown';
+import { Loading, ErrorNotice } from '../parts/shown';
 import { PlainTable, Table } from '../parts/table';
-import { go, here, useRoute, write } from '../route';
+import { navigate, current_route, useRoute, format_route } from '../route';
 import { capitalized, sentence } from '../rules';
 import { month_names, utc_day } from '../time';
-import { Files, Progress, RunHead, RunOutput, RunLoader, file_of, over, useRuns, without_paths } from './run_parts';
+import { Files, Progress, RunHead, RunOutput, RunLoader, file_of, has_finished, useRuns, without_paths } from './run_parts';
 
-export const Backtest = ({ id }: { id: string }): JSX.Element => <RunLoader id={id}>{(detail) => <One of={detail} />}</RunLoader>;
+export const Backtest = ({ id }: { id: string }): JSX.Element => (
+  <RunLoader id={id}>{(detail) => <BacktestPage of={detail} />}</RunLoader>
+);
 
 /** The URL for editing and repeating a run: the strategy's editor, or else a copy of the run's configuration. */
-const again = ({ run, tested }: RunDetail): string =>
-  write(
+const rerun_url = ({ run, tested }: RunDetail): string =>
+  format_route(
     tested
-      ? { ...here(), account: tested.account, screen: 'strategies', rest: [tested.strategy], query: new URLSearchParams('edit') }
-      : { ...here(), rest: ['new'], query: new URLSearchParams({ like: run.id }) },
+      ? {
+          ...current_route(),
+          account: tested.account,
+          screen: 'strategies',
+          rest: [tested.strategy],
+          query: new URLSearchParams('edit'),
+        }
+      : { ...current_route(), rest: ['new'], query: new URLSearchParams({ like: run.id }) },
   );
 
 const inputs_of = ({ tested, asked }: RunDetail): string => [tested?.text, asked.config].filter(Boolean).join('\n---\n');
@@ -37,7 +45,7 @@ export function BacktestNotes({ of: { tested, result } }: { of: RunDetail }): JS
   );
 }
 
-function One({ of: detail }: { of: RunDetail }): JSX.Element {
+function BacktestPage({ of: detail }: { of: RunDetail }): JSX.Element {
   const me = useMe();
   const { query } = useRoute();
   const { run, result, files, said } = detail;
@@ -52,19 +60,20 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
             Full report
           </a>
         )}
-        {operates(me) && (
-          <a className="button" href={again(detail)}>
+        {is_operator(me) && (
+          <a className="button" href={rerun_url(detail)}>
             Edit and rerun
           </a>
         )}
       </RunHead>
-      {!over(run) && <Progress of={run} />}
-      {over(run) && !is_result(result) && !is_trials(result) && <Failed of={detail} />}
+      {!has_finished(run) && <Progress of={run} />}
+      {has_finished(run) && !is_result(result) && !is_trials(result) && <Failed of={detail} />}
       {run.state === 'stopped' && result !== undefined && <p className="lead">{run.outcome}.</p>}
       <BacktestNotes of={detail} />
-      {is_result(result) && (other ? <Against here={detail} other={other} /> : <Earned of={detail} result={result} />)}
+      {is_result(result) &&
+        (other ? <ComparisonLoader here={detail} other={other} /> : <BacktestResults of={detail} result={result} />)}
       {!is_result(result) && is_trials(result) && <TrialTable of={result} />}
-      {over(run) && (
+      {has_finished(run) && (
         <section className="run-rest">
           <details>
             <summary>Configuration</summary>
@@ -88,16 +97,16 @@ export const Failed = ({ of: { run } }: { of: RunDetail }): JSX.Element => (
 function useCurve(detail: RunDetail | undefined): Curve | undefined {
   const [curve, set_curve] = useState<Curve>();
   const { run, result, files } = detail ?? {};
-  const has = files?.some(({ name }) => name === 'report.json');
+  const has_report = files?.some(({ name }) => name === 'report.json');
   useEffect(() => {
-    if (!run || !has || !is_result(result)) return;
+    if (!run || !has_report || !is_result(result)) return;
     fetch(file_of(run, 'report.json'), { credentials: 'same-origin' })
       .then((answer) => answer.json())
       .then(({ equity }: { equity: Curve['points'] }) =>
         set_curve({ name: `${run.title} (run ${run.id})`, points: equity ?? [], initial: Number(result.initial_equity) }),
       )
       .catch(() => undefined);
-  }, [run?.id, has]);
+  }, [run?.id, has_report]);
   return curve;
 }
 
@@ -112,16 +121,16 @@ const activity: Record<string, string> = {
   rows_without_price: 'Data rows without a price',
 };
 
-export function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.Element {
+export function BacktestResults({ of: detail, result }: { of: RunDetail; result: Result }): JSX.Element {
   const curve = useCurve(detail);
   const { statistics } = result;
-  const gained = statistics.total_return;
+  const total_return = statistics.total_return;
   return (
     <>
       <dl className="figures">
         <div className="first">
           <dt>Total return</dt>
-          <dd className={tone(gained)}>{figure_text(gained, 'return')}</dd>
+          <dd className={tone(total_return)}>{figure_text(total_return, 'return')}</dd>
         </div>
         <div>
           <dt>
@@ -222,7 +231,7 @@ function CompareWith({ id, other }: { id: string; other: string | null }): JSX.E
     <select
       aria-label="Compare with"
       value={other ?? ''}
-      onChange={({ target: { value } }) => go({ query: new URLSearchParams(value ? { with: value } : {}) })}
+      onChange={({ target: { value } }) => navigate({ query: new URLSearchParams(value ? { with: value } : {}) })}
     >
       <option value="">{other ? 'No comparison' : 'Compare with…'}</option>
       {others.map((run) => (
@@ -234,9 +243,9 @@ function CompareWith({ id, other }: { id: string; other: string | null }): JSX.E
   );
 }
 
-function Against({ here: first, other }: { here: RunDetail; other: string }): JSX.Element {
+function ComparisonLoader({ here: first, other }: { here: RunDetail; other: string }): JSX.Element {
   const { answer: second, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(other)}`, 'once');
-  if (!second) return problem ? <Refused problem={problem} /> : <Loading />;
+  if (!second) return problem ? <ErrorNotice problem={problem} /> : <Loading />;
   return <Comparison first={first} second={second} names={[`Run ${first.run.id}`, `Run ${second.run.id}`]} />;
 }
 
@@ -254,7 +263,7 @@ export function Comparison({
     return <p className="empty">Run {second.run.id} has no statistics to compare. Choose another run.</p>;
   const { differ, same } = differences(first.result.statistics, second.result.statistics);
   const [period, other_period] = [period_of(first.result), period_of(second.result)];
-  const lines = compared(inputs_of(first), inputs_of(second));
+  const lines = line_diff(inputs_of(first), inputs_of(second));
   return (
     <>
       <p className={period === other_period ? 'lead muted' : 'lead loss'}>
@@ -274,7 +283,7 @@ export function Comparison({
         </section>
         <section>
           <h2>{lines.some(({ only }) => only) ? 'Configuration changes' : 'The configurations are identical'}</h2>
-          <Changed lines={lines} />
+          <TextDiff lines={lines} />
         </section>
       </div>
     </>
@@ -313,7 +322,7 @@ const Figures = ({ rows, heads }: FiguresOf): JSX.Element => (
 );
 
 /** A diff with one line of context around each change. */
-export function Changed({ lines }: { lines: ReturnType<typeof compared> }): JSX.Element | null {
+export function TextDiff({ lines }: { lines: ReturnType<typeof line_diff> }): JSX.Element | null {
   const near = (index: number): boolean => [-1, 0, 1].some((step) => lines[index + step]?.only !== undefined);
   const shown = lines.map((line, index) => ({ ...line, index })).filter(({ index }) => near(index));
   if (shown.length === 0) return null;

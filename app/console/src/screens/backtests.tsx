@@ -1,6 +1,6 @@
 // The Backtests screen: the list of runs, the form for a new run, and the details or comparison of runs.
 import type { Run } from '../api';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { figure_text } from '../backtest_result';
 import { sign } from '../decimal';
 import { Empty, Loading } from '../parts/shown';
@@ -9,26 +9,26 @@ import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { Backtest } from './backtest';
 import { NewBacktest } from './new_backtest';
-import { Standing, useRuns } from './run_parts';
+import { RunStatus, useRuns } from './run_parts';
 
 export function Backtests(): JSX.Element {
   const {
-    rest: [which],
+    rest: [run_id],
   } = useRoute();
-  if (which === 'new') return <NewBacktest />;
-  return which ? <Backtest key={which} id={which} /> : <All />;
+  if (run_id === 'new') return <NewBacktest />;
+  return run_id ? <Backtest key={run_id} id={run_id} /> : <BacktestList />;
 }
 
 const figure = (run: Run, name: string): string | undefined => run.figures.find((each) => each.name === name)?.value;
 
-function All(): JSX.Element {
+function BacktestList(): JSX.Element {
   const me = useMe();
   const { runs, problem } = useRuns('backtest');
   return (
     <>
       <header className="head">
         <h1>Backtests</h1>
-        {operates(me) && (
+        {is_operator(me) && (
           <a className="button" href={to('backtests', 'new')}>
             New backtest
           </a>
@@ -38,7 +38,7 @@ function All(): JSX.Element {
       {runs?.length === 0 && (
         <Empty>
           No backtests yet. A backtest runs your strategies on historical prices, including costs.{' '}
-          {operates(me)
+          {is_operator(me)
             ? 'To try a backtest without price files, start from one of the examples.'
             : 'Only an operator can start a backtest.'}
         </Empty>
@@ -53,15 +53,15 @@ function All(): JSX.Element {
             { head: 'Backtest', cell: (run) => run.title },
             { head: 'Run', cell: ({ id }) => <span className="muted figure">{id}</span>, figure: true, wide: true },
             { head: 'Submitted', cell: ({ asked_at }) => <When at={asked_at} date seconds={false} />, wide: true },
-            { head: 'Status', cell: (run) => <Standing of={run} /> },
-            { head: 'Return', cell: (run) => <Result of={figure(run, 'total_return')} />, figure: true },
+            { head: 'Status', cell: (run) => <RunStatus of={run} /> },
+            { head: 'Return', cell: (run) => <ReturnCell of={figure(run, 'total_return')} />, figure: true },
             {
               head: 'Max drawdown',
-              cell: (run) => <Part of={figure(run, 'max_drawdown_daily_close')} />,
+              cell: (run) => <PercentCell of={figure(run, 'max_drawdown_daily_close')} />,
               figure: true,
               wide: true,
             },
-            { head: 'Sharpe', cell: (run) => <Plain of={figure(run, 'sharpe')} />, figure: true, wide: true },
+            { head: 'Sharpe', cell: (run) => <NumberCell of={figure(run, 'sharpe')} />, figure: true, wide: true },
             {
               head: 'Trades',
               cell: (run) => <span className="figure">{figure(run, 'trades') ?? '–'}</span>,
@@ -78,11 +78,11 @@ function All(): JSX.Element {
 type Of = { of: string | undefined };
 const none = <span className="faint">–</span>;
 
-const Part = ({ of }: Of): JSX.Element =>
+const PercentCell = ({ of }: Of): JSX.Element =>
   of === undefined ? none : <span className="figure">{figure_text(Number(of), 'share')}</span>;
-const Plain = ({ of }: Of): JSX.Element =>
+const NumberCell = ({ of }: Of): JSX.Element =>
   of === undefined ? none : <span className="figure">{Number(of).toFixed(2).replace('-', '−')}</span>;
-const Result = ({ of }: Of): JSX.Element =>
+const ReturnCell = ({ of }: Of): JSX.Element =>
   of === undefined ? (
     none
   ) : (

@@ -10,12 +10,12 @@ import { Paged, usePaged } from '../parts/paged';
 import { Table, type Column } from '../parts/table';
 
 const amount = (of: string, currency: string): JSX.Element => (
-  <Money of={sign(of) === 0 ? undefined : of} way currency={currency} />
+  <Money of={sign(of) === 0 ? undefined : of} with_sign currency={currency} />
 );
 
 const Change = ({ of: row }: { of: BookingRow }): JSX.Element => (
   <>
-    {sign(row.position_change) !== 0 && <Quantity of={row.position_change} way />}
+    {sign(row.position_change) !== 0 && <Quantity of={row.position_change} with_sign />}
     {sign(row.delivered) !== 0 && ` ${row.delivered} delivered to ${row.receiver}`}
   </>
 );

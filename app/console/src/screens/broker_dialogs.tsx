@@ -1,6 +1,6 @@
 // Decisions about the broker that only an operator can take. Each is recorded with a reason.
 import { useState } from 'react';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { CommandDialog, TextField } from '../parts/command_dialog';
 
 type Decision = { title: string; caution: string; question: string; path: string; fields?: object };
@@ -34,7 +34,7 @@ export function broker_decision(code: string, subject: string): Decision | undef
 
 export function BrokerDialog({ of, close }: { of: Decision; close: () => void }): JSX.Element {
   const [reason, set_reason] = useState('');
-  const decide = useRequest((key, body: object) => below(of.path, body, key).then(() => ({ said: [], remarks: [] })));
+  const decide = useRequest((key, body: object) => post_to_account(of.path, body, key).then(() => ({ said: [], remarks: [] })));
   return (
     <CommandDialog
       title={of.title}

@@ -1,22 +1,22 @@
-// A source's exposure and its budget, which is a share of the account's gross exposure limit.
+// A signal source's exposure and its budget, which is a share of the account's gross exposure limit.
 import { useState, type FormEvent } from 'react';
 import type { RiskRow } from '../api';
 import { command, useRequest } from '../request';
 import { is_number, percent } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Money } from '../parts/figures';
 import { NumberField, usePercentage } from '../parts/number_field';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 
 export type Budgets = {
-  on: boolean;
-  all: string | undefined; // the gross exposure limit
+  on: boolean; // whether budgets are enforced
+  gross_limit: string | undefined; // the gross exposure limit
   share: (source: string) => string | undefined;
-  of: (source: string) => string | undefined;
-  open_of: (source: string) => string;
+  amount_of: (source: string) => string | undefined;
+  exposure_of: (source: string) => string;
 };
 
 /** Undefined if the limit is not set. */
@@ -29,10 +29,10 @@ export function useBudgets(): Budgets | undefined {
   const sources = new Map(risk.usage.sources.map((row) => [row.source, row]));
   return {
     on: risk.usage.budgets_on,
-    all: risk.usage.gross_limit,
+    gross_limit: risk.usage.gross_limit,
     share: (source) => sources.get(source)?.weight,
-    of: (source) => sources.get(source)?.budget,
-    open_of: (source) => sources.get(source)?.exposure ?? '0',
+    amount_of: (source) => sources.get(source)?.budget,
+    exposure_of: (source) => sources.get(source)?.exposure ?? '0',
   };
 }
 
@@ -47,7 +47,8 @@ export function Budget({ source, budgets }: { source: string; budgets: Budgets }
       <p>
         {share ? (
           <>
-            The exposure budget is <Money of={budgets.of(source)} />, or {percent(share)} of the account’s gross exposure limit.
+            The exposure budget is <Money of={budgets.amount_of(source)} />, or {percent(share)} of the account’s gross exposure
+            limit.
           </>
         ) : (
           'No exposure budget (a limit on the value of open positions) is set.'
@@ -58,35 +59,35 @@ export function Budget({ source, budgets }: { source: string; budgets: Budgets }
             : 'Exposure budgets are switched off, so only the account’s risk limits apply.'}
         </span>
       </p>
-      {operates(me) && !at && (
+      {is_operator(me) && !at && (
         <div className="row">
           <button onClick={() => set_open(true)}>Edit budget…</button>
         </div>
       )}
-      {open && <Change source={source} budgets={budgets} close={() => set_open(false)} />}
+      {open && <BudgetDialog source={source} budgets={budgets} close={() => set_open(false)} />}
     </>
   );
 }
 
-function Change({ source, budgets, close }: { source: string; budgets: Budgets; close: () => void }): JSX.Element {
+function BudgetDialog({ source, budgets, close }: { source: string; budgets: Budgets; close: () => void }): JSX.Element {
   const share = usePercentage(budgets.share(source), 'not negative', '100');
   const [on, set_on] = useState(budgets.on);
-  const right = share.problem === undefined;
-  const change = useRequest((key, weight: string | undefined, binds: boolean) =>
-    command({ message: 'ChangeBudgets', on: binds, budgets: [{ source, ...(weight !== undefined && { weight }) }] }, key),
+  const is_valid = share.problem === undefined;
+  const change = useRequest((key, weight: string | undefined, enforced: boolean) =>
+    command({ message: 'ChangeBudgets', on: enforced, budgets: [{ source, ...(weight !== undefined && { weight }) }] }, key),
   );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (right && (await change.run(share.value, on))) close();
+    if (is_valid && (await change.run(share.value, on))) close();
   };
   return (
     <Dialog title={`Exposure budget for ${source}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <NumberField of={share}>Share of the account’s gross exposure limit (%)</NumberField>
         <p className="muted">
-          {share.value && budgets.all ? (
+          {share.value && budgets.gross_limit ? (
             <>
-              The gross exposure limit is <Money of={budgets.all} />.
+              The gross exposure limit is <Money of={budgets.gross_limit} />.
             </>
           ) : (
             'Leave the percentage empty to remove the exposure budget.'
@@ -96,8 +97,8 @@ function Change({ source, budgets, close }: { source: string; budgets: Budgets; 
           <input type="checkbox" checked={on} onChange={(event) => set_on(event.target.checked)} />
           Enforce budgets for all signal sources (a source without a budget cannot open positions)
         </label>
-        {change.problem && <Refused problem={change.problem} />}
-        <button className="main" disabled={!right || change.busy}>
+        {change.problem && <ErrorNotice problem={change.problem} />}
+        <button className="main" disabled={!is_valid || change.busy}>
           Save
         </button>
       </form>

@@ -13,15 +13,15 @@ import { Amount, Money } from '../parts/figures';
 import { SourceField } from '../parts/name_fields';
 import { NumberField, typed_percentage, useAmount, useNumber, usePercentage, type NumberInput } from '../parts/number_field';
 import { useWatch } from '../watch';
-import { Pay } from './pay';
+import { AmountDialog } from './pay';
 
 type Props = { investor: string; free: string; close: () => void };
 
-export function PutToWork({ investor, free, subscriptions, close }: Props & { subscriptions: string[] }): JSX.Element {
+export function AllocateCapital({ investor, free, subscriptions, close }: Props & { subscriptions: string[] }): JSX.Element {
   const [subscription, choose] = useState(subscriptions[0] ?? '');
   const pay = useRequest((key, amount: string) => command({ message: 'AllotCapital', investor, subscription, amount }, key));
   return (
-    <Pay
+    <AmountDialog
       title="Allocate capital"
       summary={(amount) => (
         <>
@@ -44,11 +44,11 @@ export function PutToWork({ investor, free, subscriptions, close }: Props & { su
           ))}
         </select>
       </label>
-    </Pay>
+    </AmountDialog>
   );
 }
 
-export function TakeBack({
+export function ReleaseCapital({
   investor,
   subscription,
   close,
@@ -59,7 +59,7 @@ export function TakeBack({
 }): JSX.Element {
   const pay = useRequest((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
   return (
-    <Pay
+    <AmountDialog
       title={`Release capital from ${subscription}`}
       summary={(amount) => (
         <>
@@ -72,7 +72,7 @@ export function TakeBack({
       close={close}
     >
       <p className="muted">Releasing capital closes no position, so you can release only cash that is not needed as margin.</p>
-    </Pay>
+    </AmountDialog>
   );
 }
 
@@ -93,9 +93,9 @@ function useSuggestion(input: NumberInput, text: string): void {
   }, [text]);
 }
 
-export function Follow({ investor, free, close }: Props): JSX.Element {
+export function AddSubscription({ investor, free, close }: Props): JSX.Element {
   const investor_name = useNames()(investor);
-  const known = useWatch('subscriptions').rows;
+  const existing = useWatch('subscriptions').rows;
   const configured = useProducts().answer?.products ?? [];
   const priced = useWatch('prices').rows;
   const [source, set_source] = useState('');
@@ -108,23 +108,26 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   const products = all.filter((name) => !traded || roles.some((role) => role.product === name));
   const product = products.includes(chosen) ? chosen : (products[0] ?? '');
   const capital = useAmount();
-  const common = useWatch('suggested-terms').rows.find((row) => row.source === source)?.terms;
+  const usual_terms = useWatch('suggested-terms').rows.find((row) => row.source === source)?.terms;
   // Only the user knows whether a program sends stops, so no value is suggested for its first follower.
   const stops_unknown = followed !== undefined && !followed.default_sizing;
   const risk = usePercentage();
-  useSuggestion(risk, typed_percentage(common?.risk_fraction ?? (followed ? followed.default_sizing?.risk_fraction : '0.01')));
+  useSuggestion(
+    risk,
+    typed_percentage(usual_terms?.risk_fraction ?? (followed ? followed.default_sizing?.risk_fraction : '0.01')),
+  );
   const leverage = useNumber();
-  useSuggestion(leverage, common?.leverage_max ?? '1');
+  useSuggestion(leverage, usual_terms?.leverage_max ?? '1');
   // A program needs no stop if it invests the whole capital.
   const stop_required =
-    common && (!stops_unknown || risk.value === common.risk_fraction)
-      ? common.stop_required
+    usual_terms && (!stops_unknown || risk.value === usual_terms.risk_fraction)
+      ? usual_terms.stop_required
       : !followed || (followed.default_sizing?.stop_required ?? risk.value !== '1');
   const follow = useRequest<CommandTold, [object]>((key, body) => command({ message: 'AddSubscription', ...body }, key));
   // The name is fixed at the first attempt, so that a retry cannot add a second subscription.
   const [attempt, set_attempt] = useState<{ product: string; name: string }>();
   const send = async (): Promise<void> => {
-    const names = known.map(({ subscription }) => subscription);
+    const names = existing.map(({ subscription }) => subscription);
     const subscription = attempt?.product === product ? attempt.name : fresh_name(investor, product, names);
     set_attempt({ product, name: subscription });
     const terms = { risk_fraction: risk.value, leverage_max: leverage.value, stop_required, active: true };
@@ -132,8 +135,8 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   };
   const summary = source && product && capital.value && risk.value && leverage.value && (
     <>
-      Allocate <Amount of={capital.value} /> of the cash of <InvestorName of={investor} /> to copy the {product} signals
-      of {source}, with a risk fraction of {percent(risk.value, 7)} and a maximum leverage of {leverage.value}×?
+      Allocate <Amount of={capital.value} /> of the cash of <InvestorName of={investor} /> to copy the {product} signals of{' '}
+      {source}, with a risk fraction of {percent(risk.value, 7)} and a maximum leverage of {leverage.value}×?
       {stops_unknown &&
         (stop_required
           ? ' Entries without a stop ratio will be denied.'
@@ -158,7 +161,7 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
           Capital (<Money of={free} /> available)
         </NumberField>
         <NumberField of={risk}>Risk fraction (% of capital)</NumberField>
-        {stops_unknown && !common && (
+        {stops_unknown && !usual_terms && (
           <p>
             The console cannot tell whether {source} sends stop ratios. To match its default backtest, enter 1 if every entry has
             one. Otherwise enter 100, which invests the whole capital. With any value but 100, entries without a stop ratio are
@@ -166,10 +169,10 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
           </p>
         )}
         <NumberField of={leverage}>Maximum leverage</NumberField>
-        {common && (
+        {usual_terms && (
           <p>
-            The usual terms of this source’s followers are a risk fraction of {percent(common.risk_fraction, 7)} and a maximum
-            leverage of {common.leverage_max}×.
+            The usual terms of this source’s followers are a risk fraction of {percent(usual_terms.risk_fraction, 7)} and a
+            maximum leverage of {usual_terms.leverage_max}×.
           </p>
         )}
         <SizingNote />

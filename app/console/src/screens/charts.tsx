@@ -1,9 +1,9 @@
 // Price charts of any product that the user may see. The choices are kept in the address.
 import { useStrategies } from '../request_strategy';
-import { sees_all, useMe } from '../me';
+import { is_staff, useMe } from '../me';
 import { PriceChart } from '../parts/price_chart';
-import { Shown } from '../parts/shown';
-import { go, useRoute } from '../route';
+import { WhenLoaded } from '../parts/shown';
+import { navigate, useRoute } from '../route';
 import { useWatch } from '../watch';
 
 export function Charts(): JSX.Element {
@@ -16,11 +16,11 @@ export function Charts(): JSX.Element {
       <header className="head">
         <h1>Price charts</h1>
       </header>
-      <Shown watch={prices} empty="No prices yet. Charts appear once a traded product has a price.">
+      <WhenLoaded watch={prices} empty="No prices yet. Charts appear once a traded product has a price.">
         {({ rows }) => {
           const products = <Choice label="Product" name="product" choices={rows.map((row) => row.product)} chosen={product} />;
-          if (sees_all(me)) return <OfSources product={product} products={products} />;
-          if (me.role === 'investor') return <OfSubscriptions product={product} products={products} />;
+          if (is_staff(me)) return <SourceChart product={product} products={products} />;
+          if (me.role === 'investor') return <SubscriptionChart product={product} products={products} />;
           return (
             <>
               <div className="chart-tools">{products}</div>
@@ -28,14 +28,14 @@ export function Charts(): JSX.Element {
             </>
           );
         }}
-      </Shown>
+      </WhenLoaded>
     </>
   );
 }
 
 type Props = { product: string; products: JSX.Element };
 
-function OfSources({ product, products }: Props): JSX.Element {
+function SourceChart({ product, products }: Props): JSX.Element {
   const { query } = useRoute();
   const strategies = useStrategies()
     .rows.filter(({ roles }) => roles.some((role) => role.product === product))
@@ -54,7 +54,7 @@ function OfSources({ product, products }: Props): JSX.Element {
   );
 }
 
-function OfSubscriptions({ product, products }: Props): JSX.Element {
+function SubscriptionChart({ product, products }: Props): JSX.Element {
   const { query } = useRoute();
   const own = useWatch('subscriptions', {}, 'now')
     .rows.filter((row) => row.product === product)
@@ -86,7 +86,7 @@ function Choice({
   const choose = (value: string): void => {
     const next = new URLSearchParams(query);
     next.set(name, value);
-    go({ query: next });
+    navigate({ query: next });
   };
   return (
     <label>

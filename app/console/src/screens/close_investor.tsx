@@ -1,19 +1,19 @@
 // The dialog that closes an investor's account and shows the progress. The closing continues if the dialog is dismissed.
 import { useContext, useEffect, useState } from 'react';
 import type { InvestorClosingResult } from '../api';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { rounded, sign } from '../decimal';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Amount, MoneyPlaces } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
 import { InvestorField } from '../parts/name_fields';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { to } from '../route';
 import { useWatch } from '../watch';
 
 const close_investor = (key: string, investor: string): Promise<InvestorClosingResult> =>
-  below('/close-investor', { investor }, key);
+  post_to_account('/close-investor', { investor }, key);
 
 export function CloseInvestor({ of = '', close }: { of?: string; close: () => void }): JSX.Element {
   const [investor, set_investor] = useState(of);
@@ -48,14 +48,14 @@ export function CloseInvestor({ of = '', close }: { of?: string; close: () => vo
 
 function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
   const places = useContext(MoneyPlaces);
-  const again = useRequest(() => close_investor(first.key, first.investor));
-  const { investor, closed, pending, paid, remaining, transfer, period, unsent } = again.answer ?? first;
+  const status_query = useRequest(() => close_investor(first.key, first.investor));
+  const { investor, closed, pending, paid, remaining, transfer, period, unsent } = status_query.answer ?? first;
   // Each status query adds a journal entry, so query only when a payout arrives instead of polling.
   const withdrawals = useWatch('investors').rows.find((row) => row.investor === investor)?.withdrawals;
   useEffect(() => {
-    if (!first.closed && withdrawals !== undefined) void again.run();
-  }, [first.closed, withdrawals, again.run]);
-  if (again.problem) return <Refused problem={again.problem} />;
+    if (!first.closed && withdrawals !== undefined) void status_query.run();
+  }, [first.closed, withdrawals, status_query.run]);
+  if (status_query.problem) return <ErrorNotice problem={status_query.problem} />;
   if (!closed)
     return (
       <>

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { ClosedSeal, PeriodToClose } from '../api';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { is_period, recent_periods } from '../periods';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { useWatch } from '../watch';
 
 export function ClosePeriod({ period: proposed, close }: { period?: string; close: () => void }): JSX.Element {
@@ -15,7 +15,7 @@ export function ClosePeriod({ period: proposed, close }: { period?: string; clos
   const [reason, set_reason] = useState('');
   const [allow_stale, set_allow_stale] = useState(false);
   const request = useRequest(async (key, body: PeriodToClose): Promise<Outcome> => {
-    const { seal, repeated } = await below<ClosedSeal>('/periods', body, key);
+    const { seal, repeated } = await post_to_account<ClosedSeal>('/periods', body, key);
     const closed = repeated ? `${seal.period} was already closed` : `${seal.period} is closed`;
     const remarks = seal.note === body.note ? [] : [`Every statement has this note: ${seal.note}`];
     return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks };

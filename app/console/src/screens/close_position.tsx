@@ -1,13 +1,13 @@
 // The dialog that closes one subscription's position at the market price.
 import { useState } from 'react';
 import type { FlattenTold, SubscriptionStatement } from '../api';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { sign, size } from '../decimal';
 import { ClosingPositions } from '../flatten';
 import { useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Quantity } from '../parts/figures';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 
 export function ClosePosition({ line }: { line: SubscriptionStatement }): JSX.Element | null {
@@ -26,7 +26,7 @@ export function ClosePosition({ line }: { line: SubscriptionStatement }): JSX.El
 
 function Confirmation({ line, close }: { line: SubscriptionStatement; close: () => void }): JSX.Element {
   const path = `/subscriptions/${encodeURIComponent(line.subscription)}/close`;
-  const request = useRequest((key) => below<FlattenTold>(path, { confirm: true }, key));
+  const request = useRequest((key) => post_to_account<FlattenTold>(path, { confirm: true }, key));
   return (
     <Dialog title={`Close the position of ${line.subscription}`} close={close}>
       {request.answer ? (
@@ -44,7 +44,7 @@ function Confirmation({ line, close }: { line: SubscriptionStatement; close: () 
           {line.active && (
             <p className="muted">The subscription stays active, so a later signal from {line.source} can open a new position.</p>
           )}
-          {request.problem && <Refused problem={request.problem} />}
+          {request.problem && <ErrorNotice problem={request.problem} />}
           <div className="row">
             <button onClick={close}>Cancel</button>
             <button className="stop" disabled={request.busy} onClick={() => void request.run()}>

@@ -1,12 +1,12 @@
 // The Cluster screen: the nodes, their connectivity, each account's leader, and leadership transfer.
 import { useState, type FormEvent } from 'react';
 import { request, useRequest, useFetched } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
-import { Polled, Empty, Refused } from '../parts/shown';
+import { Polled, Empty, ErrorNotice } from '../parts/shown';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
-import { span } from '../time';
+import { format_duration } from '../time';
 
 /** A node in the format of `tally cluster status --json`, as seen by the node that serves this page. */
 type Node = {
@@ -30,8 +30,8 @@ type Group = {
   parked: string; // the reason, if no node hosts the account
   members: { id: string; name: string; duty: string; match: number; suspect: boolean }[];
 };
-type Alone = { alone: true; accounts: string[]; pid: number };
-type Together = {
+type StandaloneStatus = { alone: true; accounts: string[]; pid: number };
+type ClusterStatus = {
   alone?: undefined;
   cluster: string;
   name: string;
@@ -43,7 +43,7 @@ type Together = {
 
 export function Cluster(): JSX.Element {
   const { at } = useRoute();
-  const cluster = useFetched<Alone | Together>('/cluster', 2000);
+  const cluster = useFetched<StandaloneStatus | ClusterStatus>('/cluster', 2000);
   return (
     <>
       <Polled of={cluster}>
@@ -58,7 +58,7 @@ export function Cluster(): JSX.Element {
               </Empty>
             </>
           ) : (
-            <Nodes of={answer} again={cluster.again} />
+            <Nodes of={answer} reload={cluster.reload} />
           )
         }
       </Polled>
@@ -67,19 +67,19 @@ export function Cluster(): JSX.Element {
   );
 }
 
-function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX.Element {
+function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void }): JSX.Element {
   const me = useMe();
   const [open, set_open] = useState<string | null>(); // the account whose leadership is being transferred, or null for all
   const nodes = by_name(cluster.nodes.filter(({ gone }) => !gone));
-  const away = nodes.filter(({ reachable }) => !reachable);
+  const unreachable = nodes.filter(({ reachable }) => !reachable);
   const voters = nodes.filter(({ duty }) => duty === 'voter' || duty === 'witness');
-  const spare = Math.ceil(voters.length / 2) - 1 - voters.filter(({ reachable }) => !reachable).length;
+  const failures_tolerated = Math.ceil(voters.length / 2) - 1 - voters.filter(({ reachable }) => !reachable).length;
   const ahead = cluster.clock_ahead_ms;
   return (
     <>
       <header className="head">
         <h1>Cluster {cluster.cluster}</h1>
-        {operates(me) && nodes.length > 1 && (
+        {is_operator(me) && nodes.length > 1 && (
           <button
             onClick={() => set_open(null)}
             title="Move all accounts to another server before you shut down or suspend a machine"
@@ -89,17 +89,17 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
         )}
       </header>
       <ul className="health" aria-label="Cluster health">
-        <li className={away.length ? 'bad' : ''}>
-          {away.length ? `Unreachable: ${away.map(({ name }) => name).join(', ')}` : 'All nodes are reachable'}
+        <li className={unreachable.length ? 'bad' : ''}>
+          {unreachable.length ? `Unreachable: ${unreachable.map(({ name }) => name).join(', ')}` : 'All nodes are reachable'}
         </li>
-        <li className={spare < 1 ? 'bad' : ''}>
-          {spare < 0
+        <li className={failures_tolerated < 1 ? 'bad' : ''}>
+          {failures_tolerated < 0
             ? 'Trading has stopped, because too few nodes are reachable. Restart or reconnect the unreachable nodes'
-            : spare === 0
+            : failures_tolerated === 0
               ? 'No redundancy: one node failure would stop trading'
-              : spare === 1
+              : failures_tolerated === 1
                 ? 'Trading continues if 1 node fails'
-                : `Trading continues if ${spare} nodes fail`}
+                : `Trading continues if ${failures_tolerated} nodes fail`}
         </li>
         {ahead !== undefined && (
           <li className={Math.abs(ahead) >= 250 ? 'bad' : ''}>
@@ -117,14 +117,14 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
           rows={cluster.groups}
           id={({ shard }) => shard}
           columns={[
-            { head: 'Account', cell: ({ shard }) => own_logs[shard] ?? shard },
+            { head: 'Account', cell: ({ shard }) => system_logs[shard] ?? shard },
             { head: 'Leader', cell: ({ leader }) => leader || <span className="loss">none</span> },
             { head: 'Committed entries', cell: ({ commit }) => commit, figure: true, wide: true },
             { head: 'Replicas', cell: (group) => <ReplicaList of={group} />, wide: true, grow: true },
             {
               head: '',
               cell: ({ shard }) =>
-                operates(me) && !(shard in own_logs) && nodes.length > 1 ? (
+                is_operator(me) && !(shard in system_logs) && nodes.length > 1 ? (
                   <button className="small" onClick={() => set_open(shard)} aria-label={`Transfer leadership of ${shard}`}>
                     Transfer…
                   </button>
@@ -166,14 +166,20 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
               wide: true,
               title: 'Heartbeats that did not arrive in time',
             },
-            { head: 'Role', cell: ({ duty }) => duties[duty] ?? duty, wide: true },
+            { head: 'Role', cell: ({ duty }) => role_labels[duty] ?? duty, wide: true },
             { head: 'Address', cell: ({ address }) => <span className="muted">{address}</span>, wide: true },
             { head: '', cell: ({ trouble }) => <span className="muted">{trouble}</span>, wide: true, grow: true },
           ]}
         />
       </section>
       {open !== undefined && (
-        <HandOver account={open} nodes={nodes} groups={cluster.groups} close={() => set_open(undefined)} again={again} />
+        <TransferLeadership
+          account={open}
+          nodes={nodes}
+          groups={cluster.groups}
+          close={() => set_open(undefined)}
+          reload={reload}
+        />
       )}
     </>
   );
@@ -181,12 +187,12 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
 
 const by_name = <Named extends { name: string }>(all: Named[]): Named[] => [...all].sort((a, b) => (a.name < b.name ? -1 : 1));
 
-const own_logs: { [shard: string]: string } = {
+const system_logs: { [shard: string]: string } = {
   accounts: 'account registry',
   system: 'cluster system log',
   users: 'users and tokens',
 };
-const duties: { [duty: string]: string } = {
+const role_labels: { [duty: string]: string } = {
   voter: 'voter',
   witness: 'witness (votes, but never leads)',
   learner: 'learner (catching up)',
@@ -198,7 +204,7 @@ const Reachability = ({ of: { self, reachable, heard_ago_ms } }: { of: Node }): 
   ) : reachable ? (
     <>yes</>
   ) : (
-    <span className="loss">no{!!heard_ago_ms && `, for ${span(heard_ago_ms)}`}</span>
+    <span className="loss">no{!!heard_ago_ms && `, for ${format_duration(heard_ago_ms)}`}</span>
   );
 
 /** The replicas of an account. Only the leader knows the replication progress of the others. */
@@ -218,31 +224,31 @@ const ReplicaList = ({ of: { members, commit, parked } }: { of: Group }): JSX.El
     </span>
   );
 
-function HandOver({
+function TransferLeadership({
   account,
   nodes,
   groups,
   close,
-  again,
+  reload,
 }: {
   account: string | null;
   nodes: Node[];
   groups: Group[];
   close: () => void;
-  again: () => void;
+  reload: () => void;
 }): JSX.Element {
   const leader = groups.find(({ shard }) => shard === account)?.leader;
-  const able = nodes.filter(({ name, duty, reachable }) => duty === 'voter' && reachable && name !== leader);
-  const [to, set_to] = useState(able[0]?.name ?? '');
-  const hand = useRequest((_key, payload: object) => request<object>('POST', '/cluster/leader', payload));
+  const candidates = nodes.filter(({ name, duty, reachable }) => duty === 'voter' && reachable && name !== leader);
+  const [to, set_to] = useState(candidates[0]?.name ?? '');
+  const transfer = useRequest((_key, payload: object) => request<object>('POST', '/cluster/leader', payload));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await hand.run({ to, ...(account !== null && { account }) })) again();
+    if (await transfer.run({ to, ...(account !== null && { account }) })) reload();
   };
-  const what = account ?? 'all accounts';
-  if (hand.answer)
+  const subject = account ?? 'all accounts';
+  if (transfer.answer)
     return (
-      <Dialog title={`Transferring leadership of ${what} to ${to}`} close={close}>
+      <Dialog title={`Transferring leadership of ${subject} to ${to}`} close={close}>
         <p role="status">
           The new leader (the node that trades for the account) takes over once the status of every order is known, usually within
           a second. Changing the leader never loses an order or executes one twice.
@@ -253,24 +259,24 @@ function HandOver({
       </Dialog>
     );
   return (
-    <Dialog title={`Transfer leadership of ${what}`} close={close}>
+    <Dialog title={`Transfer leadership of ${subject}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <label>
           {' '}
           New leader
           <select value={to} onChange={(event) => set_to(event.target.value)}>
-            {able.map(({ name, address }) => (
+            {candidates.map(({ name, address }) => (
               <option key={name} value={name}>
                 {name}, {address}
               </option>
             ))}
           </select>
         </label>
-        {able.length === 0 && (
+        {candidates.length === 0 && (
           <p className="muted">No other node that can become the leader is reachable. Start or reconnect another node first.</p>
         )}
-        {hand.problem && <Refused problem={hand.problem} />}
-        <button className="main" disabled={!to || hand.busy}>
+        {transfer.problem && <ErrorNotice problem={transfer.problem} />}
+        <button className="main" disabled={!to || transfer.busy}>
           Transfer leadership
         </button>
       </form>

@@ -1,6 +1,6 @@
 // The versions of the account's configuration, and who changed what.
 import type { BundleChange, ConfigHistory, ConfigVersion } from '../api';
-import { of_account } from '../configuration';
+import { account_path } from '../configuration';
 import { Polled, Empty } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
@@ -18,7 +18,7 @@ const author_text = (row: ConfigVersion): string =>
   (row.reason && `: ${row.reason}`);
 
 export function ConfigVersions(): JSX.Element {
-  const history = useFetched<ConfigHistory>(of_account('/config/history'));
+  const history = useFetched<ConfigHistory>(account_path('/config/history'));
   return (
     <section className="wrapping">
       <Polled of={history}>

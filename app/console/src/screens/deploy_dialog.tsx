@@ -1,25 +1,25 @@
 // The dialog that deploys, rolls back or removes a strategy. It applies exactly the change that it has shown and validated.
 import { useEffect, useState } from 'react';
 import type { ConfigResult, DeploymentRequest, Deployments } from '../api';
-import { compared } from '../backtest_result';
-import { of_account, reload_notice } from '../configuration';
+import { line_diff } from '../backtest_result';
+import { account_path, reload_notice } from '../configuration';
 import { TextField } from '../parts/command_dialog';
 import { Dialog } from '../parts/dialog';
-import { Loading, Refused } from '../parts/shown';
-import { below, request, useRequest } from '../request';
+import { Loading, ErrorNotice } from '../parts/shown';
+import { post_to_account, request, useRequest } from '../request';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
-import { Changed } from './backtest';
+import { TextDiff } from './backtest';
 
 export type StrategyChange = Omit<DeploymentRequest, 'base'>;
 type Preview = { body: DeploymentRequest; result: ConfigResult; before: string; after: string };
 
 async function preview_of(key: string, strategy: string, change: StrategyChange): Promise<Preview> {
-  const read = (version = '0') => request<Deployments>('GET', of_account(`/deployments?version=${version}`));
+  const read = (version = '0') => request<Deployments>('GET', account_path(`/deployments?version=${version}`));
   const text_in = ({ strategies }: Deployments): string => strategies.find((row) => row.strategy === strategy)?.text ?? '';
   const in_force = await read();
   const body = { ...change, base: in_force.version };
-  const result = await below<ConfigResult>('/deployments', { ...body, dry_run: true }, key);
+  const result = await post_to_account<ConfigResult>('/deployments', { ...body, dry_run: true }, key);
   const after = change.rollback ? text_in(await read(change.rollback.version)) : (change.draft?.text ?? '');
   return { body, result, before: text_in(in_force), after };
 }
@@ -30,7 +30,7 @@ export function DeployDialog({ strategy, change, done, close }: Props): JSX.Elem
   const { account } = useRoute();
   const [reason, set_reason] = useState('');
   const trial = useRequest(preview_of);
-  const apply = useRequest((key, body: DeploymentRequest) => below<ConfigResult>('/deployments', body, key).then(done));
+  const apply = useRequest((key, body: DeploymentRequest) => post_to_account<ConfigResult>('/deployments', body, key).then(done));
   useEffect(() => void trial.run(strategy, change), []);
   const [verb, noun] = change.remove
     ? ['Remove', 'removal']
@@ -40,7 +40,7 @@ export function DeployDialog({ strategy, change, done, close }: Props): JSX.Elem
   const preview = trial.answer;
   return (
     <Dialog title={`${verb} ${strategy} in ${account}`} close={close} className="deploy">
-      {trial.problem ? <Refused problem={trial.problem} /> : !preview && <Loading />}
+      {trial.problem ? <ErrorNotice problem={trial.problem} /> : !preview && <Loading />}
       {preview?.result.outcome === 'unchanged' && <p>This version is already running.</p>}
       {preview?.result.outcome === 'valid' && (
         <div className="fields">
@@ -48,7 +48,7 @@ export function DeployDialog({ strategy, change, done, close }: Props): JSX.Elem
           <TextField value={reason} set={set_reason}>
             Reason (optional)
           </TextField>
-          {apply.problem && <Refused problem={apply.problem} />}
+          {apply.problem && <ErrorNotice problem={apply.problem} />}
           <button className="main" disabled={apply.busy} onClick={() => void apply.run({ ...preview.body, reason })}>
             Confirm {noun}
           </button>
@@ -64,7 +64,7 @@ function Effects({ strategy, of: { result, before, after } }: { strategy: string
   const settings = result.changes.filter(({ file, key }) => file === 'profile.yaml' && /\]\.(?!file$)/.test(key));
   return (
     <>
-      <Changed lines={compared(after, before)} />
+      <TextDiff lines={line_diff(after, before)} />
       <ul>
         {settings.map((setting) => (
           <li key={setting.key}>

@@ -6,16 +6,16 @@ import { day_end, day_start } from '../configuration';
 import { ChoiceField } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
 import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
-import { Refused } from '../parts/shown';
-import { below, useRequest } from '../request';
-import { go, to, useRoute } from '../route';
+import { ErrorNotice } from '../parts/shown';
+import { post_to_account, useRequest } from '../request';
+import { navigate, to, useRoute } from '../route';
 import { sentence } from '../rules';
-import { BacktestNotes, Comparison, Earned, Failed } from './backtest';
-import { over, Progress, RunLoader } from './run_parts';
+import { BacktestNotes, Comparison, BacktestResults, Failed } from './backtest';
+import { has_finished, Progress, RunLoader } from './run_parts';
 
 async function start_backtests(key: string, body: DraftBacktestRequest): Promise<DraftBacktests> {
-  const runs = await below<DraftBacktests>('/drafts/backtest', body, key);
-  go({ query: new URLSearchParams({ edit: '', run: runs.draft, with: runs.running ?? '' }) }, true);
+  const runs = await post_to_account<DraftBacktests>('/drafts/backtest', body, key);
+  navigate({ query: new URLSearchParams({ edit: '', run: runs.draft, with: runs.running ?? '' }) }, true);
   return runs;
 }
 
@@ -83,7 +83,7 @@ export function DraftBacktestForm({ draft, products }: { draft?: StrategyDraft; 
       <button disabled={!body || start.busy} onClick={() => body && void start.run(body)}>
         Run backtest
       </button>
-      {start.problem && <Refused problem={start.problem} />}
+      {start.problem && <ErrorNotice problem={start.problem} />}
       {start.answer?.problem && <p className="refused">The running version was not tested: {sentence(start.answer.problem)}</p>}
     </>
   );
@@ -107,7 +107,7 @@ export function DraftResults({ text }: { text: string }): JSX.Element | null {
 }
 
 function Results({ text, draft, running }: { text: string; draft: RunDetail; running?: RunDetail }): JSX.Element {
-  const unfinished = [draft, running].find((detail) => detail && !over(detail.run));
+  const unfinished = [draft, running].find((detail) => detail && !has_finished(detail.run));
   const section = useRef<HTMLElement>(null);
   useEffect(() => {
     if (!document.activeElement?.closest('.code-editor')) section.current?.scrollIntoView();
@@ -136,7 +136,7 @@ function Finished({ draft, running }: { draft: RunDetail; running?: RunDetail })
       {compares ? (
         <Comparison first={draft} second={running} names={['Draft', 'Running']} />
       ) : (
-        <Earned of={draft} result={draft.result} />
+        <BacktestResults of={draft} result={draft.result} />
       )}
     </>
   );

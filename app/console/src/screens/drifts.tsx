@@ -2,10 +2,10 @@
 import { useContext, useEffect, useRef, useState } from 'react';
 import type { DriftRow as Drift, ReconciliationReport } from '../api';
 import { differences_of, no_differences } from '../differences';
-import { below, useRequest } from '../request';
-import { operates, useMe } from '../me';
+import { post_to_account, useRequest } from '../request';
+import { is_operator, useMe } from '../me';
 import { Currency, MoneyPlaces } from '../parts/figures';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
@@ -18,7 +18,7 @@ export function Reconciliation(): JSX.Element {
   const overview = useWatch('').row;
   const places = useContext(MoneyPlaces);
   const differences = overview ? differences_of(overview, places) : [];
-  const compare = useRequest((key) => below<ReconciliationReport>('/reconciliations', {}, key));
+  const compare = useRequest((key) => post_to_account<ReconciliationReport>('/reconciliations', {}, key));
   const open = drifts.rows.filter((drift) => drift.open);
   // Discard the displayed result once the list of breaks contradicts it, even if another console or reconciliation changed the
   // list.
@@ -44,13 +44,13 @@ export function Reconciliation(): JSX.Element {
             ))}
           </ul>
         )}
-        {operates(me) && !at && (
+        {is_operator(me) && !at && (
           <button onClick={() => void compare.run()} disabled={compare.busy}>
             {compare.busy ? 'Waiting for the broker…' : 'Reconcile now'}
           </button>
         )}
       </div>
-      {compare.problem && <Refused problem={compare.problem} />}
+      {compare.problem && <ErrorNotice problem={compare.problem} />}
       <div role="status">
         {compare.answer?.lines.map((line) => (
           <p key={line} className="lead">
@@ -85,7 +85,7 @@ function Drifts({ open }: { open: Drift[] }): JSX.Element {
                 <When at={drift.first_seen} date />
               </span>
             </span>
-            {operates(me) && !at && <button onClick={() => choose(drift)}>Assign…</button>}
+            {is_operator(me) && !at && <button onClick={() => choose(drift)}>Assign…</button>}
           </li>
         ))}
       </ul>

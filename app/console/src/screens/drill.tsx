@@ -1,10 +1,10 @@
 // The page of one failure drill: its progress while it runs, and then the verdict on each guarantee.
 import type { RunDetail } from '../api';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Figures } from '../parts/figures';
 import { drill_title } from './drill_title';
 import { DrillTree, seconds } from './drill_tree';
-import { Files, Progress, RunHead, RunOutput, RunLoader, over, useStart } from './run_parts';
+import { Files, Progress, RunHead, RunOutput, RunLoader, has_finished, useStart } from './run_parts';
 
 type Verdict = { invariant: string; claim: string; finding: 'held' | 'broken' | 'not_judged'; why: string };
 type Report = {
@@ -18,26 +18,28 @@ type Report = {
 };
 const is_report = (of: unknown): of is Report => typeof of === 'object' && of !== null && 'verdicts' in of;
 
-export const Drill = ({ id }: { id: string }): JSX.Element => <RunLoader id={id}>{(detail) => <One of={detail} />}</RunLoader>;
+export const Drill = ({ id }: { id: string }): JSX.Element => (
+  <RunLoader id={id}>{(detail) => <DrillPage of={detail} />}</RunLoader>
+);
 
-function One({ of: { run, asked, result, said, files } }: { of: RunDetail }): JSX.Element {
+function DrillPage({ of: { run, asked, result, said, files } }: { of: RunDetail }): JSX.Element {
   const me = useMe();
   const start = useStart('drills');
   return (
     <>
       <RunHead of={{ ...run, title: drill_title(run.title) }} back="drills">
-        {operates(me) && (
+        {is_operator(me) && (
           <button disabled={start.busy} onClick={() => void start.run(asked)}>
             Run again
           </button>
         )}
       </RunHead>
-      {!over(run) && <Progress of={run} />}
-      {over(run) && <p className={`verdict ${run.state}`}>{run.outcome}</p>}
+      {!has_finished(run) && <Progress of={run} />}
+      {has_finished(run) && <p className={`verdict ${run.state}`}>{run.outcome}</p>}
       <DrillTree of={run} />
-      {!over(run) && <Happening lines={said} />}
+      {!has_finished(run) && <LiveOutput lines={said} />}
       {is_report(result) && <DrillReport of={result} />}
-      {over(run) && (
+      {has_finished(run) && (
         <section className="run-rest">
           <RunOutput lines={said} open={!is_report(result)} />
           <Files of={run} files={files} />
@@ -47,7 +49,7 @@ function One({ of: { run, asked, result, said, files } }: { of: RunDetail }): JS
   );
 }
 
-const Happening = ({ lines }: { lines: string[] }): JSX.Element => (
+const LiveOutput = ({ lines }: { lines: string[] }): JSX.Element => (
   <ol className="happening" aria-live="polite">
     {lines.map((line, index) => (
       <li key={index}>{line.trim()}</li>
@@ -56,7 +58,7 @@ const Happening = ({ lines }: { lines: string[] }): JSX.Element => (
 );
 
 const marks = { held: '✓', broken: '✕', not_judged: '–' };
-const words = { held: 'Passed', broken: 'Failed', not_judged: 'Not checked' };
+const finding_labels = { held: 'Passed', broken: 'Failed', not_judged: 'Not checked' };
 const order = { broken: 0, held: 1, not_judged: 2 };
 
 function DrillReport({ of: { faults, timings, counts, nodes, verdicts } }: { of: Report }): JSX.Element {
@@ -83,7 +85,7 @@ function DrillReport({ of: { faults, timings, counts, nodes, verdicts } }: { of:
           .sort((a, b) => order[a.finding] - order[b.finding])
           .map(({ invariant, claim, finding, why }) => (
             <li key={invariant} className={finding}>
-              <span aria-label={words[finding]} title={words[finding]}>
+              <span aria-label={finding_labels[finding]} title={finding_labels[finding]}>
                 {marks[finding]}
               </span>
               <strong>{`${claim[0]?.toUpperCase()}${claim.slice(1)}`}</strong>

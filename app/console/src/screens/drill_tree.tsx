@@ -1,22 +1,25 @@
 // The supervision tree of a drill's own cluster. It follows the drill, unless the user selects an earlier phase.
 import { useState } from 'react';
 import type { Run, SupervisionRow } from '../api';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { TreeTable } from '../parts/supervision_tree';
 import { useFetched } from '../request';
-import { over } from './run_parts';
+import { has_finished } from './run_parts';
 
 type Phase = { at: string; summary: string; rows: SupervisionRow[] };
 
 export const seconds = (ms: number): string => (ms < 0 ? 'never' : `${(ms / 1000).toFixed(1)} s`);
 
 export function DrillTree({ of: run }: { of: Run }): JSX.Element | null {
-  const { answer: phases = [], problem } = useFetched<Phase[]>(`/runs/${run.id}/files/tree.json`, over(run) ? 'once' : 400);
+  const { answer: phases = [], problem } = useFetched<Phase[]>(
+    `/runs/${run.id}/files/tree.json`,
+    has_finished(run) ? 'once' : 400,
+  );
   const [chosen, choose] = useState<string>();
   const latest = phases[phases.length - 1];
   const shown = phases.find(({ at }) => at === chosen) ?? latest;
   // The file does not exist until the drill's nodes have started.
-  if (!shown) return problem && problem.status !== 404 ? <Refused problem={problem} /> : null;
+  if (!shown) return problem && problem.status !== 404 ? <ErrorNotice problem={problem} /> : null;
   return (
     <section className="drill-tree">
       <h2>Supervision tree of the test cluster</h2>

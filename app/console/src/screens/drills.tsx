@@ -2,20 +2,20 @@
 import { useState } from 'react';
 import type { DrillOffered, Run, RunChoices } from '../api';
 import { useFetched } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { useFilter } from '../parts/filter';
-import { Loading, Refused } from '../parts/shown';
+import { Loading, ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { Drill } from './drill';
 import { drill_title } from './drill_title';
-import { Standing, over, useRuns, useStart } from './run_parts';
+import { RunStatus, has_finished, useRuns, useStart } from './run_parts';
 
 export function Drills(): JSX.Element {
   const {
-    rest: [which],
+    rest: [run_id],
   } = useRoute();
-  return which ? <Drill key={which} id={which} /> : <All />;
+  return run_id ? <Drill key={run_id} id={run_id} /> : <DrillList />;
 }
 
 const groups: { title: string; of: RegExp }[] = [
@@ -27,18 +27,18 @@ const groups: { title: string; of: RegExp }[] = [
 ];
 const group_of = ({ name }: DrillOffered): string => groups.find(({ of }) => of.test(name))!.title;
 
-function All(): JSX.Element {
+function DrillList(): JSX.Element {
   const me = useMe();
   const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 'once');
   const { runs = [] } = useRuns('drill');
   const start = useStart('drills');
   const [nodes, set_nodes] = useState(3);
   const all = choices?.drills ?? [];
-  const able = all.filter(({ missing }) => missing === '');
-  const [found, filter] = useFilter(able, (drill) => `${drill.name} ${drill.what} ${group_of(drill)}`);
-  const now = runs.filter((run) => !over(run)).reverse();
-  const hold = ({ name, nodes: least }: DrillOffered): void =>
-    void start.run({ kind: 'drill', drill: name, nodes: Math.max(least, nodes) });
+  const available = all.filter(({ missing }) => missing === '');
+  const [found, filter] = useFilter(available, (drill) => `${drill.name} ${drill.what} ${group_of(drill)}`);
+  const active_runs = runs.filter((run) => !has_finished(run)).reverse();
+  const start_drill = ({ name, nodes: nodes_min }: DrillOffered): void =>
+    void start.run({ kind: 'drill', drill: name, nodes: Math.max(nodes_min, nodes) });
   return (
     <>
       <h1>Drills</h1>
@@ -47,21 +47,21 @@ function All(): JSX.Element {
         Each failure test checks that no command was lost, no order was sent twice and no risk limit was exceeded. Failure tests
         never affect your real accounts.
       </p>
-      {problem && <Refused problem={problem} />}
-      {start.problem && <Refused problem={start.problem} />}
+      {problem && <ErrorNotice problem={problem} />}
+      {start.problem && <ErrorNotice problem={start.problem} />}
       {!choices && !problem && <Loading />}
-      {now.length > 0 && (
+      {active_runs.length > 0 && (
         <section>
           <h2>In progress</h2>
           <ul className="drills">
-            {now.map((run) => (
+            {active_runs.map((run) => (
               <li key={run.id}>
                 <h3>
                   <a className="link" href={to('drills', run.id)}>
                     {drill_title(run.title)}
                   </a>
                 </h3>
-                <Standing of={run} />
+                <RunStatus of={run} />
               </li>
             ))}
           </ul>
@@ -69,7 +69,7 @@ function All(): JSX.Element {
       )}
       {choices && (
         <div className="drills-head">
-          {operates(me) && (
+          {is_operator(me) && (
             <label>
               Cluster size
               <select value={nodes} onChange={({ target }) => set_nodes(Number(target.value))}>
@@ -92,8 +92,8 @@ function All(): JSX.Element {
                 <Row
                   key={drill.name}
                   of={drill}
-                  last={runs.find((run) => run.title === drill.name && over(run))}
-                  start={operates(me) ? hold : undefined}
+                  last={runs.find((run) => run.title === drill.name && has_finished(run))}
+                  start={is_operator(me) ? start_drill : undefined}
                   busy={start.busy}
                 />
               ))}
@@ -101,9 +101,9 @@ function All(): JSX.Element {
           </section>
         );
       })}
-      {able.length < all.length && (
+      {available.length < all.length && (
         <details className="run-rest">
-          <summary>Unavailable on this machine ({all.length - able.length})</summary>
+          <summary>Unavailable on this machine ({all.length - available.length})</summary>
           <ul className="drills">
             {all
               .filter(({ missing }) => missing !== '')
@@ -123,9 +123,9 @@ function All(): JSX.Element {
   );
 }
 
-type RowOf = { of: DrillOffered; last: Run | undefined; start: ((drill: DrillOffered) => void) | undefined; busy: boolean };
+type RowProps = { of: DrillOffered; last: Run | undefined; start: ((drill: DrillOffered) => void) | undefined; busy: boolean };
 
-const Row = ({ of: drill, last, start, busy }: RowOf): JSX.Element => (
+const Row = ({ of: drill, last, start, busy }: RowProps): JSX.Element => (
   <li>
     <div>
       <h3>{drill_title(drill.name)}</h3>
@@ -133,7 +133,7 @@ const Row = ({ of: drill, last, start, busy }: RowOf): JSX.Element => (
     </div>
     {last && (
       <a href={to('drills', last.id)} className="last">
-        <Standing of={last} /> <When at={last.asked_at} date seconds={false} />
+        <RunStatus of={last} /> <When at={last.asked_at} date seconds={false} />
       </a>
     )}
     {start && (

@@ -1,15 +1,15 @@
 // The page of one journal entry, with its causes and its effects.
 import type { EntryStory, EventRow } from '../api';
-import { in_short } from '../message_text';
-import { beside, ActorPanel } from '../parts/actor';
+import { fields_summary } from '../message_text';
+import { actor_panel_url, ActorPanel } from '../parts/actor';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { State } from '../parts/state';
 import { When } from '../parts/when';
-import { here, to, write } from '../route';
+import { current_route, to, format_route } from '../route';
 import { useWatch } from '../watch';
-import { said_by } from './said_by';
+import { author_of } from './said_by';
 
 export function EntryPage({ entry }: { entry: string }): JSX.Element {
   const story = useWatch('entries/{entry}', { entry });
@@ -33,18 +33,18 @@ export function EntryPage({ entry }: { entry: string }): JSX.Element {
           </a>
         )}
       </header>
-      <Shown
+      <WhenLoaded
         watch={story}
         empty="The journal (the account’s event log) has no entry with that number. Choose an entry on the Journal screen."
       >
-        {({ row }) => row && <Story of={row} entry={entry} />}
-      </Shown>
+        {({ row }) => row && <CausesAndEffects of={row} entry={entry} />}
+      </WhenLoaded>
       <ActorPanel />
     </>
   );
 }
 
-function Story({
+function CausesAndEffects({
   of: { events, causes, followed, events_in_all, more_followed },
   entry,
 }: {
@@ -75,7 +75,7 @@ function Story({
         <h2>Events</h2>
         <p className="muted">
           <When at={first?.at} date />.{' '}
-          <a className="link" href={write({ ...here(), at: entry })}>
+          <a className="link" href={format_route({ ...current_route(), at: entry })}>
             View the account as it was at that time
           </a>
         </p>
@@ -103,9 +103,9 @@ const Lines = ({ of: rows }: { of: EventRow[] }): JSX.Element => (
       <li key={row.offset}>
         <EntryLink entry={row.offset} />
         <span>
-          <strong>{row.message}</strong> <span className="muted">{in_short(row.body)}</span>
+          <strong>{row.message}</strong> <span className="muted">{fields_summary(row.body)}</span>
         </span>
-        <span className="faint wide">{said_by(row)}</span>
+        <span className="faint wide">{author_of(row)}</span>
       </li>
     ))}
   </ol>
@@ -121,7 +121,7 @@ function Event({ of: event }: { of: EventRow }): JSX.Element {
           {event.stream ? (
             <>
               emitted by{' '}
-              <a className="link" href={beside(event.stream)}>
+              <a className="link" href={actor_panel_url(event.stream)}>
                 {event.stream}
               </a>
             </>

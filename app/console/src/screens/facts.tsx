@@ -1,10 +1,11 @@
-// Dividends, splits, charges and settlements: the register, each one's allocation, and the dialogs that book and reverse them.
+// Facts are corporate actions and payments that are not trades, such as splits and dividends. This file has their list, each
+// one's allocation to investors, and the dialogs that book and reverse them.
 import { useState } from 'react';
 import type { FactKind, FactListRow, FactToBook } from '../api';
-import { Shown } from '../parts/shown';
-import { below, useRequest } from '../request';
+import { WhenLoaded } from '../parts/shown';
+import { post_to_account, useRequest } from '../request';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { AccountDay, DatedText } from '../parts/calendar';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
@@ -53,9 +54,9 @@ export function Facts({ facts }: { facts: Page<FactListRow> }): JSX.Element {
 export function Fact({ facts: { watch }, number }: { facts: Page<FactListRow>; number: string }): JSX.Element {
   const rows = watch.rows.filter((row) => row.number === number);
   return (
-    <Shown watch={{ ...watch, rows }} empty={`Fact ${number} is not among the recent ones. See tally fact show.`}>
+    <WhenLoaded watch={{ ...watch, rows }} empty={`Fact ${number} is not among the recent ones. See tally fact show.`}>
       {() => rows[0] && <FactPage of={rows[0]} />}
-    </Shown>
+    </WhenLoaded>
   );
 }
 
@@ -71,7 +72,7 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
           <Breadcrumb href={to('facts')} title="Account facts" />
           {title_of(row)}
         </h1>
-        {operates(me) && !at && row.status !== 'reversed' && <button onClick={() => set_reversing(true)}>{verb}…</button>}
+        {is_operator(me) && !at && row.status !== 'reversed' && <button onClick={() => set_reversing(true)}>{verb}…</button>}
       </header>
       <p className="lead">
         Fact {row.number} is {row.status}, effective <DatedText of={row.fact.effective_at} />
@@ -92,7 +93,7 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
 export function BookFact({ close }: { close: () => void }): JSX.Element {
   const [kind, set_kind] = useState<FactKind>('dividend');
   const [typed, set_typed] = useState<Record<string, string>>({});
-  const book = useRequest((key, body: FactToBook) => below<Outcome>('/facts', body, key));
+  const book = useRequest((key, body: FactToBook) => post_to_account<Outcome>('/facts', body, key));
   const products = useWatch('prices').rows.map((row) => row.product);
   const { date = '', fields: own = [] } = fact_forms[kind] ?? {};
   const fields: FactField[] = [{ name: 'date', label: date, type: 'date', required: true }, ...own];

@@ -5,14 +5,14 @@ import { InvestorName, useNames } from '../parts/investor_name';
 import { command, useRequest } from '../request';
 import { percent, sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import type { NameOf } from '../names';
 import { ChoiceField, CommandDialog } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
 import { Money } from '../parts/figures';
 import { InvestorField, SourceField } from '../parts/name_fields';
 import { NumberField, typed_percentage, usePercentage } from '../parts/number_field';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { Table, type Column } from '../parts/table';
 import { to, useRoute } from '../route';
 import { read_percentage } from '../typed_number';
@@ -57,14 +57,14 @@ export function Fees(): JSX.Element {
     <>
       <header className="head">
         <h1>Fees</h1>
-        {operates(me) && !at && <button onClick={() => set_open('terms')}>Set a fee…</button>}
-        {operates(me) && !at && terms.rows.length > 0 && <button onClick={() => set_open('charge')}>Charge now…</button>}
+        {is_operator(me) && !at && <button onClick={() => set_open('terms')}>Set a fee…</button>}
+        {is_operator(me) && !at && terms.rows.length > 0 && <button onClick={() => set_open('charge')}>Charge now…</button>}
       </header>
       {open === 'terms' && <SetFee close={close} />}
       {open === 'charge' && <ChargeFees close={close} />}
       <section>
         <h2>Terms</h2>
-        <Shown watch={terms} empty="No fees are set. Investors pay only their share of the broker’s costs.">
+        <WhenLoaded watch={terms} empty="No fees are set. Investors pay only their share of the broker’s costs.">
           {({ rows }) => (
             <ul className="plain terms-list">
               {rows.map((row) => (
@@ -77,11 +77,11 @@ export function Fees(): JSX.Element {
               ))}
             </ul>
           )}
-        </Shown>
+        </WhenLoaded>
       </section>
       <section>
         <h2>Balances</h2>
-        <Shown watch={balances} empty="No fee has accrued yet. Fees accrue at the end of each day and before each payout.">
+        <WhenLoaded watch={balances} empty="No fee has accrued yet. Fees accrue at the end of each day and before each payout.">
           {({ rows }) => (
             <Table
               label="Fee balances"
@@ -104,7 +104,7 @@ export function Fees(): JSX.Element {
               ]}
             />
           )}
-        </Shown>
+        </WhenLoaded>
       </section>
     </>
   );

@@ -11,8 +11,8 @@ export function FirstSteps({ of: row }: { of: Overview }): JSX.Element | null {
   const signals = useWatch('signals', { limit: '1' });
   const subscription = subscriptions.rows.length > 0;
   const signal = signals.rows.length > 0;
-  const known = subscriptions.offset !== undefined && signals.offset !== undefined;
-  if (!known || (row.investors && subscription && signal)) return null;
+  const loaded = subscriptions.offset !== undefined && signals.offset !== undefined;
+  if (!loaded || (row.investors && subscription && signal)) return null;
   return <Steps key={row.account} of={row} subscription={subscription} signal={signal} />;
 }
 

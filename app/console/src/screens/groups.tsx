@@ -1,9 +1,10 @@
-// Rotation groups: one pool of capital and a number of slots for the signals of one source in many products.
+// Rotation groups. A group follows one signal source in many products with one pool of capital. Each open position takes one of
+// its slots.
 import { useState } from 'react';
 import type { GroupRow } from '../api';
 import { command, useRequest } from '../request';
 import { sign, size } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
 import { useNames } from '../parts/investor_name';
@@ -53,10 +54,10 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
   const leverage = useNumber('1');
   const add = useRequest((key, body: object) => command({ message: 'AddGroup', investor, ...body }, key));
   const products = products_in(listed);
-  const named = products.length > 30 ? `${products.length} products` : products.join(', ');
+  const product_list = products.length > 30 ? `${products.length} products` : products.join(', ');
   const summary = group && source && products.length > 0 && capital.value && slots.value && leverage.value && (
     <>
-      Reserve <Amount of={capital.value} /> of the cash of {name} to follow {source} in {named}, with at most{' '}
+      Reserve <Amount of={capital.value} /> of the cash of {name} to follow {source} in {product_list}, with at most{' '}
       {slots.value} positions at a leverage of up to {leverage.value}×?
     </>
   );
@@ -124,7 +125,7 @@ function ChangeGroup({ of: row, close }: { of: GroupRow; close: () => void }): J
       close={close}
     >
       <NumberField of={slots}>Slots</NumberField>
-      {operates(me) && (
+      {is_operator(me) && (
         <>
           <NumberField of={capital}>Capital to add (negative to release)</NumberField>
           <TextField value={listed} set={set_listed}>

@@ -4,7 +4,7 @@ import { negative, sign, size } from '../decimal';
 import { useMe } from '../me';
 import { Gain, Money, Price, Quantity } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
@@ -18,8 +18,8 @@ import { SourceRecord } from './track_record';
 type Props = { line: SubscriptionStatement; holding: Holding | undefined; investor: string; open: boolean };
 
 export function HoldingRow({ line, holding, investor, open }: Props): JSX.Element {
-  const held = sign(line.position);
-  const explains = holding?.reason && (open || holding.needs_attention || !held);
+  const direction = sign(line.position);
+  const shows_reason = holding?.reason && (open || holding.needs_attention || !direction);
   return (
     <article className={`holding${open ? ' open' : ''}`}>
       <div>
@@ -34,23 +34,24 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
             {!line.active && line.source !== 'delivered' && ', disabled'}
           </span>
         </h3>
-        {held !== 0 && (
+        {direction !== 0 && (
           <p className="muted">
-            {held > 0 ? 'Long' : 'Short'} <Quantity of={size(line.position)} />, market value <Money of={line.market_value} />
+            {direction > 0 ? 'Long' : 'Short'} <Quantity of={size(line.position)} />, market value{' '}
+            <Money of={line.market_value} />
           </p>
         )}
-        {explains && <p className={holding.needs_attention ? 'loss' : 'muted'}>{holding.reason}</p>}
+        {shows_reason && <p className={holding.needs_attention ? 'loss' : 'muted'}>{holding.reason}</p>}
       </div>
       <div className="right">
         <Money of={line.virtual_capital} />
         <Gain of={line.result} />
       </div>
-      {open && holding && <Behind line={line} holding={holding} />}
+      {open && holding && <HoldingDetails line={line} holding={holding} />}
     </article>
   );
 }
 
-function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holding }): JSX.Element {
+function HoldingDetails({ line, holding }: { line: SubscriptionStatement; holding: Holding }): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const fills = useWatch('fills', { subscription: line.subscription, limit: '12' });
@@ -112,7 +113,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
                     <When at={lot.opened_at} date seconds={false} />
                   </td>
                   <td className="right">
-                    <Quantity of={lot.quantity} way />
+                    <Quantity of={lot.quantity} with_sign />
                   </td>
                   <td className="right">
                     <Price of={lot.price} />
@@ -128,7 +129,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
       </section>
       <section>
         <h4>Recent fills, by time of booking</h4>
-        <Shown watch={fills} empty="No fills yet.">
+        <WhenLoaded watch={fills} empty="No fills yet.">
           {({ rows }) => (
             <ul className="trades">
               {rows
@@ -149,7 +150,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
                 ))}
             </ul>
           )}
-        </Shown>
+        </WhenLoaded>
       </section>
       <ClosePosition line={line} />
       {!at && (me.role === 'operator' || me.role === 'investor') && <TermsOf line={line} holding={holding} />}

@@ -1,13 +1,14 @@
-// The standing instructions, which investors see too, and an operator's dialogs for them and for the guarantor.
+// Shows and edits the standing instructions (protective stops and the margin close-out), and the guarantor, who is the first to
+// bear another investor's negative balance.
 import { useState } from 'react';
 import type { ConfigResult, ProtectionView } from '../api';
 import { base_version, reload_notice } from '../configuration';
 import { percent } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { InvestorName } from '../parts/investor_name';
 import { NumberField, useNumber, usePercentage } from '../parts/number_field';
-import { below, command, useRequest } from '../request';
+import { post_to_account, command, useRequest } from '../request';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 
@@ -29,8 +30,8 @@ export function StandingInstructions({ investor }: { investor?: string }): JSX.E
   const [dialog, set_dialog] = useState<'stop' | 'close-out' | 'guarantor'>();
   if (!view) return null;
   const { stops, close_out } = view.instructions;
-  const edits = operates(me) && !at && !investor;
-  if (!edits && stops.length === 0 && !close_out.enabled) return null;
+  const can_edit = is_operator(me) && !at && !investor;
+  if (!can_edit && stops.length === 0 && !close_out.enabled) return null;
   const close = (): void => set_dialog(undefined);
   return (
     <section>
@@ -57,14 +58,14 @@ export function StandingInstructions({ investor }: { investor?: string }): JSX.E
           The guarantor <InvestorName of={view.guarantor} /> bears a shortfall first.
         </p>
       )}
-      {edits && view.allows_debt && !(close_out.enabled && view.guarantor) && (
+      {can_edit && view.allows_debt && !(close_out.enabled && view.guarantor) && (
         <p>
           This account allows shorts or leverage, so one investor can lose more than they have, at the others’ cost.
           {!close_out.enabled && ' Should such positions be closed out in time?'}
           {!view.guarantor && ' Should a guarantor bear that loss first?'}
         </p>
       )}
-      {edits && (
+      {can_edit && (
         <p>
           <button onClick={() => set_dialog('stop')}>Protective stop…</button>{' '}
           <button onClick={() => set_dialog('close-out')}>Close-out…</button>{' '}
@@ -135,7 +136,7 @@ function EditGuarantor({ of: view, close }: Props): JSX.Element {
   const [name, set_name] = useState(view.guarantor ?? '');
   const set = useRequest(async (key, investor: string) => {
     const body = { investor: investor || undefined, base: await base_version(key) };
-    return { said: (await below<ConfigResult>('/guarantor', body, key)).notes, remarks: [] };
+    return { said: (await post_to_account<ConfigResult>('/guarantor', body, key)).notes, remarks: [] };
   });
   const effect = name ? `A shortfall is held back from ${name} first.` : 'All investors share a shortfall.';
   return (

@@ -6,7 +6,7 @@ import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { to } from '../route';
 
-export const kinds: Record<FillRow['kind'], string> = {
+export const fill_kind_labels: Record<FillRow['kind'], string> = {
   market: 'filled at the broker',
   internal: 'matched between investors, no fees',
   drift: 'difference from the broker’s records, assigned by an operator',
@@ -24,8 +24,8 @@ export const IntentTable = ({ rows, all }: { rows: IntentRow[]; all?: () => Prom
       { head: 'Intent', cell: (row) => row.intent },
       { head: 'Time', cell: (row) => <When at={row.at} date />, wide: true },
       { head: 'Product', cell: (row) => row.product, wide: true },
-      { head: 'Requested', cell: (row) => <Quantity of={row.wanted} way />, figure: true },
-      { head: 'Filled', cell: (row) => <Quantity of={row.filled} way />, figure: true },
+      { head: 'Requested', cell: (row) => <Quantity of={row.wanted} with_sign />, figure: true },
+      { head: 'Filled', cell: (row) => <Quantity of={row.filled} with_sign />, figure: true },
       { head: 'Status', cell: outcome, grow: true },
     ]}
   />
@@ -44,4 +44,4 @@ export const outcome = ({ state, filled, cause, why }: IntentRow): JSX.Element =
   );
 
 /** "from −1.414 to +1.418" */
-export const turn = (target: string, before: string): string => `from ${signed(before)} to ${signed(target)}`;
+export const position_change_text = (target: string, before: string): string => `from ${signed(before)} to ${signed(target)}`;

@@ -6,7 +6,7 @@ import { useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { Money, Price, Quantity } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to } from '../route';
@@ -15,7 +15,7 @@ import { is_of_stop } from '../trade_marks';
 import { investment_cause } from '../trade_text';
 import { useWatch } from '../watch';
 import { signal_address } from './signal_parts';
-import { kinds, outcome, turn } from './intent_parts';
+import { fill_kind_labels, outcome, position_change_text } from './intent_parts';
 
 /** The heading of each stage of a trace. */
 const headings: Record<string, string> = {
@@ -35,9 +35,9 @@ export const trace_address = ({ intent, at }: Pick<FillRow, 'intent' | 'at'>): s
 export function StopTimeline({ intent, filled_at }: { intent: string; filled_at?: string }): JSX.Element {
   const before = useWatch('intents', { subscription: intent.split('#')[0], to: filled_at, limit: '1' });
   return (
-    <Shown watch={before} empty="A protective stop closed a position that no intent had opened.">
+    <WhenLoaded watch={before} empty="A protective stop closed a position that no intent had opened.">
       {({ row }) => row && <IntentTimeline intent={row.intent} stopped_at={filled_at} />}
-    </Shown>
+    </WhenLoaded>
   );
 }
 
@@ -71,14 +71,14 @@ export function IntentTimeline({ intent, stopped_at }: { intent: string; stopped
           This position’s protective stop was filled on <When at={stopped_at} date />.
         </p>
       )}
-      <Shown
+      <WhenLoaded
         watch={trace}
         empty="The trade had not been requested yet at the selected time. Select a later time in the time bar."
       >
         {({ row }) =>
           row && (
             <div className="story">
-              {intent_row && <Beginning intent_row={intent_row} trace={row} />}
+              {intent_row && <Trigger intent_row={intent_row} trace={row} />}
               {row.stages
                 .filter(({ records }) => records.length)
                 .map((stage) => (
@@ -88,7 +88,7 @@ export function IntentTimeline({ intent, stopped_at }: { intent: string; stopped
             </div>
           )
         }
-      </Shown>
+      </WhenLoaded>
     </>
   );
 }
@@ -104,8 +104,8 @@ const triggers: Record<IntentRow['reason'], string> = {
   rebalance: 'A rebalance',
 };
 
-function Beginning({ intent_row, trace }: { intent_row: IntentRow; trace: IntentTrace }): JSX.Element {
-  const invests = investment_cause(trace.stages[0]?.records.map(({ text }) => text).join(' ') ?? '');
+function Trigger({ intent_row, trace }: { intent_row: IntentRow; trace: IntentTrace }): JSX.Element {
+  const investment_trigger = investment_cause(trace.stages[0]?.records.map(({ text }) => text).join(' ') ?? '');
   const me = useMe();
   return (
     <section>
@@ -114,7 +114,7 @@ function Beginning({ intent_row, trace }: { intent_row: IntentRow; trace: Intent
         <When at={intent_row.at} date entry={intent_row.offset} />{' '}
         {intent_row.signal.startsWith('close-out:') ? (
           'A close-out'
-        ) : !invests && intent_row.signal && ['signal', 'forced_flat'].includes(intent_row.reason) ? (
+        ) : !investment_trigger && intent_row.signal && ['signal', 'forced_flat'].includes(intent_row.reason) ? (
           <>
             A signal from{' '}
             {me.role === 'investor' ? (
@@ -126,13 +126,13 @@ function Beginning({ intent_row, trace }: { intent_row: IntentRow; trace: Intent
             )}
           </>
         ) : (
-          (invests ?? triggers[intent_row.reason])
+          (investment_trigger ?? triggers[intent_row.reason])
         )}{' '}
         changed the {intent_row.product} target position of{' '}
         <a className="link" href={to('investors', intent_row.investor, intent_row.subscription)}>
           <InvestorName of={intent_row.investor} />
         </a>{' '}
-        {turn(intent_row.target, minus(intent_row.target, intent_row.wanted))}. Status: {outcome(intent_row)}.
+        {position_change_text(intent_row.target, minus(intent_row.target, intent_row.wanted))}. Status: {outcome(intent_row)}.
       </p>
     </section>
   );
@@ -199,7 +199,7 @@ function Ledger({ fills, trace }: { fills: FillRow[]; trace: IntentTrace }): JSX
                 <When at={fill.at} entry={fill.offset} />
               </td>
               <td className="right">
-                <Quantity of={fill.quantity} way />
+                <Quantity of={fill.quantity} with_sign />
               </td>
               <td className="right">
                 <Price of={fill.price} />
@@ -208,9 +208,9 @@ function Ledger({ fills, trace }: { fills: FillRow[]; trace: IntentTrace }): JSX
                 <Money of={fill.fee} currency={fill.currency} />
               </td>
               <td className="right">
-                <Money of={fill.cash} way currency={fill.currency} />
+                <Money of={fill.cash} with_sign currency={fill.currency} />
               </td>
-              <td className="wide muted">{kinds[fill.kind]}</td>
+              <td className="wide muted">{fill_kind_labels[fill.kind]}</td>
             </tr>
           ))}
         </tbody>
@@ -218,14 +218,14 @@ function Ledger({ fills, trace }: { fills: FillRow[]; trace: IntentTrace }): JSX
           <tr>
             <th scope="row">{sign(trace.filled) < 0 ? 'Sold' : 'Bought'}</th>
             <td className="right">
-              <Quantity of={trace.filled} way />
+              <Quantity of={trace.filled} with_sign />
             </td>
             <td />
             <td className="right">
               <Money of={trace.fees} currency={fills[0]?.currency} />
             </td>
             <td className="right">
-              <Money of={trace.cash} way currency={fills[0]?.currency} />
+              <Money of={trace.cash} with_sign currency={fills[0]?.currency} />
             </td>
             <td className="wide" />
           </tr>

@@ -1,8 +1,8 @@
-// An investor's plan, the rebalance, and deposits that stay cash.
+// Components for an investor's plan (model portfolio): choosing it, rebalancing to it, and keeping a deposit as cash instead.
 import { useState } from 'react';
 import type { InvestorRow, PlanRow } from '../api';
 import { percent, sign } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CheckField, ChoiceField, CommandDialog } from '../parts/command_dialog';
 import { Money } from '../parts/figures';
 import { useNames } from '../parts/investor_name';
@@ -58,7 +58,7 @@ export function InvestorPlan({ investor }: { investor: string }): JSX.Element | 
     <section>
       <h2>Plan</h2>
       <p className="muted">{plan ? `${plan.name}: ${plan_text(plan)}` : 'Without a plan, deposits stay free cash.'}</p>
-      {operates(me) && !at && (
+      {is_operator(me) && !at && (
         <div className="row">
           <button onClick={() => set_open(true)}>Set plan…</button>
         </div>

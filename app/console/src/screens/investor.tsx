@@ -2,16 +2,16 @@
 import { useState } from 'react';
 import type { StatementRow, SubscriptionStatement } from '../api';
 import { sign } from '../decimal';
-import { operates, sees_all, useMe } from '../me';
+import { is_operator, is_staff, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { Money } from '../parts/figures';
 import { ActorPanel } from '../parts/actor';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { useChoice } from '../parts/tabs';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { Bookings } from './bookings';
-import { Follow, PutToWork } from './capital';
+import { AddSubscription, AllocateCapital } from './capital';
 import { InvestorFees } from './fees';
 import { StandingInstructions } from './instructions';
 import { AddGroup, Groups } from './groups';
@@ -20,7 +20,7 @@ import { InvestedLine, InvestorPlan, Rebalance } from './investing';
 import { NameInvestor } from './name_investor';
 import { PaymentInstructionsText } from './payment_instructions';
 import { LatestPayments, Payments } from './payments';
-import { PayIn, TakeOut } from './pay';
+import { DepositDialog, WithdrawalDialog } from './pay';
 import { Performance, PortfolioSummary } from './portfolio';
 import { Ceiling, WithdrawalNotices } from './solvency';
 import { LatestStatements } from './statements';
@@ -39,66 +39,66 @@ export function Investor({ name }: { name: string }): JSX.Element {
     <div className="investor">
       <header className="head">
         <h1>
-          {sees_all(me) && <Breadcrumb href={to('investors')} title="Investors" />}
+          {is_staff(me) && <Breadcrumb href={to('investors')} title="Investors" />}
           <bdi title={name}>{statement.row?.name || name}</bdi>
         </h1>
         {me.role !== 'auditor' && !at && (
           <div className="row">
-            {operates(me) && <button onClick={() => set_dialog('name')}>Name…</button>}
+            {is_operator(me) && <button onClick={() => set_dialog('name')}>Name…</button>}
             <button onClick={() => set_dialog('in')}>Deposit…</button>
             <button onClick={() => set_dialog('out')}>Withdraw…</button>
           </div>
         )}
       </header>
       {tabs}
-      <Shown watch={statement} empty={`${name} had no funds in this account at the selected time.`}>
-        {({ row: have }) =>
-          have && (
+      <WhenLoaded watch={statement} empty={`${name} had no funds in this account at the selected time.`}>
+        {({ row: portfolio }) =>
+          portfolio && (
             <>
-              <WithdrawalNotices of={have} />
-              {view === 'summary' && <Summary of={have} as_of={at && statement.at} />}
-              {view === 'performance' && <Performance of={have} />}
+              <WithdrawalNotices of={portfolio} />
+              {view === 'summary' && <Summary of={portfolio} as_of={at && statement.at} />}
+              {view === 'performance' && <Performance of={portfolio} />}
               {view === 'activity' && <Activity investor={name} />}
-              {view === 'terms' && <Terms of={have} />}
+              {view === 'terms' && <Terms of={portfolio} />}
             </>
           )
         }
-      </Shown>
+      </WhenLoaded>
       <footer className="links muted">
         <a href={`${to('why')}${at ? '&' : '?'}investor=${encodeURIComponent(name)}`}>Trade trace</a>
         <a href={to('actors', name)}>Actors</a>
       </footer>
-      {dialog === 'in' && <PayIn investor={name} close={close} />}
-      {dialog === 'out' && statement.row && <TakeOut of={statement.row} close={close} />}
+      {dialog === 'in' && <DepositDialog investor={name} close={close} />}
+      {dialog === 'out' && statement.row && <WithdrawalDialog of={statement.row} close={close} />}
       {dialog === 'name' && statement.row && <NameInvestor of={statement.row} close={close} />}
       <ActorPanel />
     </div>
   );
 }
 
-const Summary = ({ of: have, as_of }: { of: StatementRow; as_of?: string }): JSX.Element => (
+const Summary = ({ of: portfolio, as_of }: { of: StatementRow; as_of?: string }): JSX.Element => (
   <>
-    <PortfolioSummary of={have} as_of={as_of} />
-    <Holdings of={have} />
-    <Groups investor={have.investor} />
+    <PortfolioSummary of={portfolio} as_of={as_of} />
+    <Holdings of={portfolio} />
+    <Groups investor={portfolio.investor} />
     <div className="two">
       <section aria-label="Latest transfers">
         <h2>Latest transfers</h2>
-        <PendingTransfers investor={have.investor} />
-        <LatestPayments investor={have.investor} />
+        <PendingTransfers investor={portfolio.investor} />
+        <LatestPayments investor={portfolio.investor} />
         <PaymentInstructionsText />
       </section>
-      <LatestStatements investor={have.investor} />
+      <LatestStatements investor={portfolio.investor} />
     </div>
   </>
 );
 
-const Terms = ({ of: have }: { of: StatementRow }): JSX.Element => (
+const Terms = ({ of: portfolio }: { of: StatementRow }): JSX.Element => (
   <>
-    <InvestorPlan investor={have.investor} />
-    <InvestorFees investor={have.investor} />
-    <StandingInstructions investor={have.investor} />
-    <Ceiling of={have} />
+    <InvestorPlan investor={portfolio.investor} />
+    <InvestorFees investor={portfolio.investor} />
+    <StandingInstructions investor={portfolio.investor} />
+    <Ceiling of={portfolio} />
   </>
 );
 
@@ -113,8 +113,8 @@ const Activity = ({ investor }: { investor: string }): JSX.Element => (
   </>
 );
 
-function Holdings({ of: have }: { of: StatementRow }): JSX.Element {
-  const { investor, subscriptions, unallotted: free } = have;
+function Holdings({ of: portfolio }: { of: StatementRow }): JSX.Element {
+  const { investor, subscriptions, unallotted: free } = portfolio;
   const me = useMe();
   const { rest, at } = useRoute();
   const holdings = useWatch('subscriptions', { investor }).rows;
@@ -146,7 +146,7 @@ function Holdings({ of: have }: { of: StatementRow }): JSX.Element {
           <div>
             <h3>Free cash</h3>
             <p className="muted">
-              In total, <Money of={have.withdrawable_without_sales} /> is available to withdraw without closing positions.
+              In total, <Money of={portfolio.withdrawable_without_sales} /> is available to withdraw without closing positions.
             </p>
           </div>
           <div className="right">
@@ -154,7 +154,7 @@ function Holdings({ of: have }: { of: StatementRow }): JSX.Element {
           </div>
         </div>
       </div>
-      {operates(me) && !at && (
+      {is_operator(me) && !at && (
         <div className="row">
           <button onClick={() => set_dialog('rebalance')}>Rebalance…</button>
           {subscriptions.length > 0 && <button onClick={() => set_dialog('allocate')}>Allocate capital…</button>}
@@ -162,9 +162,11 @@ function Holdings({ of: have }: { of: StatementRow }): JSX.Element {
           <button onClick={() => set_dialog('group')}>Add rotation…</button>
         </div>
       )}
-      {dialog === 'allocate' && <PutToWork {...props} subscriptions={subscriptions.map(({ subscription }) => subscription)} />}
+      {dialog === 'allocate' && (
+        <AllocateCapital {...props} subscriptions={subscriptions.map(({ subscription }) => subscription)} />
+      )}
       {dialog === 'rebalance' && <Rebalance of={{ investor }} close={props.close} />}
-      {dialog === 'follow' && <Follow {...props} />}
+      {dialog === 'follow' && <AddSubscription {...props} />}
       {dialog === 'group' && <AddGroup {...props} />}
     </section>
   );

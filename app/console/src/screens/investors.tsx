@@ -1,10 +1,10 @@
 // The list of investors. A row opens that investor's page (investor.tsx). A user with the investor role sees only their own page.
 import { useState } from 'react';
 import type { InvestorRow } from '../api';
-import { operates, useMe } from '../me';
-import { Gain, Money, Share } from '../parts/figures';
+import { is_operator, useMe } from '../me';
+import { Gain, Money, Percentage } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { Table, type Column } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
@@ -20,12 +20,12 @@ export function Investors(): JSX.Element {
     rest: [name],
   } = useRoute();
   if (me.role === 'investor') return <Investor name={me.of ?? me.name} />;
-  return name ? <Investor key={name} name={name} /> : <Everybody />;
+  return name ? <Investor key={name} name={name} /> : <InvestorList />;
 }
 
 const plan_column: Column<InvestorRow> = { head: 'Plan', cell: (row) => row.plan, wide: true };
 
-function Everybody(): JSX.Element {
+function InvestorList(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const investors = useWatch('investors');
@@ -36,7 +36,7 @@ function Everybody(): JSX.Element {
     <>
       <header className="head">
         <h1>Investors</h1>
-        {operates(me) && !at && (
+        {is_operator(me) && !at && (
           <>
             <button onClick={() => set_dialog('new')}>Add investor…</button>
             {investors.rows.length > 0 && <button onClick={() => set_dialog('plan')}>New plan…</button>}
@@ -50,7 +50,10 @@ function Everybody(): JSX.Element {
       {dialog === 'closing' && <CloseInvestor close={close} />}
       {dialog === 'plan' && <NewPlan close={close} />}
       <Plans />
-      <Shown watch={investors} empty="No investors yet. To add an investor, an operator records the investor’s first deposit.">
+      <WhenLoaded
+        watch={investors}
+        empty="No investors yet. To add an investor, an operator records the investor’s first deposit."
+      >
         {({ rows }) => (
           <Table
             label="Investors"
@@ -70,7 +73,7 @@ function Everybody(): JSX.Element {
               {
                 head: 'Return',
                 title: 'Time-weighted, so deposits, withdrawals and fees received do not change it',
-                cell: (row) => <Share of={returns.get(row.investor)} />,
+                cell: (row) => <Percentage of={returns.get(row.investor)} />,
                 figure: true,
               },
               { head: 'Deposits', cell: (row) => <Money of={row.deposits} />, figure: true, wide: true },
@@ -78,7 +81,7 @@ function Everybody(): JSX.Element {
             ]}
           />
         )}
-      </Shown>
+      </WhenLoaded>
     </>
   );
 }

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { UserChange } from '../api';
 import { CheckField } from '../parts/command_dialog';
 import { request } from '../request';
-import { reach, Role } from './role';
+import { role_descriptions, Role } from './role';
 import { ChangeDialog, scope_of, user_path } from './user_changes';
 
 export function Invite({ investor = '', close }: { investor?: string; close: () => void }): JSX.Element {
@@ -22,7 +22,7 @@ export function Invite({ investor = '', close }: { investor?: string; close: () 
         Username
         <input value={name} onChange={(event) => set_name(event.target.value)} autoComplete="off" required />
       </label>
-      <Role role={role} set_role={set_role} of={of} set_of={set_of} choices={Object.keys(reach)} />
+      <Role role={role} set_role={set_role} of={of} set_of={set_of} choices={Object.keys(role_descriptions)} />
       {role !== 'operator' && (
         <CheckField on={program} set={set_program}>
           This is a program, which only uses API tokens

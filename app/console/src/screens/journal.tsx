@@ -1,5 +1,5 @@
 // The Journal screen: all entries, newest first. Each links to a page with its causes and effects (entry.tsx).
-import { in_short } from '../message_text';
+import { fields_summary } from '../message_text';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
@@ -7,11 +7,11 @@ import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { EntryPage } from './entry';
-import { said_by } from './said_by';
+import { author_of } from './said_by';
 
 export function Journal(): JSX.Element {
   const { rest } = useRoute();
-  return rest[0] ? <EntryPage key={rest[0]} entry={rest[0]} /> : <All />;
+  return rest[0] ? <EntryPage key={rest[0]} entry={rest[0]} /> : <EntryList />;
 }
 
 const topics = {
@@ -24,10 +24,10 @@ const topics = {
   system: 'System',
 };
 
-function All(): JSX.Element {
+function EntryList(): JSX.Element {
   const [topic, tabs] = useChoice('of', topics);
   const filters = useHistoryFilters([]);
-  const entries = usePaged('entries', { topic: topic === 'all' ? undefined : `${topic}.*`, ...filters.named });
+  const entries = usePaged('entries', { topic: topic === 'all' ? undefined : `${topic}.*`, ...filters.params });
   return (
     <>
       <h1>Journal</h1>
@@ -46,8 +46,13 @@ function All(): JSX.Element {
               { head: 'Entry', cell: (row) => <span className="figure">{row.offset}</span> },
               { head: 'Time', cell: (row) => <When at={row.at} date /> },
               { head: 'Message', cell: (row) => row.message },
-              { head: 'Source', cell: (row) => <span className="muted">{said_by(row)}</span>, wide: true },
-              { head: 'Details', cell: (row) => <span className="muted">{in_short(row.body)}</span>, wide: true, grow: true },
+              { head: 'Source', cell: (row) => <span className="muted">{author_of(row)}</span>, wide: true },
+              {
+                head: 'Details',
+                cell: (row) => <span className="muted">{fields_summary(row.body)}</span>,
+                wide: true,
+                grow: true,
+              },
             ]}
           />
         )}

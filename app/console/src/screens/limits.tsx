@@ -1,11 +1,11 @@
 // The dialog that edits the account's risk limits.
 import { useState, type FormEvent } from 'react';
 import { command, useRequest } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CheckField } from '../parts/command_dialog';
 import { Dialog } from '../parts/dialog';
 import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 
@@ -14,10 +14,10 @@ type Limits = { [name: string]: string | number | boolean };
 export function ChangeLimits(): JSX.Element | null {
   const me = useMe();
   const { account, at } = useRoute();
-  const state = useWatch(operates(me) && 'actors/{kind}/{key}', { kind: 'risk_authority', key: account }, 'now').row?.state;
+  const state = useWatch(is_operator(me) && 'actors/{kind}/{key}', { kind: 'risk_authority', key: account }, 'now').row?.state;
   const { limits, equity_limits } = (state ?? {}) as { limits?: Limits; equity_limits?: Limits };
   const [opened_with, open] = useState<Limits>();
-  if (!operates(me) || at || !limits) return null;
+  if (!is_operator(me) || at || !limits) return null;
   return (
     <>
       <button onClick={() => open({ ...limits, ...equity_limits })}>Edit limits…</button>
@@ -83,7 +83,7 @@ function LimitsDialog({ limits, close }: { limits: Limits; close: () => void }):
           Risk limits block new positions, but never close a position or prevent closing one. If you leave a risk limit empty, no
           position can be opened. A share of equity can replace its amount. If you set both, the lower one applies.
         </p>
-        {change.problem && <Refused problem={change.problem} />}
+        {change.problem && <ErrorNotice problem={change.problem} />}
         <button className="main" disabled={!ready || change.busy}>
           Save
         </button>

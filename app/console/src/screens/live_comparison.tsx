@@ -1,7 +1,7 @@
 // A strategy's live result beside a backtest of the same period. The server runs the backtest and computes every figure.
 import { useEffect, useState } from 'react';
 import type { LiveComparison, LivePeriod } from '../api';
-import { of_account } from '../configuration';
+import { account_path } from '../configuration';
 import { Gain, Money } from '../parts/figures';
 import { Polled } from '../parts/shown';
 import { PlainTable } from '../parts/table';
@@ -11,11 +11,11 @@ import { to } from '../route';
 import { capitalized, sentence } from '../rules';
 
 export function LiveAndBacktest({ strategy }: { strategy: string }): JSX.Element {
-  const [waits, set_waits] = useState(false);
-  const path = of_account(`/strategies/${encodeURIComponent(strategy)}/comparison`);
-  const { answer, problem } = useFetched<LiveComparison>(path, waits ? 1000 : 15_000);
+  const [polls_fast, set_polls_fast] = useState(false);
+  const path = account_path(`/strategies/${encodeURIComponent(strategy)}/comparison`);
+  const { answer, problem } = useFetched<LiveComparison>(path, polls_fast ? 1000 : 15_000);
   const is_busy = problem?.kind === 'again';
-  useEffect(() => set_waits(is_busy || !!answer?.updating), [answer, is_busy]);
+  useEffect(() => set_polls_fast(is_busy || !!answer?.updating), [answer, is_busy]);
   return (
     <section className="live-comparison" aria-label="Live and backtest">
       <h2>The running version, live and in a backtest</h2>

@@ -3,10 +3,10 @@ import { useState } from 'react';
 import type { PositionMismatch } from '../api';
 import { InvestorName, useNames } from '../parts/investor_name';
 import { command, useRequest } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Quantity } from '../parts/figures';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
@@ -30,7 +30,7 @@ export function Mismatches(): JSX.Element {
   const { tasks } = useCondition();
   const is_task = (name: string): boolean => tasks.some(({ code, subject }) => code === 'POSITIONS_DIFFER' && subject === name);
   const rows = useWatch('mismatches').rows.filter((row) => row.rule !== 'ORDER_OPEN' && (at || !is_task(row.subscription)));
-  const can_enter = (row: PositionMismatch): boolean => operates(me) && !at && can_enter_late(row);
+  const can_enter = (row: PositionMismatch): boolean => is_operator(me) && !at && can_enter_late(row);
   return (
     <>
       {rows.length > 0 && (
@@ -44,7 +44,7 @@ export function Mismatches(): JSX.Element {
               { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
               { head: 'Product', cell: (row) => row.product },
               { head: 'Source', cell: (row) => `${row.source}: ${direction_of(row)}`, wide: true },
-              { head: 'Position', cell: (row) => <Quantity of={row.position} way />, figure: true, wide: true },
+              { head: 'Position', cell: (row) => <Quantity of={row.position} with_sign />, figure: true, wide: true },
               { head: 'Reason', cell: reason_of, grow: true },
               {
                 head: 'Entry',
@@ -104,7 +104,7 @@ export function LateEntry({
               ? `Leave ${row.product} as it is for ${investors} until the next signal? No order is sent, and you can still enter later.`
               : `${entry} ${row.product} for ${investors}? The entry is sized at the current price, and must pass the risk checks.`}
           </p>
-          {request.problem && <Refused problem={request.problem} />}
+          {request.problem && <ErrorNotice problem={request.problem} />}
           <div className="row">
             <button onClick={close}>Cancel</button>
             <button className="main" disabled={request.busy} onClick={() => void request.run()}>

@@ -1,10 +1,18 @@
 // The models that filter strategies' entries. For each model, it shows the predictions, the withheld entries and their effect on
 // P&L, the calibration, and the current feature values.
-import { switch_model, useModels, type Damped, type Feature, type Mode, type Model, type ModelProduct } from '../request_model';
+import {
+  switch_model,
+  useModels,
+  type FilteredStrategy,
+  type Feature,
+  type Mode,
+  type Model,
+  type ModelProduct,
+} from '../request_model';
 import { useRequest } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Calibration } from '../parts/calibration';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
 import { at_ns } from '../time';
@@ -17,7 +25,7 @@ export function Models(): JSX.Element | null {
     <section className="models">
       <h2>Models</h2>
       {models.rows.map((model) => (
-        <One key={model.model} of={model} />
+        <ModelCard key={model.model} of={model} />
       ))}
     </section>
   );
@@ -25,14 +33,14 @@ export function Models(): JSX.Element | null {
 
 const modes: Record<Mode, string> = { live: 'live', shadow: 'shadow', off: 'off' };
 
-function One({ of: model }: { of: Model }): JSX.Element {
+function ModelCard({ of: model }: { of: Model }): JSX.Element {
   return (
     <article className="model">
       <header className="head">
         <h3>
           {model.model} <span className="muted">{model.hash.slice(0, 12)}</span>
         </h3>
-        <Switches of={model} />
+        <ModeButtons of={model} />
       </header>
       {model.trouble && (
         <p className="refused">
@@ -64,8 +72,8 @@ function One({ of: model }: { of: Model }): JSX.Element {
             </dd>
           </div>
         ))}
-        {model.strategies.map((damped) => (
-          <Missed key={damped.strategy} of={damped} live={model.mode === 'live'} />
+        {model.strategies.map((filtered) => (
+          <WithheldEntries key={filtered.strategy} of={filtered} live={model.mode === 'live'} />
         ))}
       </dl>
       {model.strategies.length === 0 && (
@@ -75,17 +83,17 @@ function One({ of: model }: { of: Model }): JSX.Element {
         </p>
       )}
       {model.products.map((product) => (
-        <Eyes key={product.product} of={product} model={model} />
+        <FeaturesAndCalibration key={product.product} of={product} model={model} />
       ))}
     </article>
   );
 }
 
-function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element | null {
+function ModeButtons({ of: { model, mode, before } }: { of: Model }): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
   const change = useRequest(switch_model);
-  if (!operates(me) || at) return null;
+  if (!is_operator(me) || at) return null;
   const button = (to: Mode | 'back', text: string, title: string): JSX.Element => (
     <button onClick={() => void change.run(model, to)} disabled={change.busy} title={title}>
       {text}
@@ -93,7 +101,7 @@ function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element |
   );
   return (
     <>
-      {change.problem && <Refused problem={change.problem} />}
+      {change.problem && <ErrorNotice problem={change.problem} />}
       {before && button('back', 'Roll back', `Restore the previous model: ${before.slice(0, 12)}`)}
       {mode !== 'live' &&
         button(
@@ -110,7 +118,7 @@ function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element |
 const percent = (share: number): string => `${Math.abs(share * 100).toFixed(2)} %`;
 
 /** The entries that the model withheld, and their price moves. In shadow mode, the entries that it would have withheld. */
-function Missed({ of, live }: { of: Damped; live: boolean }): JSX.Element {
+function WithheldEntries({ of, live }: { of: FilteredStrategy; live: boolean }): JSX.Element {
   const [count, open, moved] = live
     ? [of.withheld, of.withheld_open, of.withheld_moved]
     : [of.would_withhold, of.would_withhold_open, of.would_withhold_moved];
@@ -138,9 +146,9 @@ function Missed({ of, live }: { of: Damped; live: boolean }): JSX.Element {
   );
 }
 
-const heights = ['very low', 'low', 'low', 'normal', 'normal', 'normal', 'normal', 'high', 'high', 'very high'];
+const decile_labels = ['very low', 'low', 'low', 'normal', 'normal', 'normal', 'normal', 'high', 'high', 'very high'];
 
-function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.Element | null {
+function FeaturesAndCalibration({ of: product, model }: { of: ModelProduct; model: Model }): JSX.Element | null {
   if (!product.regime?.length && !model.trained?.reliability.length) return null;
   return (
     <div className="two">
@@ -149,7 +157,7 @@ function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.E
         {product.regime?.length ? (
           <ul className="regime">
             {product.regime.map((feature) => (
-              <Seen key={feature.feature} of={feature} />
+              <FeatureDecile key={feature.feature} of={feature} />
             ))}
           </ul>
         ) : (
@@ -167,35 +175,35 @@ function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.E
 }
 
 /** Shows a feature's decile in the training data as ten cells, lowest first. */
-const Seen = ({ of: { feature, value, tenth, psi, psi_limit = 0.25 } }: { of: Feature }): JSX.Element => (
+const FeatureDecile = ({ of: { feature, value, tenth, psi, psi_limit = 0.25 } }: { of: Feature }): JSX.Element => (
   <li title={`${feature} is ${value.toPrecision(4)}, in decile ${tenth + 1} of the training data`}>
     <span>{feature}</span>
     <svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden>
-      {heights.map((_, at) => (
+      {decile_labels.map((_, at) => (
         <rect key={at} x={at * 10 + 0.5} width={9} height={8} className={at === tenth ? 'now' : ''} />
       ))}
     </svg>
     <span className="muted">
-      {heights[tenth]}
+      {decile_labels[tenth]}
       {psi !== undefined && psi > psi_limit && <span className="loss">, unlike the training data</span>}
     </span>
   </li>
 );
 
-const answers_wanted = 500;
+const outcomes_needed = 500;
 
 function ModelAccuracy({ of, base_rate }: { of: ModelProduct; base_rate: string | undefined }): JSX.Element | null {
   if (of.answers === undefined || of.loss === undefined || of.loss_of_base_rate === undefined) return null;
-  if (of.answers < answers_wanted)
+  if (of.answers < outcomes_needed)
     return (
       <p className="muted">
-        The model’s accuracy is evaluated after {answers_wanted} live predictions, and {of.answers} have a known outcome so far.
+        The model’s accuracy is evaluated after {outcomes_needed} live predictions, and {of.answers} have a known outcome so far.
       </p>
     );
   const better = of.loss <= of.loss_of_base_rate;
   return (
     <p className={better ? 'muted' : 'loss'}>
-      Over its last {answers_wanted} predictions, the model performed {better ? 'better' : 'worse'} than always predicting the
+      Over its last {outcomes_needed} predictions, the model performed {better ? 'better' : 'worse'} than always predicting the
       average probability{base_rate && ` of ${base_rate}`}.
     </p>
   );

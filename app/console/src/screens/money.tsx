@@ -1,6 +1,6 @@
 // The Money screen: the last reconciliation and all pending items, then the history of bookings, transfers and corporate actions.
 import { useState } from 'react';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { usePaged } from '../parts/paged';
 import { useChoice } from '../parts/tabs';
 import { useRoute } from '../route';
@@ -14,7 +14,7 @@ import { PendingUserChanges } from './user_changes';
 
 export function MoneyScreen(): JSX.Element {
   const { at, rest } = useRoute();
-  const edits = operates(useMe()) && !at;
+  const can_edit = is_operator(useMe()) && !at;
   const policy = useWatch('transfers/policy').row;
   const facts = usePaged('facts', {}, 1000);
   const [list, tabs] = useChoice('show', { bookings: 'Bookings', transfers: 'Transfers', facts: 'Account facts' });
@@ -25,7 +25,7 @@ export function MoneyScreen(): JSX.Element {
     <>
       <header className="head">
         <h1>Money</h1>
-        {edits && (
+        {can_edit && (
           <div className="row">
             <button onClick={() => set_dialog('book')}>Book…</button>
             <button onClick={() => set_dialog('instructions')}>Payment instructions…</button>
@@ -37,7 +37,7 @@ export function MoneyScreen(): JSX.Element {
       <section aria-label="Pending">
         <h2>Pending</h2>
         <PendingTransfers empty="No transfer is pending." />
-        {edits && <PendingUserChanges />}
+        {can_edit && <PendingUserChanges />}
       </section>
       <section className="wrapping">
         <h2>History</h2>

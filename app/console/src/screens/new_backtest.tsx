@@ -2,46 +2,47 @@
 import { useEffect, useMemo, useState } from 'react';
 import type { RunChoices, RunDetail } from '../api';
 import { request, useFetched } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CodeEditor, type LineError } from '../parts/code_editor';
-import { Empty, Loading, Refused } from '../parts/shown';
-import { go, to, useRoute } from '../route';
+import { Empty, Loading, ErrorNotice } from '../parts/shown';
+import { navigate, to, useRoute } from '../route';
 import type { Problem } from '../wire';
 import { without_paths, useStart } from './run_parts';
 
 export function NewBacktest(): JSX.Element {
   const me = useMe();
   const { query } = useRoute();
-  const like = query.get('like');
+  const copied_run_id = query.get('like');
   const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 'once');
   const [config, set_config] = useState<string>();
-  const [refused, refuse] = useState<Problem>();
-  const [earlier, set_earlier] = useState(''); // the error of the run from which this one was copied
+  const [copy_problem, set_copy_problem] = useState<Problem>();
+  const [earlier_error, set_earlier_error] = useState(''); // the error of the run from which this one was copied
   const start = useStart('backtests');
-  const errors = useMemo(() => errors_in(start.problem?.detail ?? earlier), [start.problem, earlier]);
+  const errors = useMemo(() => errors_in(start.problem?.detail ?? earlier_error), [start.problem, earlier_error]);
   const example = choices?.configs.find(({ text }) => text === config);
 
   useEffect(() => {
-    if (like)
-      request<RunDetail>('GET', `/runs/${encodeURIComponent(like)}`).then(({ run, asked }) => {
+    if (copied_run_id)
+      request<RunDetail>('GET', `/runs/${encodeURIComponent(copied_run_id)}`).then(({ run, asked }) => {
         set_config(asked.config ?? '');
-        if (run.state === 'failed') set_earlier(without_paths(run.outcome));
-      }, refuse);
-  }, [like]);
+        if (run.state === 'failed') set_earlier_error(without_paths(run.outcome));
+      }, set_copy_problem);
+  }, [copied_run_id]);
   useEffect(() => {
-    if (!like && choices) set_config((before) => before ?? choices.configs.find(({ name }) => name === 'crossing')?.text ?? '');
-  }, [like, choices]);
+    if (!copied_run_id && choices)
+      set_config((before) => before ?? choices.configs.find(({ name }) => name === 'crossing')?.text ?? '');
+  }, [copied_run_id, choices]);
 
-  if (!operates(me)) return <Empty>Your role cannot start a backtest. Ask an operator to start the backtest for you.</Empty>;
-  const trouble = problem ?? refused;
-  if (trouble) return <Refused problem={trouble} />;
+  if (!is_operator(me)) return <Empty>Your role cannot start a backtest. Ask an operator to start the backtest for you.</Empty>;
+  const load_problem = problem ?? copy_problem;
+  if (load_problem) return <ErrorNotice problem={load_problem} />;
   if (!choices || config === undefined) return <Loading />;
   return (
     <>
       <div className="write-top">
         <header className="head run-head">
           <h1>New backtest</h1>
-          <button className="quiet" onClick={() => go({ rest: [], query: new URLSearchParams() })}>
+          <button className="quiet" onClick={() => navigate({ rest: [], query: new URLSearchParams() })}>
             Cancel
           </button>
           <button
@@ -52,7 +53,7 @@ export function NewBacktest(): JSX.Element {
             {start.busy ? 'Starting…' : 'Start'}
           </button>
         </header>
-        {start.problem ? <Refused problem={start.problem} /> : earlier && <p className="refused">{earlier}</p>}
+        {start.problem ? <ErrorNotice problem={start.problem} /> : earlier_error && <p className="refused">{earlier_error}</p>}
       </div>
       <div className="two write">
         <CodeEditor label="Configuration (YAML)" text={config} change={set_config} errors={errors} />

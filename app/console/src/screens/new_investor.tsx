@@ -2,12 +2,12 @@
 // that exists.
 import { useState, type FormEvent } from 'react';
 import type { UserChange } from '../api';
-import { below, request, useRequest } from '../request';
+import { post_to_account, request, useRequest } from '../request';
 import type { Previewed } from '../parts/booking_preview';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Amount } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { useWatch } from '../watch';
 import { PlanField } from './investing';
 import { ChangeDetails, scope_of, user_path } from './user_changes';
@@ -38,7 +38,7 @@ function useInvitation(): { start: (investor: string) => void; view: JSX.Element
       {invite.problem && (
         <form className="fields" onSubmit={retry}>
           <h3>Only the invitation failed</h3>
-          <Refused problem={invite.problem} />
+          <ErrorNotice problem={invite.problem} />
           <TextField value={login.user} set={(user) => set_login({ ...login, user: user.trim() })}>
             Username
           </TextField>
@@ -59,7 +59,7 @@ export function NewInvestor({ close }: { close: () => void }): JSX.Element {
   const plan = chosen ?? (plans.offset !== undefined && plans.rows.length <= 1 ? (plans.row?.name ?? '') : undefined);
   const [invites, set_invites] = useState(true);
   const invitation = useInvitation();
-  const add = useRequest((key, sent: object) => below<Outcome>('/investors', sent, key));
+  const add = useRequest((key, sent: object) => post_to_account<Outcome>('/investors', sent, key));
   const body = { name: name.trim(), amount: amount.value, investor: id.trim() || undefined, plan: plan || undefined };
   const send = async (preview?: Previewed): Promise<void> => {
     if ((await add.run(body)) && invites && preview && 'investor' in preview) invitation.start(preview.investor);

@@ -2,12 +2,12 @@
 import { useState } from 'react';
 import type { NotifierTest } from '../api';
 import { Dialog } from '../parts/dialog';
-import { Refused } from '../parts/shown';
-import { below, useRequest } from '../request';
+import { ErrorNotice } from '../parts/shown';
+import { post_to_account, useRequest } from '../request';
 
 export function TestNotifierButton(): JSX.Element {
   const [open, set_open] = useState(false);
-  const test = useRequest((key) => below<NotifierTest>('/notifier/test', {}, key));
+  const test = useRequest((key) => post_to_account<NotifierTest>('/notifier/test', {}, key));
   const close = (): void => {
     set_open(false);
     test.forget();
@@ -28,7 +28,7 @@ export function TestNotifierButton(): JSX.Element {
               ))}
             </ul>
           )}
-          {test.problem && <Refused problem={test.problem} />}
+          {test.problem && <ErrorNotice problem={test.problem} />}
           <button className="main" disabled={test.busy} onClick={() => void test.run()}>
             Send test message
           </button>

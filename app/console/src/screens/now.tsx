@@ -6,14 +6,14 @@ import { differences_of, no_differences } from '../differences';
 import { with_names } from '../names';
 import { ActorPanel } from '../parts/actor';
 import { Ended } from '../parts/alert_ended';
-import { Gain, Money, MoneyPlaces, Price, Quantity, Share } from '../parts/figures';
+import { Gain, Money, MoneyPlaces, Price, Quantity, Percentage } from '../parts/figures';
 import { InvestorName, useNames } from '../parts/investor_name';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
 import { EquityChart } from '../parts/equity_chart';
-import { to, useRoute, write } from '../route';
+import { to, useRoute, format_route } from '../route';
 import { useCondition } from '../status';
 import { obstacle_of, trading_obstacle } from '../tasks';
 import { moment } from '../time';
@@ -23,12 +23,12 @@ import { Mismatches } from './mismatches';
 import { OpenAlerts } from './open_alerts';
 import { TaskList } from './task_list';
 
-export function Now(): JSX.Element {
+export function OverviewScreen(): JSX.Element {
   const { at } = useRoute();
   const overview = useWatch('');
   const performance = useWatch('performance').row;
   return (
-    <Shown watch={overview} empty="The account has no data yet.">
+    <WhenLoaded watch={overview} empty="The account has no data yet.">
       {({ row }) =>
         row && (
           <>
@@ -45,7 +45,7 @@ export function Now(): JSX.Element {
               <div>
                 <dt>P&amp;L</dt>
                 <dd>
-                  <Gain of={row.result} /> <Share of={performance?.total.time_weighted} />
+                  <Gain of={row.result} /> <Percentage of={performance?.total.time_weighted} />
                 </dd>
               </div>
               <div>
@@ -55,7 +55,7 @@ export function Now(): JSX.Element {
                   {row.foreign_cash.map(({ currency, amount }) => (
                     <small key={currency}>
                       {' '}
-                      <Money of={amount} way currency={currency} />
+                      <Money of={amount} with_sign currency={currency} />
                     </small>
                   ))}
                 </dd>
@@ -82,20 +82,20 @@ export function Now(): JSX.Element {
             <Mismatches />
             <Positions />
             <div className="two">
-              <Working />
+              <OpenOrders />
               <Alerts />
             </div>
             <ActorPanel />
           </>
         )
       }
-    </Shown>
+    </WhenLoaded>
   );
 }
 
-function obstacle_in(row: Overview, of_status: string | undefined): string | undefined {
+function obstacle_in(row: Overview, status_obstacle: string | undefined): string | undefined {
   if (row.halted) return `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`;
-  if (of_status) return of_status;
+  if (status_obstacle) return status_obstacle;
   if (!row.armed) return obstacle_of({ code: 'NOT_RECONCILED', severity: 'warning' });
   return row.prices_at ? undefined : 'Every entry is denied until the account has prices';
 }
@@ -115,11 +115,11 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
         <OpenAlerts />
       </>
     );
-  const present = (code: string): boolean => !at && problems.some((problem) => problem.code === code);
-  const cut_off = present('BROKER_DISCONNECTED');
+  const has_problem = (code: string): boolean => !at && problems.some((problem) => problem.code === code);
+  const broker_down = has_problem('BROKER_DISCONNECTED');
   const obstacle = obstacle_in(row, at ? undefined : trading_obstacle({ problems, tasks }));
   const checks: { good: boolean; text: JSX.Element | string }[] = [
-    ...(!at && broker !== 'unknown' ? [{ good: !cut_off, text: `Broker ${broker}` }] : []),
+    ...(!at && broker !== 'unknown' ? [{ good: !broker_down, text: `Broker ${broker}` }] : []),
     { good: !obstacle, text: obstacle ?? (at ? 'Trading was not halted' : 'Trading is enabled') },
     {
       good: row.conservation_holds,
@@ -127,7 +127,7 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
         'Balances add up'
       ) : (
         <>
-          Investors’ balances differ from the account total by <Quantity of={row.difference} way /> {row.currency}
+          Investors’ balances differ from the account total by <Quantity of={row.difference} with_sign /> {row.currency}
         </>
       ),
     },
@@ -141,7 +141,7 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
           ? 'Actors are running'
           : `Stopped actors: ${row.stopped_entities} (resume them under System, Actors)`,
     },
-    ...(row.prices_at ? [{ good: !present('PRICES_STALE'), text: `Last price: ${moment(row.prices_at)}` }] : []),
+    ...(row.prices_at ? [{ good: !has_problem('PRICES_STALE'), text: `Last price: ${moment(row.prices_at)}` }] : []),
   ];
   return (
     <ul className="health" aria-label="Health">
@@ -177,11 +177,11 @@ function Positions(): JSX.Element {
   const route = useRoute();
   const open = route.query.get('position');
   const toggle = (position: string): string =>
-    write({ ...route, query: new URLSearchParams(position === open ? {} : { position }) });
+    format_route({ ...route, query: new URLSearchParams(position === open ? {} : { position }) });
   return (
     <section className="positions">
       <h2>Positions</h2>
-      <Shown watch={positions} empty="The account holds nothing at the broker.">
+      <WhenLoaded watch={positions} empty="The account holds nothing at the broker.">
         {({ rows }) => (
           <Table
             label="Positions"
@@ -192,14 +192,14 @@ function Positions(): JSX.Element {
             columns={[
               { head: 'Product', cell: (row) => row.product },
               { head: 'Investors', cell: (row) => row.holders, figure: true },
-              { head: 'Net position', cell: (row) => <Quantity of={row.subscriptions} way />, figure: true },
+              { head: 'Net position', cell: (row) => <Quantity of={row.subscriptions} with_sign />, figure: true },
               {
                 head: 'Broker position',
                 figure: true,
                 wide: true,
                 cell: (row) => (
                   <span className={row.differs ? 'loss' : 'muted'}>
-                    {row.broker === undefined ? 'not reported' : <Quantity of={row.broker} way />}
+                    {row.broker === undefined ? 'not reported' : <Quantity of={row.broker} with_sign />}
                   </span>
                 ),
               },
@@ -219,7 +219,7 @@ function Positions(): JSX.Element {
             ]}
           />
         )}
-      </Shown>
+      </WhenLoaded>
       {open && (
         <div key={open} ref={reveal} className="holders">
           <OpenPositions product={open} label={`Investors in ${open}`} />
@@ -229,12 +229,12 @@ function Positions(): JSX.Element {
   );
 }
 
-function Working(): JSX.Element {
+function OpenOrders(): JSX.Element {
   const orders = useWatch('orders', { open: 'true' });
   return (
     <section>
       <h2>Open orders</h2>
-      <Shown watch={orders} empty="No open orders.">
+      <WhenLoaded watch={orders} empty="No open orders.">
         {({ rows }) => (
           <Table
             label="Open orders"
@@ -256,7 +256,7 @@ function Working(): JSX.Element {
             ]}
           />
         )}
-      </Shown>
+      </WhenLoaded>
     </section>
   );
 }
@@ -275,7 +275,7 @@ function Alerts(): JSX.Element {
           All alerts
         </a>
       </div>
-      <Shown watch={alerts} empty="No alerts.">
+      <WhenLoaded watch={alerts} empty="No alerts.">
         {({ rows }) => (
           <ol className="alerts">
             {group_alerts(rows)
@@ -292,7 +292,7 @@ function Alerts(): JSX.Element {
               ))}
           </ol>
         )}
-      </Shown>
+      </WhenLoaded>
     </section>
   );
 }

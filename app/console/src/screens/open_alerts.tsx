@@ -1,8 +1,8 @@
 // Critical alerts that nobody has acknowledged. The notifier repeats each of them until an operator does.
 import { command, useRequest } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Ended } from '../parts/alert_ended';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
 import { moment } from '../time';
@@ -29,7 +29,7 @@ export function OpenAlerts(): JSX.Element | null {
               </p>
             </div>
             <div className="row">
-              {operates(me) && !at && rule !== clears_itself && <Acknowledge rule={rule} subject={subject} />}
+              {is_operator(me) && !at && rule !== clears_itself && <Acknowledge rule={rule} subject={subject} />}
             </div>
           </li>
         ))}
@@ -45,7 +45,7 @@ export function Acknowledge({ rule, subject }: { rule: string; subject: string }
       <button disabled={acknowledge.busy} onClick={() => void acknowledge.run()}>
         Acknowledge
       </button>
-      {acknowledge.problem && <Refused problem={acknowledge.problem} />}
+      {acknowledge.problem && <ErrorNotice problem={acknowledge.problem} />}
     </>
   );
 }

@@ -1,16 +1,16 @@
 // The dialog that imports opening balances: a file, its comparison with the broker, and then the booking.
 import { useState } from 'react';
 import type { OpeningPreview } from '../api';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { CheckField } from '../parts/command_dialog';
 import { Dialog } from '../parts/dialog';
 import { Money, Quantity } from '../parts/figures';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import './opening_balances.css';
 
 const example = 'investor,cash,product,quantity,cost,date\nann,10000,SPY,100,420.50,2024-06-03\nbob,25000';
 
-const send_table = (key: string, table: object): Promise<OpeningPreview> => below('/opening-balances', table, key);
+const send_table = (key: string, table: object): Promise<OpeningPreview> => post_to_account('/opening-balances', table, key);
 
 export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
   const [csv, set_csv] = useState('');
@@ -65,7 +65,7 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
               Import anyway, and leave the difference as a reconciliation break
             </CheckField>
           )}
-          {problem && <Refused problem={problem} />}
+          {problem && <ErrorNotice problem={problem} />}
           <button
             className="main"
             disabled={book.busy || !preview.answer || (preview.answer.differs && !allow_difference)}

@@ -9,11 +9,11 @@ import { When } from '../parts/when';
 import { useWatch } from '../watch';
 
 export function Orders(): JSX.Element {
-  const [which, tabs] = useChoice('show', { all: 'All', open: 'Open' });
+  const [tab, tabs] = useChoice('show', { all: 'All', open: 'Open' });
   const filters = useHistoryFilters([
     { name: 'product', label: 'Product', known: useWatch('prices').rows.map((row) => row.product) },
   ]);
-  const orders = usePaged('orders', { ...filters.named, open: which === 'open' ? 'true' : undefined });
+  const orders = usePaged('orders', { ...filters.params, open: tab === 'open' ? 'true' : undefined });
   return (
     <>
       <header className="head">
@@ -26,7 +26,7 @@ export function Orders(): JSX.Element {
         empty={
           filters.active
             ? no_match
-            : which === 'open'
+            : tab === 'open'
               ? 'No open orders.'
               : 'No orders yet. An order is sent when a trading signal changes an investor’s position.'
         }
@@ -71,11 +71,11 @@ export function Orders(): JSX.Element {
 }
 
 const Status = ({ of: { status, cumulative, quantity } }: { of: OrderRow }): JSX.Element => {
-  const over = /filled|cancel|reject|expired|denied/.test(status);
+  const is_final = /filled|cancel|reject|expired|denied/.test(status);
   return (
-    <span className={status === 'filled' ? 'muted' : over ? '' : 'working'}>
+    <span className={status === 'filled' ? 'muted' : is_final ? '' : 'working'}>
       {status.replace(/_/g, ' ')}
-      {over && status !== 'filled' && cumulative !== '0' && cumulative !== quantity && ', partially filled'}
+      {is_final && status !== 'filled' && cumulative !== '0' && cumulative !== quantity && ', partially filled'}
     </span>
   );
 };

@@ -3,8 +3,8 @@ import { useState, type ReactNode } from 'react';
 import type { CommandTold, StatementRow } from '../api';
 import { compare, sign } from '../decimal';
 import { InvestorName, useNames } from '../parts/investor_name';
-import { below, command, useRequest, type Doing } from '../request';
-import { operates, useMe } from '../me';
+import { post_to_account, command, useRequest, type RequestState } from '../request';
+import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
 import { Amount, Money } from '../parts/figures';
@@ -30,7 +30,7 @@ function AnnouncedDeposits({ investor, children }: { investor: string; children:
   );
 }
 
-export function PayIn({ investor, close }: { investor: string; close: () => void }): JSX.Element {
+export function DepositDialog({ investor, close }: { investor: string; close: () => void }): JSX.Element {
   const me = useMe();
   const name = useNames()(investor);
   const [reference, set_reference] = useState('');
@@ -38,12 +38,12 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
   const deposit = date ? { message: 'AmendBooks', kind: 'deposit', date } : { message: 'DepositFunds' };
   const keep = useKeepCash(investor);
   const pay = useRequest((key, amount: string): Promise<Outcome> =>
-    operates(me)
+    is_operator(me)
       ? keep.send(key).then(() => command({ ...deposit, investor, amount }, key))
-      : below<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
+      : post_to_account<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
   );
-  return operates(me) ? (
-    <Pay
+  return is_operator(me) ? (
+    <AmountDialog
       title={`Record a deposit for ${name}`}
       summary={(amount) => (
         <>
@@ -69,9 +69,9 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
           ? 'Unless you keep it as cash, the plan invests it when the broker’s balance shows it, or at once if the broker reports no cash.'
           : 'It is not traded until you allocate it to a subscription. Do that only after the money has arrived at the broker.'}
       </p>
-    </Pay>
+    </AmountDialog>
   ) : (
-    <Pay
+    <AmountDialog
       title="Announce a deposit"
       summary={(amount) => <>Announce that you are sending {amount}?</>}
       confirm="Confirm announcement"
@@ -86,11 +86,11 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       <TextField value={reference} set={set_reference}>
         Reference of your bank transfer (optional)
       </TextField>
-    </Pay>
+    </AmountDialog>
   );
 }
 
-export function TakeOut({ of: statement, close }: { of: StatementRow; close: () => void }): JSX.Element {
+export function WithdrawalDialog({ of: statement, close }: { of: StatementRow; close: () => void }): JSX.Element {
   const me = useMe();
   const { investor, withdrawable, withdrawable_without_sales: available } = statement;
   const [consents, set_consents] = useState(false);
@@ -101,12 +101,12 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
   const payee = typed_payee.trim();
   const [date, set_date] = useState('');
   const pay = useRequest(async (key, amount: string) => {
-    if (!date) return below<CommandTold>('/withdrawals', { investor, amount, immediate: consents, payee }, key);
-    await below<object>('/reconciliations', {}, key);
+    if (!date) return post_to_account<CommandTold>('/withdrawals', { investor, amount, immediate: consents, payee }, key);
+    await post_to_account<object>('/reconciliations', {}, key);
     return command({ message: 'AmendBooks', kind: 'withdrawal', investor, amount, date }, key);
   });
   return (
-    <Pay
+    <AmountDialog
       title="Withdraw funds"
       summary={(amount, value) => (
         <>
@@ -125,7 +125,7 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
       done={
         date
           ? 'Do not pay it again.'
-          : operates(me)
+          : is_operator(me)
             ? 'Withdrawal requested.'
             : 'Withdrawal requested. An operator is notified, and will send the money.'
       }
@@ -145,7 +145,7 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
       <p className="muted">
         <Money of={available} /> is available to withdraw without closing positions.
       </p>
-      {operates(me) && (
+      {is_operator(me) && (
         <DateField value={date} set={set_date}>
           Value date (only if it was already paid)
         </DateField>
@@ -155,11 +155,11 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
           Payee (empty: the usual bank account)
         </TextField>
       )}
-    </Pay>
+    </AmountDialog>
   );
 }
 
-export function Pay({
+export function AmountDialog({
   title,
   summary,
   confirm,
@@ -174,7 +174,7 @@ export function Pay({
   summary: (amount: JSX.Element, value: string) => ReactNode;
   confirm: string;
   done: string; // shown above the server's own description of the outcome
-  pay: Doing<Outcome, [string]>;
+  pay: RequestState<Outcome, [string]>;
   close: () => void;
   option?: (value?: string) => ReactNode; // a last field, which depends on the amount
   children: ReactNode;

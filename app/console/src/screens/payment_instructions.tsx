@@ -1,12 +1,12 @@
 // The manager's instructions for making a deposit. They are always shown as plain text.
 import { useState } from 'react';
 import type { ConfigResult, PaymentInstructions } from '../api';
-import { base_version, of_account } from '../configuration';
+import { base_version, account_path } from '../configuration';
 import { CommandDialog } from '../parts/command_dialog';
 import { Polled } from '../parts/shown';
-import { below, useFetched, useRequest } from '../request';
+import { post_to_account, useFetched, useRequest } from '../request';
 
-const useInstructions = () => useFetched<PaymentInstructions>(of_account('/payment-instructions'), 'once');
+const useInstructions = () => useFetched<PaymentInstructions>(account_path('/payment-instructions'), 'once');
 
 export function PaymentInstructionsText(): JSX.Element | null {
   const text = useInstructions().answer?.text;
@@ -22,7 +22,11 @@ export function EditPaymentInstructions({ close }: { close: () => void }): JSX.E
   const present = useInstructions();
   const [typed, set_typed] = useState<string>();
   const set = useRequest(async (key, text: string) => {
-    const { outcome, notes } = await below<ConfigResult>('/payment-instructions', { text, base: await base_version(key) }, key);
+    const { outcome, notes } = await post_to_account<ConfigResult>(
+      '/payment-instructions',
+      { text, base: await base_version(key) },
+      key,
+    );
     return { said: [outcome === 'requested' ? 'A second operator must approve the change' : 'Saved'], remarks: notes };
   });
   const text = typed?.trim();

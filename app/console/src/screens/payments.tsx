@@ -5,7 +5,7 @@ import { CheckField } from '../parts/command_dialog';
 import { Money } from '../parts/figures';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { useWatch } from '../watch';
@@ -21,7 +21,7 @@ const descriptions: Record<PaymentRow['kind'], string> = {
 export function LatestPayments({ investor }: { investor: string }): JSX.Element {
   const payments = useWatch('payments', { investor, external: 'true', limit: '3' });
   return (
-    <Shown watch={payments} empty="No recent deposits or withdrawals.">
+    <WhenLoaded watch={payments} empty="No recent deposits or withdrawals.">
       {({ rows }) => (
         <ul className="plain">
           {rows.map((row) => (
@@ -29,19 +29,19 @@ export function LatestPayments({ investor }: { investor: string }): JSX.Element 
               <span>
                 {descriptions[row.kind]} <When at={row.at} date seconds={false} />
               </span>
-              <Money of={row.amount} way />
+              <Money of={row.amount} with_sign />
             </li>
           ))}
         </ul>
       )}
-    </Shown>
+    </WhenLoaded>
   );
 }
 
 export function Payments({ investor }: { investor: string }): JSX.Element {
   const [allocations, set_allocations] = useState(false);
   const filters = useHistoryFilters([]);
-  const payments = usePaged('payments', { investor, external: allocations ? undefined : 'true', ...filters.named }, 20);
+  const payments = usePaged('payments', { investor, external: allocations ? undefined : 'true', ...filters.params }, 20);
   return (
     <section className="payments">
       <h2>Cash movements</h2>
@@ -59,7 +59,7 @@ export function Payments({ investor }: { investor: string }): JSX.Element {
             columns={[
               { head: 'Time', cell: (row) => <When at={row.at} date seconds={false} entry={row.offset} /> },
               { head: 'Movement', cell: (row) => `${descriptions[row.kind]} ${row.subscription}`.trim(), grow: true },
-              { head: 'Amount', cell: (row) => <Money of={row.amount} way />, figure: true },
+              { head: 'Amount', cell: (row) => <Money of={row.amount} with_sign />, figure: true },
             ]}
           />
         )}

@@ -2,49 +2,49 @@
 import { useState, type FormEvent } from 'react';
 import type { PersonRow, TokenMade, TokenRow, UserChange } from '../api';
 import { request, useRequest } from '../request';
-import { operates, sees_all, useMe } from '../me';
+import { is_operator, is_staff, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { CheckField } from '../parts/command_dialog';
 import { PasswordField, Secret } from '../parts/credentials';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
-import { Empty, Refused } from '../parts/shown';
+import { Empty, ErrorNotice } from '../parts/shown';
 import { to, useRoute } from '../route';
 import { day } from '../time';
-import { reach, Role, role_text } from './role';
+import { role_descriptions, Role, role_text } from './role';
 import { SecondFactor } from './second_factor';
 import { UserActions } from './user_access';
 import { scope_of, user_path } from './user_changes';
 import { Expiry, sources_of, Webhook } from './webhook';
 
-type Props = { name: string; person: PersonRow | undefined; again: () => void };
+type Props = { name: string; person: PersonRow | undefined; reload: () => void };
 
-export function PersonPage({ name, person, again }: Props): JSX.Element {
+export function PersonPage({ name, person, reload }: Props): JSX.Element {
   const me = useMe();
   const own = name === me.name;
   return (
     <>
       <header className="head">
         <h1>
-          {sees_all(me) && <Breadcrumb href={to('people')} title="Users" />}
+          {is_staff(me) && <Breadcrumb href={to('people')} title="Users" />}
           {name}
         </h1>
-        {operates(me) && !own && <UserActions user={person} again={again} />}
+        {is_operator(me) && !own && <UserActions user={person} reload={reload} />}
       </header>
       {person ? (
         <>
           <p className="lead muted">
-            {name} has the role {role_text(person.role, person.of)} and {reach[person.role]}
+            {name} has the role {role_text(person.role, person.of)} and {role_descriptions[person.role]}
             {person.account && ` in account ${person.account}`}. Added on {day(person.since)}. Last login:{' '}
             {person.last_login ? day(person.last_login) : 'never'}.
             {person.link_expires && ` An unused password link expires on ${day(person.link_expires)}.`}
           </p>
           <div className="two">
-            <Tokens person={person} again={again} />
-            {own && person.password && <Password again={again} />}
+            <Tokens person={person} reload={reload} />
+            {own && person.password && <Password reload={reload} />}
           </div>
-          {own && person.password && <SecondFactor user={person} again={again} />}
-          {sees_all(me) && <Provider person={person} />}
+          {own && person.password && <SecondFactor user={person} reload={reload} />}
+          {is_staff(me) && <Provider person={person} />}
         </>
       ) : (
         <Empty>No user is named {name}. Choose a user on the Users screen.</Empty>
@@ -71,14 +71,14 @@ function Provider({ person }: { person: PersonRow }): JSX.Element | null {
   );
 }
 
-function Tokens({ person, again }: { person: PersonRow; again: () => void }): JSX.Element {
+function Tokens({ person, reload }: { person: PersonRow; reload: () => void }): JSX.Element {
   const me = useMe();
-  const may = operates(me) || (person.name === me.name && me.role !== 'auditor');
+  const can_manage = is_operator(me) || (person.name === me.name && me.role !== 'auditor');
   const [open, set_open] = useState(false);
   const [revocation, set_revocation] = useState<UserChange>();
   const revoked = (change: UserChange | undefined): void => {
     set_revocation(change);
-    again();
+    reload();
   };
   return (
     <section>
@@ -87,67 +87,70 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
       {person.tokens.length > 0 && (
         <ul className="plain">
           {person.tokens.map((token) => (
-            <Token key={token.id} of={token} owner={person} may={may} revoked={revoked} />
+            <Token key={token.id} of={token} owner={person} can_manage={can_manage} revoked={revoked} />
           ))}
         </ul>
       )}
       <PendingNodes of={revocation} />
-      {may ? (
+      {can_manage ? (
         <div className="row pages">
           <button onClick={() => set_open(true)}>Create token…</button>
         </div>
       ) : (
         <p className="muted">Ask an operator to create an API token.</p>
       )}
-      {open && <Make person={person} close={() => set_open(false)} again={again} />}
+      {open && <CreateToken person={person} close={() => set_open(false)} reload={reload} />}
     </section>
   );
 }
 
-type TokenProps = { of: TokenRow; owner: PersonRow; may: boolean; revoked: (change: UserChange | undefined) => void };
+type TokenProps = { of: TokenRow; owner: PersonRow; can_manage: boolean; revoked: (change: UserChange | undefined) => void };
 
-function Token({ of: token, owner, may, revoked }: TokenProps): JSX.Element {
-  const [sure, set_sure] = useState(false);
-  const end = useRequest(() => request<UserChange>('DELETE', `${user_path(owner.name)}/tokens/${encodeURIComponent(token.id)}`));
+function Token({ of: token, owner, can_manage, revoked }: TokenProps): JSX.Element {
+  const [confirming, set_confirming] = useState(false);
+  const revoke = useRequest(() =>
+    request<UserChange>('DELETE', `${user_path(owner.name)}/tokens/${encodeURIComponent(token.id)}`),
+  );
   const parent = owner.tokens.find(({ id }) => id === token.parent);
-  const less = token.role !== owner.role || token.of !== owner.of;
+  const is_restricted = token.role !== owner.role || token.of !== owner.of;
   return (
     <li>
       <span>
         <strong>{token.what}</strong>{' '}
         <span className="muted">
-          {less && `restricted to the role ${role_text(token.role, token.of)}${token.account && ` in ${token.account}`}, `}
+          {is_restricted &&
+            `restricted to the role ${role_text(token.role, token.of)}${token.account && ` in ${token.account}`}, `}
           <Expiry of={token} />
           {parent && `, or when the token “${parent.what}” is revoked`}
         </span>
-        {end.problem && <Refused problem={end.problem} />}
+        {revoke.problem && <ErrorNotice problem={revoke.problem} />}
       </span>
-      {may && (
+      {can_manage && (
         <button
-          className={sure ? 'stop' : ''}
-          disabled={end.busy}
-          aria-label={`${sure ? 'Confirm: revoke' : 'Revoke'} the token for ${token.what}`}
-          onClick={() => (sure ? void end.run().then(revoked) : set_sure(true))}
+          className={confirming ? 'stop' : ''}
+          disabled={revoke.busy}
+          aria-label={`${confirming ? 'Confirm: revoke' : 'Revoke'} the token for ${token.what}`}
+          onClick={() => (confirming ? void revoke.run().then(revoked) : set_confirming(true))}
         >
-          {sure ? 'Confirm: revoke' : 'Revoke…'}
+          {confirming ? 'Confirm: revoke' : 'Revoke…'}
         </button>
       )}
     </li>
   );
 }
 
-function Make({ person, close, again }: { person: PersonRow; close: () => void; again: () => void }): JSX.Element {
+function CreateToken({ person, close, reload }: { person: PersonRow; close: () => void; reload: () => void }): JSX.Element {
   const [what, set_what] = useState('');
   const [days, set_days] = useState('90');
   const [role, set_role] = useState('');
   const [of, set_of] = useState('');
   const [password, set_password] = useState('');
-  const make = useRequest((_key, payload: object) => request<TokenMade>('POST', `${user_path(person.name)}/tokens`, payload));
+  const create = useRequest((_key, payload: object) => request<TokenMade>('POST', `${user_path(person.name)}/tokens`, payload));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await make.run({ what, days: Number(days), password, ...(role && scope_of(role, of)) })) again();
+    if (await create.run({ what, days: Number(days), password, ...(role && scope_of(role, of)) })) reload();
   };
-  if (make.answer) return <Once made={make.answer} close={close} />;
+  if (create.answer) return <NewTokenSecret made={create.answer} close={close} />;
   return (
     <Dialog title={`New API token for ${person.name}`} close={close}>
       <form className="fields" onSubmit={submit}>
@@ -170,8 +173,8 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
         <PasswordField value={password} set={set_password}>
           Your password
         </PasswordField>
-        {make.problem && <Refused problem={make.problem} />}
-        <button className="main" disabled={make.busy}>
+        {create.problem && <ErrorNotice problem={create.problem} />}
+        <button className="main" disabled={create.busy}>
           Create token
         </button>
       </form>
@@ -179,7 +182,7 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
   );
 }
 
-function Once({ made, close }: { made: TokenMade; close: () => void }): JSX.Element {
+function NewTokenSecret({ made, close }: { made: TokenMade; close: () => void }): JSX.Element {
   const { secret, token } = made;
   return (
     <Dialog title={`API token: ${token.what}`} close={close}>
@@ -199,7 +202,7 @@ function Once({ made, close }: { made: TokenMade; close: () => void }): JSX.Elem
   );
 }
 
-function Password({ again }: { again: () => void }): JSX.Element {
+function Password({ reload }: { reload: () => void }): JSX.Element {
   const me = useMe();
   const [old, set_old] = useState('');
   const [fresh, set_fresh] = useState('');
@@ -212,7 +215,7 @@ function Password({ again }: { again: () => void }): JSX.Element {
     if (!(await change.run(old, fresh))) return;
     set_old('');
     set_fresh('');
-    again();
+    reload();
   };
   return (
     <section>
@@ -228,7 +231,7 @@ function Password({ again }: { again: () => void }): JSX.Element {
         <CheckField on={revoke_tokens} set={set_revoke_tokens}>
           Also revoke my API tokens, in case of an intruder
         </CheckField>
-        {change.problem && <Refused problem={change.problem} />}
+        {change.problem && <ErrorNotice problem={change.problem} />}
         <div role="status">{change.answer && <p>Password changed. Your other sessions have been logged out.</p>}</div>
         <PendingNodes of={change.answer} />
         <button disabled={change.busy}>Change password</button>

@@ -1,9 +1,9 @@
-// The account's plans, and the dialogs that create and edit one.
+// The account's investment plans (model portfolios), and the dialogs that create and edit one.
 import './plans.css';
 import { useState } from 'react';
 import type { CommandTold, PlanRow } from '../api';
 import { percent } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, ConfirmCommand, TextField } from '../parts/command_dialog';
 import { useNames } from '../parts/investor_name';
 import { InvestorField, SourceField } from '../parts/name_fields';
@@ -21,7 +21,7 @@ import {
   type EditedPart,
   type PartDraft,
 } from '../plan_parts';
-import { below, command, useRequest } from '../request';
+import { post_to_account, command, useRequest } from '../request';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 import { Rebalance } from './investing';
@@ -49,7 +49,7 @@ export function Plans(): JSX.Element {
           </p>
           {differing.length > 0 && <p>Not rebalanced to this plan yet: {abridged(differing.map(name_of))}.</p>}
         </div>
-        {operates(me) && !at && (
+        {is_operator(me) && !at && (
           <div className="row">
             {investors.length > 0 ? (
               <button onClick={() => set_dialog(<Rebalance of={{ plan: name }} close={close} />)}>Rebalance…</button>
@@ -88,7 +88,7 @@ export function NewPlan({ close }: { close: () => void }): JSX.Element {
   const [name, set_name] = useState('');
   const [like, set_like] = useState('');
   const [waits_for_signal, set_waits] = useState(false);
-  const create = useRequest((key, body: object) => below<CommandTold>('/plans', body, key));
+  const create = useRequest((key, body: object) => post_to_account<CommandTold>('/plans', body, key));
   return (
     <CommandDialog
       title="New plan"

@@ -4,13 +4,13 @@ import type { Run, RunDetail } from '../api';
 import { day_end } from '../configuration';
 import { CommandDialog, type Outcome } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
-import { below, request, useRequest } from '../request';
+import { post_to_account, request, useRequest } from '../request';
 import { utc_day } from '../time';
-import { over } from './run_parts';
+import { has_finished } from './run_parts';
 
 async function play(key: string, last_day: string): Promise<Outcome> {
-  let run = await below<Run>('/playback', { until: day_end(last_day) }, key);
-  while (!over(run)) {
+  let run = await post_to_account<Run>('/playback', { until: day_end(last_day) }, key);
+  while (!has_finished(run)) {
     await new Promise((resume) => setTimeout(resume, 250));
     run = (await request<RunDetail>('GET', `/runs/${run.id}`)).run;
   }

@@ -3,32 +3,32 @@ import type { AllocationLine, StatementRow } from '../api';
 import { negative, percent, sign } from '../decimal';
 import { ChangeLabel } from '../parts/calendar';
 import { EquityChart } from '../parts/equity_chart';
-import { Gain, Money, Share } from '../parts/figures';
+import { Gain, Money, Percentage } from '../parts/figures';
 import { MonthlyReturns } from '../parts/monthly_returns';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { to } from '../route';
 import { moment } from '../time';
 import { useWatch } from '../watch';
 
-export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?: string }): JSX.Element {
-  const performance = useWatch('investors/{investor}/performance', { investor: have.investor });
+export function PortfolioSummary({ of: statement, as_of }: { of: StatementRow; as_of?: string }): JSX.Element {
+  const performance = useWatch('investors/{investor}/performance', { investor: statement.investor });
   const { total, today } = performance.row ?? {};
   return (
     <div className="portfolio">
       <section aria-label="Equity">
         <p className="muted">{as_of ? `Equity as of ${moment(as_of)}` : 'Equity'}</p>
         <p className="large">
-          <Money of={have.virtual_capital} /> <small>{have.currency}</small>
+          <Money of={statement.virtual_capital} /> <small>{statement.currency}</small>
         </p>
         <dl className="changes">
           <div>
             <dt title="The percentage is time-weighted, so deposits, withdrawals and fees received do not change it">
-              {sign(have.fee_income) === 0 ? 'Total return' : 'P&L with fees received, return without'}
+              {sign(statement.fee_income) === 0 ? 'Total return' : 'P&L with fees received, return without'}
             </dt>
             <dd>
-              <Gain of={have.result} /> <Share of={total?.time_weighted} />
+              <Gain of={statement.result} /> <Percentage of={total?.time_weighted} />
             </dd>
           </div>
           <div>
@@ -36,10 +36,14 @@ export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?
               <ChangeLabel date={today?.period} />
             </dt>
             <dd>
-              <Gain of={today?.profit} /> <Share of={today?.time_weighted} />
+              <Gain of={today?.profit} /> <Percentage of={today?.time_weighted} />
             </dd>
           </div>
-          {Object.entries({ Deposits: have.deposits, Withdrawals: have.withdrawals, 'Fees received': have.fee_income })
+          {Object.entries({
+            Deposits: statement.deposits,
+            Withdrawals: statement.withdrawals,
+            'Fees received': statement.fee_income,
+          })
             .filter(([, amount]) => sign(amount) !== 0)
             .map(([name, amount]) => (
               <div key={name}>
@@ -52,28 +56,28 @@ export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?
         </dl>
       </section>
       <section aria-label="Equity curve">
-        <EquityChart investor={have.investor} />
+        <EquityChart investor={statement.investor} />
       </section>
     </div>
   );
 }
 
-export function Performance({ of: have }: { of: StatementRow }): JSX.Element {
-  const performance = useWatch('investors/{investor}/performance', { investor: have.investor });
+export function Performance({ of: statement }: { of: StatementRow }): JSX.Element {
+  const performance = useWatch('investors/{investor}/performance', { investor: statement.investor });
   return (
     <>
       <section aria-label="Monthly returns">
         <h2>Monthly returns</h2>
-        <Shown watch={performance} empty="There are no returns yet.">
+        <WhenLoaded watch={performance} empty="There are no returns yet.">
           {({ row }) => row && <MonthlyReturns months={row.months} href={(period) => to('statements', period)} />}
-        </Shown>
+        </WhenLoaded>
       </section>
       <div className="two">
-        <EquityBreakdown of={have} />
-        <Allocation lines={have.allocation} />
+        <EquityBreakdown of={statement} />
+        <Allocation lines={statement.allocation} />
       </div>
-      <OpenPositions investor={have.investor} />
-      <ClosedTrades investor={have.investor} />
+      <OpenPositions investor={statement.investor} />
+      <ClosedTrades investor={statement.investor} />
     </>
   );
 }
@@ -99,24 +103,24 @@ const Allocation = ({ lines }: { lines: AllocationLine[] }): JSX.Element => (
   </section>
 );
 
-const EquityBreakdown = ({ of: have }: { of: StatementRow }): JSX.Element => (
+const EquityBreakdown = ({ of: statement }: { of: StatementRow }): JSX.Element => (
   <section className="breakdown">
     <h2>Equity breakdown</h2>
     <PlainTable label="Equity breakdown" className="sum">
       <tbody>
-        <Line name="Deposits" of={<Money of={have.deposits} />} />
-        <Line name="Withdrawals" of={<Money of={negative(have.withdrawals)} />} />
-        <Line name="Realized P&L" of={<Gain of={have.realized} />} />
-        <Line name="Unrealized P&L" of={<Gain of={have.unrealized} />} />
-        <Line name="Commissions" of={<Gain of={negative(have.fees)} />} />
-        {have.income.map(({ key, label, amount }) => (
+        <Line name="Deposits" of={<Money of={statement.deposits} />} />
+        <Line name="Withdrawals" of={<Money of={negative(statement.withdrawals)} />} />
+        <Line name="Realized P&L" of={<Gain of={statement.realized} />} />
+        <Line name="Unrealized P&L" of={<Gain of={statement.unrealized} />} />
+        <Line name="Commissions" of={<Gain of={negative(statement.fees)} />} />
+        {statement.income.map(({ key, label, amount }) => (
           <Line key={key} name={label} of={<Gain of={amount} />} />
         ))}
-        {sign(have.fx_effect) !== 0 && <Line name="Currency effect" of={<Gain of={have.fx_effect} />} />}
-        <Line name="Equity" of={<Money of={have.virtual_capital} />} />
+        {sign(statement.fx_effect) !== 0 && <Line name="Currency effect" of={<Gain of={statement.fx_effect} />} />}
+        <Line name="Equity" of={<Money of={statement.virtual_capital} />} />
       </tbody>
     </PlainTable>
-    <Unpaid of={have} />
+    <Unpaid of={statement} />
   </section>
 );
 

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { ConfiguredProduct } from '../api';
 import { useProducts } from '../configuration';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Polled } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
@@ -14,7 +14,7 @@ import './strategy_editor.css';
 export const Products = (): JSX.Element => <ProductList key={useRoute().account} />;
 
 function ProductList(): JSX.Element {
-  const changes = operates(useMe());
+  const can_edit = is_operator(useMe());
   const setup = useProducts();
   const [dialog, open] = useState<'add' | 'play' | ConfiguredProduct>();
   const close = (): void => open(undefined);
@@ -23,8 +23,8 @@ function ProductList(): JSX.Element {
     <>
       <header className="head wrapping">
         <h1>Products</h1>
-        {changes && has_prices && setup.answer?.plays_files && <button onClick={() => open('play')}>Play prices…</button>}
-        {changes && setup.answer && <button onClick={() => open('add')}>Add product…</button>}
+        {can_edit && has_prices && setup.answer?.plays_files && <button onClick={() => open('play')}>Play prices…</button>}
+        {can_edit && setup.answer && <button onClick={() => open('add')}>Add product…</button>}
       </header>
       <Polled of={setup}>
         {(answer) => (
@@ -51,7 +51,7 @@ function ProductList(): JSX.Element {
                 {
                   head: '',
                   cell: (row) =>
-                    changes && (
+                    can_edit && (
                       <button className="small" aria-label={`Prices of ${row.product}`} onClick={() => open(row)}>
                         Prices…
                       </button>
@@ -59,10 +59,10 @@ function ProductList(): JSX.Element {
                 },
               ]}
             />
-            {dialog === 'add' && <AddProduct setup={answer} changed={setup.again} close={close} />}
+            {dialog === 'add' && <AddProduct setup={answer} changed={setup.reload} close={close} />}
             {dialog === 'play' && <PlayPrices close={close} />}
             {typeof dialog === 'object' && (
-              <ProductPrices of={dialog} has_broker={answer.has_broker} changed={setup.again} close={close} />
+              <ProductPrices of={dialog} has_broker={answer.has_broker} changed={setup.reload} close={close} />
             )}
           </section>
         )}

@@ -1,10 +1,10 @@
 // Checks that the journal is intact, and that replaying it repeats every decision.
 import type { Run, RunKind } from '../api';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
-import { RunHead, Progress, RunOutput, Standing, RunLoader, over, useRuns, useStart } from './run_parts';
+import { RunHead, Progress, RunOutput, RunStatus, RunLoader, has_finished, useRuns, useStart } from './run_parts';
 
 const checks: { kind: RunKind & ('replay' | 'journal'); title: string; what: string; button: string }[] = [
   {
@@ -23,9 +23,9 @@ const checks: { kind: RunKind & ('replay' | 'journal'); title: string; what: str
 
 export function Replay(): JSX.Element {
   const {
-    rest: [which],
+    rest: [run_id],
   } = useRoute();
-  return which ? <Check key={which} id={which} /> : <Checks />;
+  return run_id ? <Check key={run_id} id={run_id} /> : <Checks />;
 }
 
 function Checks(): JSX.Element {
@@ -52,8 +52,8 @@ function Checks(): JSX.Element {
               <h3>{title}</h3>
               <p className="muted">{what}</p>
             </div>
-            <Last of={runs.find((run) => run.kind === kind)} />
-            {operates(me) && (
+            <LastRun of={runs.find((run) => run.kind === kind)} />
+            {is_operator(me) && (
               <button disabled={start.busy} onClick={() => void start.run({ kind })}>
                 {button}
               </button>
@@ -65,11 +65,11 @@ function Checks(): JSX.Element {
   );
 }
 
-const Last = ({ of: run }: { of: Run | undefined }): JSX.Element =>
+const LastRun = ({ of: run }: { of: Run | undefined }): JSX.Element =>
   run ? (
     <a href={to('replay', run.id)} className="last">
-      <Standing of={run} /> <When at={run.asked_at} date seconds={false} />
-      {over(run) && <span className="muted"> {run.outcome}</span>}
+      <RunStatus of={run} /> <When at={run.asked_at} date seconds={false} />
+      {has_finished(run) && <span className="muted"> {run.outcome}</span>}
     </a>
   ) : (
     <span className="last faint">Not checked yet</span>
@@ -96,9 +96,9 @@ const Check = ({ id }: { id: string }): JSX.Element => (
     {({ run, result, said }) => (
       <>
         <RunHead of={{ ...run, title: checks.find(({ kind }) => kind === run.kind)?.title ?? run.title }} back="replay" />
-        {over(run) ? <p className={`verdict ${run.state}`}>{run.outcome}</p> : <Progress of={run} />}
+        {has_finished(run) ? <p className={`verdict ${run.state}`}>{run.outcome}</p> : <Progress of={run} />}
         {shards_of(result).length > 0 && <Shards of={shards_of(result)} />}
-        {over(run) && <RunOutput lines={said} open={run.state !== 'done'} />}
+        {has_finished(run) && <RunOutput lines={said} open={run.state !== 'done'} />}
       </>
     )}
   </RunLoader>

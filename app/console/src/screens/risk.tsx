@@ -4,7 +4,7 @@ import type { RiskRow } from '../api';
 import { money, negative, percent } from '../decimal';
 import { Gain, Money, MoneyPlaces, Price, Quantity } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
@@ -16,7 +16,7 @@ import { SourcePnl } from './source_pnl';
 export function Risk(): JSX.Element {
   const risk = useWatch('risk');
   return (
-    <Shown watch={risk} empty="No risk data yet.">
+    <WhenLoaded watch={risk} empty="No risk data yet.">
       {({ row }) =>
         row && (
           <>
@@ -27,7 +27,7 @@ export function Risk(): JSX.Element {
             <LimitUsage of={row} />
             <section>
               <h2>Exposure by product</h2>
-              <Open of={row} />
+              <ExposureTable of={row} />
             </section>
             <StandingInstructions />
             <Profit />
@@ -35,7 +35,7 @@ export function Risk(): JSX.Element {
           </>
         )
       }
-    </Shown>
+    </WhenLoaded>
   );
 }
 
@@ -45,54 +45,54 @@ const bar_length = (value: string, full: string): number | undefined => (Number(
 /** The usage of each limit. A limit that is not set denies entries. It never means "unlimited". */
 function LimitUsage({ of: row }: { of: RiskRow }): JSX.Element {
   const places = useContext(MoneyPlaces);
-  const lines: { name: string; now: string; limit: string | undefined; as: (value: string) => string; means: string }[] = [
+  const lines: { name: string; used: string; limit: string | undefined; format: (value: string) => string; tooltip: string }[] = [
     {
       name: 'Gross exposure',
-      now: row.usage.gross_exposure,
+      used: row.usage.gross_exposure,
       limit: row.usage.gross_limit,
-      as: (value) => money(value, places),
-      means: 'Market value of long positions plus short positions. A written option counts by its potential cost',
+      format: (value) => money(value, places),
+      tooltip: 'Market value of long positions plus short positions. A written option counts by its potential cost',
     },
     {
       name: 'Drawdown',
-      now: row.usage.drawdown,
+      used: row.usage.drawdown,
       limit: limit_of(row, 'drawdownMax'),
-      as: (value) => percent(value),
-      means: 'Decline from peak equity',
+      format: (value) => percent(value),
+      tooltip: 'Decline from peak equity',
     },
     {
       name: 'Daily loss',
-      now: row.usage.daily_loss,
+      used: row.usage.daily_loss,
       limit: row.usage.daily_loss_limit,
-      as: (value) => money(value, places),
-      means: 'Decline in equity since midnight UTC',
+      format: (value) => money(value, places),
+      tooltip: 'Decline in equity since midnight UTC',
     },
     {
       name: 'Open positions',
-      now: String(row.open_positions),
+      used: String(row.open_positions),
       limit: limit_of(row, 'maxOpenPositions'),
-      as: (value) => value,
-      means: 'Number of products with an open position',
+      format: (value) => value,
+      tooltip: 'Number of products with an open position',
     },
   ];
   return (
     <dl className="room-left">
-      {lines.map(({ name, now, limit, as, means }) => {
-        const part = limit === undefined ? undefined : bar_length(now, limit);
-        const full = part !== undefined && part >= 0.8;
+      {lines.map(({ name, used, limit, format, tooltip }) => {
+        const used_fraction = limit === undefined ? undefined : bar_length(used, limit);
+        const full = used_fraction !== undefined && used_fraction >= 0.8;
         return (
-          <div key={name} title={means}>
+          <div key={name} title={tooltip}>
             <dt>{name}</dt>
             <dd>
-              <data className={`figure${full ? ' loss' : ''}`} value={now}>
-                {as(now)}
+              <data className={`figure${full ? ' loss' : ''}`} value={used}>
+                {format(used)}
               </data>
               <span className="muted figure">
                 {' '}
-                {limit === undefined ? 'no limit is set, so no position can be opened' : `of ${as(limit)}`}
+                {limit === undefined ? 'no limit is set, so no position can be opened' : `of ${format(limit)}`}
               </span>
               <svg className={`meter${full ? ' full' : ''}`} viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden>
-                <rect width={Math.min(100, 100 * (part ?? 1))} height={4} />
+                <rect width={Math.min(100, 100 * (used_fraction ?? 1))} height={4} />
               </svg>
             </dd>
           </div>
@@ -102,14 +102,14 @@ function LimitUsage({ of: row }: { of: RiskRow }): JSX.Element {
   );
 }
 
-const Open = ({ of: row }: { of: RiskRow }): JSX.Element => (
+const ExposureTable = ({ of: row }: { of: RiskRow }): JSX.Element => (
   <Table
     label="Exposure by product"
     rows={row.products}
     id={({ product }) => product}
     columns={[
       { head: 'Product', cell: ({ product }) => product },
-      { head: 'Position', cell: ({ position }) => <Quantity of={position} way />, figure: true },
+      { head: 'Position', cell: ({ position }) => <Quantity of={position} with_sign />, figure: true },
       { head: 'Market value', cell: ({ value }) => <Money of={value} />, figure: true },
       { head: 'Mark price', cell: ({ mark }) => <Price of={mark} />, figure: true, wide: true },
     ]}
@@ -122,7 +122,7 @@ function Profit(): JSX.Element {
   return (
     <section>
       <h2>P&amp;L by investor{!at && ', to date'}</h2>
-      <Shown watch={investors} empty="No investors yet.">
+      <WhenLoaded watch={investors} empty="No investors yet.">
         {({ rows }) => (
           <Table
             label="P&L by investor"
@@ -139,7 +139,7 @@ function Profit(): JSX.Element {
             ]}
           />
         )}
-      </Shown>
+      </WhenLoaded>
     </section>
   );
 }

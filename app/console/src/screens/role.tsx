@@ -2,7 +2,7 @@
 import { InvestorField, SourceField } from '../parts/name_fields';
 
 /** A short description of each role's permissions. */
-export const reach: { [role: string]: string } = {
+export const role_descriptions: { [role: string]: string } = {
   operator: 'has full access',
   auditor: 'can read everything and change nothing',
   investor: 'can view and manage one investor’s portfolio',
@@ -10,7 +10,7 @@ export const reach: { [role: string]: string } = {
 };
 /** "investor (for bob)" */
 export const role_text = (role: string, of: string): string => (of ? `${role} (for ${of})` : role);
-export const is_of = (role: string): boolean => role === 'investor' || role === 'provider';
+export const is_account_bound = (role: string): boolean => role === 'investor' || role === 'provider';
 
 /** Fields that select a role, and its investor or source in the current account. */
 export function Role({
@@ -39,12 +39,12 @@ export function Role({
           {choices.map((choice) => (
             <option key={choice} value={choice}>
               {choice || 'same as the user'}
-              {choice && `: ${reach[choice]}`}
+              {choice && `: ${role_descriptions[choice]}`}
             </option>
           ))}
         </select>
       </label>
-      {is_of(role) && (
+      {is_account_bound(role) && (
         <Owner value={of} set={set_of}>
           {role === 'investor' ? 'Investor' : 'Signal source'}
         </Owner>

@@ -3,36 +3,36 @@
 import { useEffect, useState, type ReactNode } from 'react';
 import type { Run, RunAsked, RunDetail, RunFile, RunKind, RunList, RunState } from '../api';
 import { request, useRequest, useFetched } from '../request';
-import { operates, useMe } from '../me';
-import { Loading, Refused } from '../parts/shown';
+import { is_operator, useMe } from '../me';
+import { Loading, ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
-import { go } from '../route';
-import { ms_of, span } from '../time';
+import { navigate } from '../route';
+import { ms_of, format_duration } from '../time';
 import './runs.css';
 
-export const over = ({ state }: Run): boolean => state !== 'waiting' && state !== 'running';
+export const has_finished = ({ state }: Run): boolean => state !== 'waiting' && state !== 'running';
 
 /** Polls the list of runs: every second while a run is active, and otherwise every five seconds. */
-export function useRuns(...kinds: RunKind[]): { runs: Run[] | undefined; problem: JSX.Element | undefined; again: () => void } {
-  const [moves, set_moves] = useState(true);
-  const { answer, problem, again } = useFetched<RunList>('/runs', moves ? 1000 : 5000);
+export function useRuns(...kinds: RunKind[]): { runs: Run[] | undefined; problem: JSX.Element | undefined; reload: () => void } {
+  const [any_active, set_any_active] = useState(true);
+  const { answer, problem, reload } = useFetched<RunList>('/runs', any_active ? 1000 : 5000);
   useEffect(() => {
-    if (answer) set_moves(answer.rows.some((run) => !over(run)));
+    if (answer) set_any_active(answer.rows.some((run) => !has_finished(run)));
   }, [answer]);
   const runs = answer?.rows.filter(({ kind }) => kinds.includes(kind));
-  return { runs, problem: runs || !problem ? undefined : <Refused problem={problem} />, again };
+  return { runs, problem: runs || !problem ? undefined : <ErrorNotice problem={problem} />, reload };
 }
 
 /** A request that starts a run and navigates to it. */
 export function useStart(screen: string): ReturnType<typeof useRequest<Run, [RunAsked]>> {
-  return useRequest(async (key, asked: RunAsked) => {
-    const run = await request<Run>('POST', '/runs', asked, key);
-    go({ screen, rest: [run.id], query: new URLSearchParams() });
+  return useRequest(async (key, body: RunAsked) => {
+    const run = await request<Run>('POST', '/runs', body, key);
+    navigate({ screen, rest: [run.id], query: new URLSearchParams() });
     return run;
   });
 }
 
-const words: Record<RunState, string> = {
+const state_labels: Record<RunState, string> = {
   waiting: 'Queued',
   running: 'Running',
   done: 'Completed',
@@ -42,9 +42,9 @@ const words: Record<RunState, string> = {
   lost: 'Interrupted',
 };
 
-export const Standing = ({ of: run }: { of: Run }): JSX.Element => (
+export const RunStatus = ({ of: run }: { of: Run }): JSX.Element => (
   <span className={`standing ${run.state}`}>
-    {words[run.state]}
+    {state_labels[run.state]}
     {run.state === 'running' && run.percent !== undefined && ` ${run.percent} %`}
   </span>
 );
@@ -53,10 +53,10 @@ export const Standing = ({ of: run }: { of: Run }): JSX.Element => (
 export const without_paths = (outcome: string): string =>
   outcome.replace(/^.*\/backtest\.yaml:(\d+):\d+:/, 'Line $1:').replace(/\S*\/runs\/\d+\/inputs\//g, '');
 
-const took = ({ began_at, ended_at }: Run): string | undefined =>
+const duration_text = ({ began_at, ended_at }: Run): string | undefined =>
   began_at &&
   ended_at &&
-  (ms_of(ended_at) - ms_of(began_at) < 1000 ? 'less than a second' : span(ms_of(ended_at) - ms_of(began_at)));
+  (ms_of(ended_at) - ms_of(began_at) < 1000 ? 'less than a second' : format_duration(ms_of(ended_at) - ms_of(began_at)));
 
 /** The header of a run's page: its title, status and actions. */
 export function RunHead({ of: run, back, children }: { of: Run; back: string; children?: ReactNode }): JSX.Element {
@@ -64,16 +64,16 @@ export function RunHead({ of: run, back, children }: { of: Run; back: string; ch
   const stop = useRequest(() => request('POST', `/runs/${run.id}/stop`));
   const remove = useRequest(async () => {
     await request('DELETE', `/runs/${run.id}`);
-    go({ screen: back, rest: [], query: new URLSearchParams() }, true);
+    navigate({ screen: back, rest: [], query: new URLSearchParams() }, true);
   });
   const problem = stop.problem ?? remove.problem;
   return (
     <>
       <header className="head run-head">
         <h1>{run.title}</h1>
-        {over(run) && children}
-        {operates(me) &&
-          (over(run) ? (
+        {has_finished(run) && children}
+        {is_operator(me) &&
+          (has_finished(run) ? (
             <button className="quiet" onClick={() => void remove.run()} disabled={remove.busy}>
               Delete
             </button>
@@ -84,13 +84,13 @@ export function RunHead({ of: run, back, children }: { of: Run; back: string; ch
           ))}
       </header>
       <p className="muted run-facts">
-        <Standing of={run} />
+        <RunStatus of={run} />
         <span>
           Run {run.id}, submitted by {run.by} <When at={run.asked_at} date />
         </span>
-        {took(run) && <span>Duration: {took(run)}</span>}
+        {duration_text(run) && <span>Duration: {duration_text(run)}</span>}
       </p>
-      {problem && <Refused problem={problem} />}
+      {problem && <ErrorNotice problem={problem} />}
     </>
   );
 }
@@ -148,8 +148,8 @@ export function RunLoader({ id, children }: { id: string; children: (detail: Run
   const [ended, set_ended] = useState(false);
   const { answer, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(id)}`, ended ? 'once' : 500);
   useEffect(() => {
-    if (answer && over(answer.run)) set_ended(true);
+    if (answer && has_finished(answer.run)) set_ended(true);
   }, [answer]);
   if (answer) return <>{children(answer)}</>;
-  return problem ? <Refused problem={problem} /> : <Loading />;
+  return problem ? <ErrorNotice problem={problem} /> : <Loading />;
 }

@@ -2,4 +2,4 @@
 import type { EventRow } from '../api';
 
 /** Returns the actor that emitted the event, or else the external producer that submitted it. */
-export const said_by = ({ stream, producer }: EventRow): string => stream ?? producer;
+export const author_of = ({ stream, producer }: EventRow): string => stream ?? producer;

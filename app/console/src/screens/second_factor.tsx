@@ -4,15 +4,15 @@ import type { PersonRow, RecoveryCodes, TotpKey, UserChange } from '../api';
 import { CodeField, CopyButton, PasswordField, QrCode, Secret } from '../parts/credentials';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
-import { Loading, Refused } from '../parts/shown';
+import { Loading, ErrorNotice } from '../parts/shown';
 import { request, useRequest } from '../request';
 import { ChangeDialog } from './user_changes';
 
-export function SecondFactor({ user, again }: { user: PersonRow; again: () => void }): JSX.Element {
+export function SecondFactor({ user, reload }: { user: PersonRow; reload: () => void }): JSX.Element {
   const [open, set_open] = useState<'setup' | 'removal'>();
   const close = (): void => {
     set_open(undefined);
-    again();
+    reload();
   };
   return (
     <section className="user-section">
@@ -50,7 +50,7 @@ export function SecondFactorSetup({ replaces, done }: { replaces?: boolean; done
     void enable.run();
   };
   if (enable.answer) return <RecoveryCodeList of={enable.answer} done={done} />;
-  if (!key.answer) return key.problem ? <Refused problem={key.problem} /> : <Loading />;
+  if (!key.answer) return key.problem ? <ErrorNotice problem={key.problem} /> : <Loading />;
   return (
     <form className="fields" onSubmit={submit}>
       <p>Scan the QR code with an authenticator app, or enter the key there.</p>
@@ -67,7 +67,7 @@ export function SecondFactorSetup({ replaces, done }: { replaces?: boolean; done
       <PasswordField value={password} set={set_password}>
         Your password
       </PasswordField>
-      {enable.problem && <Refused problem={enable.problem} />}
+      {enable.problem && <ErrorNotice problem={enable.problem} />}
       <button className="main" disabled={enable.busy}>
         Turn on
       </button>

@@ -4,7 +4,7 @@ import type { CommandTold } from '../api';
 import { ChoiceField, CommandDialog } from '../parts/command_dialog';
 import { SourceField } from '../parts/name_fields';
 import { NumberField, usePercentage } from '../parts/number_field';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { useWatch } from '../watch';
 import { direction_text } from './signal_parts';
 
@@ -29,7 +29,7 @@ function SendSignal({ preset, close }: { preset: string; close: () => void }): J
   const products = [...new Set([...subscriptions, ...useWatch('prices', {}, 'now').rows].map((row) => row.product))];
   const product = chosen || products[0] || '';
   const followers = subscriptions.filter((row) => row.product === product).length;
-  const send = useRequest((key, signal: object) => below<CommandTold>('/signals', signal, key));
+  const send = useRequest((key, signal: object) => post_to_account<CommandTold>('/signals', signal, key));
   const enters = direction !== 0;
   const summary =
     `Send ${direction_text(direction)} in ${product} as ${source}${enters ? `, with a stop ratio of ${stop.text} %` : ''}. ` +

@@ -1,4 +1,5 @@
-// An operator's buttons that write off a shortfall, undo a write-off, and release a reserve.
+// An operator's buttons that write off an investor's negative balance (shortfall), undo a write-off, and release the cash that is
+// reserved for costs that the broker has not posted yet.
 import { useState } from 'react';
 import type { StatementRow } from '../api';
 import { sign } from '../decimal';

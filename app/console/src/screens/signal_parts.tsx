@@ -4,13 +4,18 @@ import { sign } from '../decimal';
 import { Price } from '../parts/figures';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
-import { here, write } from '../route';
+import { current_route, format_route } from '../route';
 
 export const direction_text = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
 
 /** A key is unique only within a product. `at` is at or soon after the signal, and locates it in the history. */
 export const signal_address = ({ source, product, at }: Pick<SignalRow, 'source' | 'product' | 'at'>, key: string): string =>
-  write({ ...here(), screen: 'why', rest: ['signal', source, key], query: new URLSearchParams({ product, time: at }) });
+  format_route({
+    ...current_route(),
+    screen: 'why',
+    rest: ['signal', source, key],
+    query: new URLSearchParams({ product, time: at }),
+  });
 
 const outcomes: Record<string, string> = {
   no_followers: 'No followers',

@@ -2,7 +2,7 @@
 import { sign } from '../decimal';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { Price } from '../parts/figures';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { ms_of } from '../time';
@@ -46,7 +46,7 @@ export function SignalStory({ source, name }: { source: string; name: string }):
           signal caused: {signal.intents}.
         </p>
       )}
-      <Shown
+      <WhenLoaded
         watch={{ ...(signal ? immediate : signals), rows, row: rows[0] }}
         empty={
           signal
@@ -55,7 +55,7 @@ export function SignalStory({ source, name }: { source: string; name: string }):
         }
       >
         {() => <IntentTable rows={rows} />}
-      </Shown>
+      </WhenLoaded>
     </>
   );
 }

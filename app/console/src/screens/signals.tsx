@@ -1,12 +1,12 @@
 // A signal provider's page: track record, earned share, a form for a new signal, and the outcome of each one sent.
 import { useState, type FormEvent } from 'react';
 import type { CommandTold } from '../api';
-import { below, useRequest } from '../request';
+import { post_to_account, useRequest } from '../request';
 import { useMe } from '../me';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { NumberField, usePercentage } from '../parts/number_field';
 import { Paged, usePaged } from '../parts/paged';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 import { SignalTable } from './signal_parts';
@@ -17,7 +17,7 @@ export function Signals(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const filters = useHistoryFilters([{ name: 'product', label: 'Product' }]);
-  const signals = usePaged('signals', filters.named);
+  const signals = usePaged('signals', filters.params);
   const none = 'You have not sent any signals yet. Investors who subscribe to you copy each trading signal that you send.';
   return (
     <>
@@ -30,7 +30,7 @@ export function Signals(): JSX.Element {
       {!at && (
         <section>
           <h2>New signal</h2>
-          <Send />
+          <SignalForm />
         </section>
       )}
       <section>
@@ -49,24 +49,24 @@ export function Signals(): JSX.Element {
   );
 }
 
-const ways = [
+const directions = [
   { direction: 1, title: 'Long' },
   { direction: -1, title: 'Short' },
   { direction: 0, title: 'Flat' },
 ];
 
-function Send(): JSX.Element {
+function SignalForm(): JSX.Element {
   const prices = useWatch('prices').rows;
   const [product, set_product] = useState('');
   const [direction, set_direction] = useState<number>();
   const stop = usePercentage('0.01');
-  const send = useRequest<CommandTold, [object]>((key, signal) => below('/signals', signal, key));
+  const send = useRequest<CommandTold, [object]>((key, signal) => post_to_account('/signals', signal, key));
   const chosen = product || prices[0]?.product;
   const needs_stop = direction !== 0;
-  const right = chosen !== undefined && direction !== undefined && (!needs_stop || stop.value !== undefined);
+  const is_valid = chosen !== undefined && direction !== undefined && (!needs_stop || stop.value !== undefined);
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (!right) return;
+    if (!is_valid) return;
     const signal = { product: chosen, direction, ...(needs_stop && { stop_loss_ratio: stop.value }) };
     if (await send.run(signal)) set_direction(undefined);
   };
@@ -81,24 +81,24 @@ function Send(): JSX.Element {
         </select>
       </label>
       <div className="ways" role="radiogroup" aria-label="Direction">
-        {ways.map((way) => (
+        {directions.map((choice) => (
           <button
-            key={way.direction}
+            key={choice.direction}
             type="button"
             role="radio"
-            aria-checked={way.direction === direction}
-            onClick={() => set_direction(way.direction)}
+            aria-checked={choice.direction === direction}
+            onClick={() => set_direction(choice.direction)}
           >
-            {way.title}
+            {choice.title}
           </button>
         ))}
       </div>
       {needs_stop && <NumberField of={stop}>Stop ratio (% of price)</NumberField>}
-      <button className="main" disabled={!right || send.busy}>
+      <button className="main" disabled={!is_valid || send.busy}>
         Send signal
       </button>
       {send.answer && direction === undefined && <p role="status">Signal sent.</p>}
-      {send.problem && <Refused problem={send.problem} />}
+      {send.problem && <ErrorNotice problem={send.problem} />}
       {needs_stop && (
         <p className="muted">
           The stop ratio (the assumed stop-loss distance) sets the position size: a smaller ratio gives a larger position. Unless

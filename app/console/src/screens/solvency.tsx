@@ -3,11 +3,11 @@ import { useState, type FormEvent } from 'react';
 import type { StatementRow } from '../api';
 import { command, useRequest, type Command } from '../request';
 import { percent, sign } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Money, Price } from '../parts/figures';
 import { NumberField, useNumber, usePercentage } from '../parts/number_field';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 import { sentence } from '../rules';
 import { useWatch } from '../watch';
@@ -68,7 +68,7 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
           Income of <Money of={statement.unconfirmed_income} /> cannot be withdrawn until the broker’s balance confirms it.
         </p>
       )}
-      {operates(me) && !at && <SettleInvestor of={statement} />}
+      {is_operator(me) && !at && <SettleInvestor of={statement} />}
       {(withdrawal_hold || pending_withdrawal) && (
         <div className="refused">
           {pending_withdrawal && (
@@ -84,7 +84,7 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
                   Cancel withdrawal
                 </button>
               )}
-              {operates(me) &&
+              {is_operator(me) &&
                 withdrawal_hold === 'PRICE_JUMP' &&
                 [...marks].map(([product, mark]) => (
                   <button
@@ -104,7 +104,7 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
           )}
         </div>
       )}
-      {request.problem && <Refused problem={request.problem} />}
+      {request.problem && <ErrorNotice problem={request.problem} />}
     </>
   );
 }
@@ -120,7 +120,7 @@ export function Ceiling({ of: statement }: Props): JSX.Element | null {
     leverage_ceiling && `a leverage of up to ${leverage_ceiling}×`,
     risk_ceiling && `a risk fraction (the share of capital that sizes each trade) of up to ${percent(risk_ceiling, 7)}`,
   ].filter(Boolean);
-  const editable = operates(me) && !at;
+  const editable = is_operator(me) && !at;
   if (limits.length === 0 && !editable) return null;
   return (
     <div className="row ceiling">
@@ -158,7 +158,7 @@ function CeilingDialog({ of: statement, close }: Props & { close: () => void }):
           Leverage above 1 borrows from the other investors in the account. If an investor’s current leverage or risk is above the
           new ceiling, the setting is lowered to the ceiling. Leave a field empty to keep its present ceiling.
         </p>
-        {change.problem && <Refused problem={change.problem} />}
+        {change.problem && <ErrorNotice problem={change.problem} />}
         <button className="main" disabled={!ready || change.busy}>
           Save
         </button>

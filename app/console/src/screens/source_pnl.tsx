@@ -1,7 +1,7 @@
 // P&L by strategy and by signal provider, summed over the subscriptions that follow each.
 import { negative } from '../decimal';
 import { Gain } from '../parts/figures';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to } from '../route';
 import { useWatch } from '../watch';
@@ -13,7 +13,7 @@ export function SourcePnl(): JSX.Element {
   return (
     <section className="source-pnl">
       <h2>{label}</h2>
-      <Shown watch={sources} empty="No investor follows a strategy or a signal provider yet.">
+      <WhenLoaded watch={sources} empty="No investor follows a strategy or a signal provider yet.">
         {({ rows }) => (
           <Table
             label={label}
@@ -36,7 +36,7 @@ export function SourcePnl(): JSX.Element {
             ]}
           />
         )}
-      </Shown>
+      </WhenLoaded>
     </section>
   );
 }

@@ -4,13 +4,13 @@ import type { InvestorReturns, ReturnsReport } from '../api';
 import { ExportEntry } from '../parts/csv_download';
 import { InvestorName, useNames } from '../parts/investor_name';
 import { useFetched } from '../request';
-import { operates, sees_all, useMe } from '../me';
+import { is_operator, is_staff, useMe } from '../me';
 import { AccountDay } from '../parts/calendar';
-import { Figures, Gain, Money, Share } from '../parts/figures';
-import { Loading, Refused, Shown } from '../parts/shown';
+import { Figures, Gain, Money, Percentage } from '../parts/figures';
+import { Loading, ErrorNotice, WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { is_period, period_title, periods_covering } from '../periods';
-import { go, to, useRoute } from '../route';
+import { navigate, to, useRoute } from '../route';
 import { ms_of } from '../time';
 import { useWatch } from '../watch';
 import { ClosePeriod } from './close_period';
@@ -19,22 +19,25 @@ export function Statements(): JSX.Element {
   const me = useMe();
   const { at, rest, query } = useRoute();
   const closed = useWatch('periods', {}, 'now');
-  const set_closing = (on: boolean): void => go({ query: new URLSearchParams(on ? 'close' : '') }, true);
+  const set_closing = (on: boolean): void => navigate({ query: new URLSearchParams(on ? 'close' : '') }, true);
   const period = rest[0] ?? 'all';
   return (
     <>
       <header className="head">
-        <h1>{sees_all(me) ? 'Statements' : 'My statements'}</h1>
-        {operates(me) && !at && <button onClick={() => set_closing(true)}>Close a period…</button>}
+        <h1>{is_staff(me) ? 'Statements' : 'My statements'}</h1>
+        {is_operator(me) && !at && <button onClick={() => set_closing(true)}>Close a period…</button>}
       </header>
-      {operates(me) && query.has('close') && (
+      {is_operator(me) && query.has('close') && (
         <ClosePeriod period={/^\d{4}(-\w\w)?$/.test(period) ? period : undefined} close={() => set_closing(false)} />
       )}
       <ChoosePeriod period={period} closed={closed.rows.map((row) => row.period)} />
       <Report key={`report ${period}`} period={period} sealed={closed.rows.some((row) => row.period === period)} />
       <section>
         <h2>Closed periods</h2>
-        <Shown watch={closed} empty="No period is closed yet. Statements are provisional until an operator closes their period.">
+        <WhenLoaded
+          watch={closed}
+          empty="No period is closed yet. Statements are provisional until an operator closes their period."
+        >
           {({ rows }) => (
             <>
               <ul className="plain terms-list">
@@ -59,7 +62,7 @@ export function Statements(): JSX.Element {
               </p>
             </>
           )}
-        </Shown>
+        </WhenLoaded>
       </section>
     </>
   );
@@ -94,8 +97,8 @@ export function LatestStatements({ investor }: { investor: string }): JSX.Elemen
 
 function ChoosePeriod({ period, closed }: { period: string; closed: string[] }): JSX.Element {
   const me = useMe();
-  const of_account = useWatch(sees_all(me) && 'performance', {}, 'now');
-  const own = useWatch(!sees_all(me) && 'investors/{investor}/performance', { investor: me.of }, 'now');
+  const of_account = useWatch(is_staff(me) && 'performance', {}, 'now');
+  const own = useWatch(!is_staff(me) && 'investors/{investor}/performance', { investor: me.of }, 'now');
   const groups = periods_covering((of_account.row ?? own.row)?.months.map((month) => month.period) ?? []);
   const [custom, set_custom] = useState(false);
   const [from, set_from] = useState('');
@@ -103,7 +106,7 @@ function ChoosePeriod({ period, closed }: { period: string; closed: string[] }):
   const range = `${from}..${until}`;
   const choose = (choice: string): void => {
     set_custom(choice === 'custom');
-    if (choice !== 'custom') go({ rest: [choice] });
+    if (choice !== 'custom') navigate({ rest: [choice] });
   };
   const submit = (event: FormEvent): void => {
     event.preventDefault();
@@ -155,9 +158,9 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
     `/accounts/${encodeURIComponent(account)}${investor ? `/investors/${encodeURIComponent(investor)}` : ''}` +
     `/${report}/${encodeURIComponent(period)}`;
   const name_of = useNames();
-  const own = sees_all(me) ? undefined : me.of;
+  const own = is_staff(me) ? undefined : me.of;
   const { answer, problem } = useFetched<ReturnsReport>(path(own, 'returns'), 'once');
-  if (problem) return <Refused problem={problem} />;
+  if (problem) return <ErrorNotice problem={problem} />;
   if (!answer) return <Loading />;
   const total = answer.account ?? answer.investors[0]?.returns;
   const link = (investor: string | undefined, report: string, file: string, label: string): JSX.Element => (
@@ -181,8 +184,8 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
             Withdrawals: <Money of={total.withdrawals} />,
             [own ? 'P&L after fees' : 'P&L']: <Gain of={total.profit} />,
             'Closing equity': <Money of={total.closing} />,
-            'Time-weighted return': <Share of={total.time_weighted} />,
-            'Money-weighted return': <Share of={total.money_weighted} />,
+            'Time-weighted return': <Percentage of={total.time_weighted} />,
+            'Money-weighted return': <Percentage of={total.money_weighted} />,
           }}
         />
       )}
@@ -210,13 +213,13 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
             {
               head: 'TWR',
               title: 'Time-weighted return, which deposits and withdrawals do not change',
-              cell: (row) => <Share of={row.returns.time_weighted} />,
+              cell: (row) => <Percentage of={row.returns.time_weighted} />,
               figure: true,
             },
             {
               head: 'MWR',
               title: 'Money-weighted return for the period',
-              cell: (row) => <Share of={row.returns.money_weighted} />,
+              cell: (row) => <Percentage of={row.returns.money_weighted} />,
               figure: true,
               wide: true,
             },

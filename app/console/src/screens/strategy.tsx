@@ -4,12 +4,12 @@ import { InvestorName } from '../parts/investor_name';
 import { useRequest } from '../request';
 import { switch_strategy, useStrategies, type Strategy } from '../request_strategy';
 import { Flatten } from '../flatten';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
 import { Gain, Money } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
-import { Refused, Shown } from '../parts/shown';
+import { ErrorNotice, WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
@@ -19,7 +19,7 @@ import { useWatch } from '../watch';
 import { Budget, useBudgets } from './budget';
 import { LiveAndBacktest } from './live_comparison';
 import { SendSignalButton } from './send_signal';
-import { held_back, OfNow, Switched, targets_text, WarmUp } from './strategy_parts';
+import { blocked_entry_count, LiveStatusNote, EnabledStatus, targets_text, WarmUp } from './strategy_parts';
 import { StrategyVersions } from './strategy_versions';
 import { SourceFigures } from './track_record';
 import { Deliveries } from './webhook';
@@ -39,10 +39,10 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
           <Breadcrumb href={to('strategies')} title="Strategies" />
           {name}
         </h1>
-        {row && <Switch of={row} />}
-        {is_provider && operates(me) && !at && <SendSignalButton source={name} />}
+        {row && <StrategyActions of={row} />}
+        {is_provider && is_operator(me) && !at && <SendSignalButton source={name} />}
       </header>
-      {at && <OfNow />}
+      {at && <LiveStatusNote />}
       <SourceFigures
         source={name}
         first={
@@ -54,7 +54,7 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
           </div>
         }
       />
-      {row && <Standing of={row} />}
+      {row && <StrategyStatus of={row} />}
       {is_provider && !at && <Deliveries source={name} />}
       <OpenPositions source={name} />
       {row?.roles[0] && (
@@ -76,28 +76,28 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
         {row && (
           <section>
             <h2>Rules and latest decisions</h2>
-            <Shown
+            <WhenLoaded
               watch={source}
               empty="The strategy file cannot be read. Check that the file exists and that the server may read it."
             >
               {({ row: text }) => text && <Source of={text} />}
-            </Shown>
+            </WhenLoaded>
           </section>
         )}
-        <Around name={name} has_versions={!is_provider} />
+        <BudgetAndFollowers name={name} has_versions={!is_provider} />
       </div>
     </>
   );
 }
 
-function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | null {
+function StrategyActions({ of: { strategy, running } }: { of: Strategy }): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
   const change = useRequest(switch_strategy);
-  if (!operates(me) || at) return null;
+  if (!is_operator(me) || at) return null;
   return (
     <>
-      {change.problem && <Refused problem={change.problem} />}
+      {change.problem && <ErrorNotice problem={change.problem} />}
       <a className="button" href={`${to('strategies', strategy)}?edit`}>
         Edit and backtest
       </a>
@@ -116,9 +116,9 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
   );
 }
 
-function Standing({ of: row }: { of: Strategy }): JSX.Element {
+function StrategyStatus({ of: row }: { of: Strategy }): JSX.Element {
   const budgets = useBudgets();
-  const kept: [number, string][] = [
+  const blocked_counts: [number, string][] = [
     [row.withheld_switched_off, 'while disabled'],
     [row.withheld_rate_limit, 'by the limit on new positions per period'],
     [row.withheld_stop, 'without a valid stop distance or exit level'],
@@ -137,7 +137,7 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
         <div>
           <dt>Status</dt>
           <dd>
-            <Switched of={row} />
+            <EnabledStatus of={row} />
           </dd>
         </div>
         <div>
@@ -147,15 +147,15 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
         <div>
           <dt>Exposure</dt>
           <dd>
-            <Money of={budgets?.open_of(row.strategy)} />
+            <Money of={budgets?.exposure_of(row.strategy)} />
           </dd>
         </div>
-        <div title={kept.map(([count, why]) => `${count} ${why}`).join(', ')}>
+        <div title={blocked_counts.map(([count, why]) => `${count} ${why}`).join(', ')}>
           <dt>Blocked entry signals</dt>
           <dd>
-            {held_back(row)}{' '}
+            {blocked_entry_count(row)}{' '}
             <small>
-              {kept
+              {blocked_counts
                 .filter(([count]) => count)
                 .map(([, why]) => why)
                 .join(', ')}
@@ -192,7 +192,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
       <ul className="decided">
         {fired.map((one) => (
           <li key={one.decision.role}>
-            <Decided by={one} />
+            <LastDecision by={one} />
           </li>
         ))}
       </ul>
@@ -204,11 +204,11 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
           .replace(/\n$/, '')
           .split('\n')
           .map((line, index) => {
-            const here = by_line.get(index + 1);
+            const fired_rules = by_line.get(index + 1);
             return (
-              <li key={index} className={here && 'fired'}>
+              <li key={index} className={fired_rules && 'fired'}>
                 <code>{line || ' '}</code>
-                {here && <span className="unseen">The rule on this line triggered most recently.</span>}
+                {fired_rules && <span className="unseen">The rule on this line triggered most recently.</span>}
               </li>
             );
           })}
@@ -217,7 +217,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
   );
 }
 
-const outcome = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
+const direction_label = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
 
 const causes: Record<string, string> = {
   stop: 'the stop-loss',
@@ -234,12 +234,12 @@ function cause_of(rule: string, line: number | undefined, version: string): stri
 }
 
 /** "BTC-USD: short since 2 Jan 06:12, set by line 19. Inputs: fast 101.2, slow 101.4." */
-function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
+function LastDecision({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
   const { product, direction, closed_at, rule, evidence, offset, version } = decision;
   return (
     <>
       <strong>
-        {product}: {outcome(direction)}
+        {product}: {direction_label(direction)}
       </strong>{' '}
       since <When at={closed_at} date seconds={false} />, set by {cause_of(rule, line, version)} (
       <EntryLink entry={offset} />
@@ -253,12 +253,12 @@ function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
 /** Shortens an indicator value. These are doubles and not money, so rounding is safe. */
 const short = (value: string): string => (/^-?\d+\.\d{5,}$/.test(value) ? Number(value).toPrecision(7) : value);
 
-function Around({ name, has_versions }: { name: string; has_versions: boolean }): JSX.Element {
+function BudgetAndFollowers({ name, has_versions }: { name: string; has_versions: boolean }): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const budgets = useBudgets();
   const followers = useWatch('subscriptions');
-  const mine = followers.rows.filter(({ source }) => source === name);
+  const subscriptions = followers.rows.filter(({ source }) => source === name);
   return (
     <div>
       <section>
@@ -267,14 +267,14 @@ function Around({ name, has_versions }: { name: string; has_versions: boolean })
       </section>
       <section>
         <h2>Subscriptions</h2>
-        <Shown
-          watch={{ ...followers, rows: mine }}
+        <WhenLoaded
+          watch={{ ...followers, rows: subscriptions }}
           empty="No investor follows it, so its signals are recorded but not traded."
         >
           {() => (
             <Table
               label="Subscriptions"
-              rows={mine}
+              rows={subscriptions}
               id={({ subscription }) => subscription}
               href={({ investor, subscription }) => to('investors', investor, subscription)}
               columns={[
@@ -284,8 +284,10 @@ function Around({ name, has_versions }: { name: string; has_versions: boolean })
               ]}
             />
           )}
-        </Shown>
-        {operates(me) && !at && mine.some(({ position }) => position !== '0') && <Flatten scope={{ kind: 'source', name }} />}
+        </WhenLoaded>
+        {is_operator(me) && !at && subscriptions.some(({ position }) => position !== '0') && (
+          <Flatten scope={{ kind: 'source', name }} />
+        )}
       </section>
       {has_versions && !at && <StrategyVersions strategy={name} />}
     </div>

@@ -2,12 +2,12 @@
 import { useState } from 'react';
 import type { ConfiguredProduct, DeployedStrategy, RoleProducts } from '../api';
 import { useDeployments, useProducts } from '../configuration';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { CodeEditor } from '../parts/code_editor';
 import { CheckField, ChoiceField } from '../parts/command_dialog';
-import { Empty, Loading, Refused } from '../parts/shown';
-import { go, to } from '../route';
+import { Empty, Loading, ErrorNotice } from '../parts/shown';
+import { navigate, to } from '../route';
 import { starter_strategy, store_draft, useDraft, useDraftCheck, type Draft } from '../strategy_draft';
 import { DeployDialog } from './deploy_dialog';
 import { DraftBacktestForm, DraftResults } from './draft_backtest';
@@ -18,8 +18,8 @@ export function StrategyEditor({ name }: { name?: string }): JSX.Element {
   const deployments = useDeployments();
   const setup = useProducts();
   const problem = deployments.problem ?? setup.problem;
-  if (!operates(me)) return <Empty>Only an operator can edit a strategy.</Empty>;
-  if (!deployments.answer || !setup.answer) return problem ? <Refused problem={problem} /> : <Loading />;
+  if (!is_operator(me)) return <Empty>Only an operator can edit a strategy.</Empty>;
+  if (!deployments.answer || !setup.answer) return problem ? <ErrorNotice problem={problem} /> : <Loading />;
   const running = deployments.answer.strategies.find(({ strategy }) => strategy === name);
   return <Editor running={running} examples={deployments.answer.examples} products={setup.answer.products} />;
 }
@@ -60,7 +60,7 @@ function Editor({ running, examples, products }: EditorProps): JSX.Element {
   const strategy = check.valid?.strategy ?? '';
   const deployed = (): void => {
     store_draft(replaces, undefined);
-    go({ rest: [strategy], query: new URLSearchParams() });
+    navigate({ rest: [strategy], query: new URLSearchParams() });
   };
   return (
     <>
@@ -79,7 +79,7 @@ function Editor({ running, examples, products }: EditorProps): JSX.Element {
           Deploy…
         </button>
       </header>
-      {check.problem && <Refused problem={check.problem} />}
+      {check.problem && <ErrorNotice problem={check.problem} />}
       {running && !deploying && draft.original !== running.text && (
         <p className="refused">The running version has changed since you began this draft. Deploying the draft replaces it.</p>
       )}
@@ -125,7 +125,10 @@ function Editor({ running, examples, products }: EditorProps): JSX.Element {
 
 type BindingProps = { bind: RoleProducts[]; names: string[]; set: (bind: RoleProducts[]) => void };
 
-/** Binds roles to products. A strategy with one role can trade several products, so it gets an extra drop-down for adding one. */
+/**
+ * Binds roles (the names that the rules use for products) to products. A strategy with one role can trade several products, so it
+ * gets an extra drop-down for adding one.
+ */
 function Bindings({ bind, names, set }: BindingProps): JSX.Element {
   const lists = bind.flatMap(({ role, products }) => {
     const has_room = products.length === 0 || (bind.length === 1 && products.length < names.length);

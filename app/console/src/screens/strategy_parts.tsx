@@ -2,13 +2,13 @@
 import type { Strategy } from '../request_strategy';
 import { useCondition } from '../status';
 
-export const OfNow = (): JSX.Element => (
+export const LiveStatusNote = (): JSX.Element => (
   <p className="muted">
     A strategy’s status is always the current one, but amounts and positions are shown as of the time selected in the time bar.
   </p>
 );
 
-export function Switched({ of: { strategy, running } }: { of: Strategy }): JSX.Element {
+export function EnabledStatus({ of: { strategy, running } }: { of: Strategy }): JSX.Element {
   const { state, detail, warmup_bars, warmup_needed } = useCondition().strategies.find((row) => row.strategy === strategy) ?? {};
   if (!running) return <span className="loss">disabled</span>;
   if (state === 'warming_up')
@@ -44,5 +44,5 @@ export function targets_text({ roles }: Strategy): string {
   return others === 0 ? text : text ? `${text}, and ${others} more products` : `flat in ${others} products`;
 }
 
-export const held_back = (row: Strategy): number =>
+export const blocked_entry_count = (row: Strategy): number =>
   row.withheld_switched_off + row.withheld_rate_limit + row.withheld_stop + row.withheld_by_model + row.late_openings;

@@ -1,12 +1,12 @@
 // The versions of the configuration that changed one strategy, with a rollback to each.
 import { useState } from 'react';
 import type { ConfigHistory, ConfigVersion } from '../api';
-import { of_account, useDeployments } from '../configuration';
-import { operates, useMe } from '../me';
+import { account_path, useDeployments } from '../configuration';
+import { is_operator, useMe } from '../me';
 import { Polled } from '../parts/shown';
 import { When } from '../parts/when';
 import { useFetched } from '../request';
-import { go } from '../route';
+import { navigate } from '../route';
 import { DeployDialog, type StrategyChange } from './deploy_dialog';
 
 const deploys = (file: string | undefined, { status, changes }: ConfigVersion): boolean =>
@@ -15,14 +15,14 @@ const deploys = (file: string | undefined, { status, changes }: ConfigVersion): 
   !changes.some((change) => change.file === file && !change.key && change.after === undefined);
 
 export function StrategyVersions({ strategy }: { strategy: string }): JSX.Element {
-  const changes = operates(useMe());
+  const can_edit = is_operator(useMe());
   const file = useDeployments().answer?.strategies.find((row) => row.strategy === strategy)?.file;
-  const history = useFetched<ConfigHistory>(of_account('/config/history'), 15_000);
+  const history = useFetched<ConfigHistory>(account_path('/config/history'), 15_000);
   const [change, propose] = useState<StrategyChange>();
   const done = (): void => {
     propose(undefined);
-    if (change?.remove) go({ rest: [] });
-    else history.again();
+    if (change?.remove) navigate({ rest: [] });
+    else history.reload();
   };
   return (
     <section className="deployments" aria-label="Deployments">
@@ -39,7 +39,7 @@ export function StrategyVersions({ strategy }: { strategy: string }): JSX.Elemen
                     <p className="muted">{reason ? `${by}: ${reason}` : by}</p>
                   </div>
                   {index === 0 && <strong>Current</strong>}
-                  {index > 0 && changes && (
+                  {index > 0 && can_edit && (
                     <button className="small" onClick={() => propose({ rollback: { strategy, version } })}>
                       Roll back…
                     </button>
@@ -49,7 +49,7 @@ export function StrategyVersions({ strategy }: { strategy: string }): JSX.Elemen
           </ul>
         )}
       </Polled>
-      {changes && file && (
+      {can_edit && file && (
         <button className="quiet" onClick={() => propose({ remove: strategy })}>
           Remove strategy…
         </button>

@@ -2,14 +2,14 @@
 import { useState } from 'react';
 import type { StatusProblem } from '../api';
 import { label_of } from '../condition';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { ConfirmCommand } from '../parts/command_dialog';
 import { useNames } from '../parts/investor_name';
 import type { Command } from '../request';
 import { to } from '../route';
 import { Explanation, useCondition } from '../status';
 import { ResumeDialog } from '../stop';
-import { is_cash_task, is_plan_task, rebalance_in, screen_for, waiting_in } from '../tasks';
+import { is_cash_task, is_plan_task, rebalance_in, screen_for, pending_tasks } from '../tasks';
 import { steps_of } from '../transfer_steps';
 import { useWatch } from '../watch';
 import { AssignDrift } from './assign_drift';
@@ -18,7 +18,7 @@ import { CloseInvestor } from './close_investor';
 import { Rebalance } from './investing';
 import { LateEntry, can_enter_late } from './mismatches';
 import { Acknowledge } from './open_alerts';
-import { PayIn } from './pay';
+import { DepositDialog } from './pay';
 import { TakeStep, step_labels } from './transfers';
 
 type Action = { label: string; dialog: JSX.Element };
@@ -28,23 +28,23 @@ const investor_codes = ['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'RESERVE_HELD',
 
 export function TaskList(): JSX.Element {
   const me = useMe();
-  const waiting = waiting_in(useCondition());
+  const waiting = pending_tasks(useCondition());
   const [dialog, set_dialog] = useState<JSX.Element>(); // kept here, because it outlives the row that it settles
   const actions_of = useActions(() => set_dialog(undefined));
   const row_of = (task: StatusProblem): JSX.Element => {
     const { code, subject = '', severity, is_alert } = task;
-    const actions = operates(me) && !is_alert ? actions_of(task) : [];
+    const actions = is_operator(me) && !is_alert ? actions_of(task) : [];
     // The remedy text is hidden if the row has an action, or if a critical problem's banner already shows it. Cash and plan tasks
     // keep it beside their actions, because it explains which one to choose.
-    const selects = is_cash_task(task) || is_plan_task(task);
-    const explains = selects ? severity !== 'critical' : actions.length === 0 && !is_alert && severity === 'warning';
-    const links = actions.length === 0 || code === 'DEPOSIT_IDLE';
+    const has_choices = is_cash_task(task) || is_plan_task(task);
+    const shows_remedy = has_choices ? severity !== 'critical' : actions.length === 0 && !is_alert && severity === 'warning';
+    const shows_link = actions.length === 0 || code === 'DEPOSIT_IDLE';
     return (
       <li key={`${code} ${subject} ${task.text}`} className={severity} data-code={code}>
         <div>
           <strong>{label_of(task)}</strong>
           <p>
-            <Explanation of={explains ? task : { ...task, remedy: undefined }} />
+            <Explanation of={shows_remedy ? task : { ...task, remedy: undefined }} />
           </p>
         </div>
         <div className="row">
@@ -53,7 +53,7 @@ export function TaskList(): JSX.Element {
               {action.label}…
             </button>
           ))}
-          {is_alert && operates(me) ? <Acknowledge rule={code} subject={subject} /> : links && <TaskLink of={task} />}
+          {is_alert && is_operator(me) ? <Acknowledge rule={code} subject={subject} /> : shows_link && <TaskLink of={task} />}
         </div>
       </li>
     );
@@ -116,7 +116,8 @@ function useActions(close: () => void): (task: StatusProblem) => Action[] {
         { label: group[0]?.entry_size ? 'Complete entry' : 'Enter now', dialog: <LateEntry rows={group} close={close} /> },
         { label: 'Accept', dialog: <LateEntry rows={group} accept close={close} /> },
       ];
-    if (code === 'NEGATIVE_EQUITY') return [{ label: 'Record a deposit', dialog: <PayIn investor={subject} close={close} /> }];
+    if (code === 'NEGATIVE_EQUITY')
+      return [{ label: 'Record a deposit', dialog: <DepositDialog investor={subject} close={close} /> }];
     if (code === 'LEAVER_TO_PAY') return [{ label: 'Pay out', dialog: <CloseInvestor of={subject} close={close} /> }];
     if (code === 'TRADING_HALTED') return [{ label: 'Resume trading', dialog: <ResumeDialog close={close} /> }];
     const decision = broker_decision(code, subject);
@@ -132,7 +133,7 @@ function TaskLink({ of: task }: { of: StatusProblem }): JSX.Element {
   const owner = useWatch(of_subscription && 'subscriptions').rows.find(({ subscription }) => subscription === subject)?.investor;
   const has_page = ['investors', 'strategies', 'statements'].includes(screen) && !of_subscription && code !== 'STRATEGY_MISSING';
   const href = owner ? to(screen, owner, subject) : has_page && subject ? to(screen, subject) : to(screen);
-  const closes = code === 'PERIOD_TO_CLOSE' && operates(me);
+  const closes = code === 'PERIOD_TO_CLOSE' && is_operator(me);
   return (
     <a className="button" href={closes ? `${href}?close` : href}>
       {closes ? 'Close period…' : 'Details'}

@@ -1,15 +1,15 @@
 // A subscription's settings: its sizing terms, its loss limit, and whether it is enabled. Only the loss limit closes a position.
 import { useState, type FormEvent } from 'react';
 import type { CommandTold, HoldingRow as Holding, SubscriptionStatement } from '../api';
-import { command, useRequest, type Doing } from '../request';
+import { command, useRequest, type RequestState } from '../request';
 import { compare, percent } from '../decimal';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
-import { Refused } from '../parts/shown';
-import { SizingNote, TakeBack } from './capital';
+import { ErrorNotice } from '../parts/shown';
+import { SizingNote, ReleaseCapital } from './capital';
 import { Convert } from './convert';
 
 /** The settings to change. A loss limit of null switches the limit off. */
@@ -23,7 +23,7 @@ type Edits = {
 type Props = { line: SubscriptionStatement; holding: Holding };
 
 /** The server takes only the fields named in `only`, so a page that is out of date cannot undo another change. */
-function useChange({ subscription, investor, risk_fraction, leverage_max }: Holding): Doing<CommandTold, [Edits]> {
+function useChange({ subscription, investor, risk_fraction, leverage_max }: Holding): RequestState<CommandTold, [Edits]> {
   return useRequest((key, edits: Edits) => {
     const { loss_limit, auto_convert, ...terms } = edits;
     return command(
@@ -82,7 +82,7 @@ export function TermsOf({ line, holding }: Props): JSX.Element {
         </button>
         <button onClick={() => set_open('sizing')}>Edit sizing…</button>
         <button onClick={() => set_open('loss limit')}>Loss limit…</button>
-        {operates(me) && <button onClick={() => set_open('release')}>Release capital…</button>}
+        {is_operator(me) && <button onClick={() => set_open('release')}>Release capital…</button>}
         {line.currency && <button onClick={() => set_open('convert')}>Convert cash…</button>}
         {line.currency && (
           <button onClick={() => void change.run({ auto_convert: !holding.auto_convert })} disabled={change.busy}>
@@ -90,11 +90,11 @@ export function TermsOf({ line, holding }: Props): JSX.Element {
           </button>
         )}
       </div>
-      {change.problem && <Refused problem={change.problem} />}
+      {change.problem && <ErrorNotice problem={change.problem} />}
       {open === 'sizing' && <Sizing line={line} holding={holding} close={close} />}
       {open === 'loss limit' && <LossLimit line={line} holding={holding} close={close} />}
       {open === 'convert' && <Convert line={line} holding={holding} close={close} />}
-      {open === 'release' && <TakeBack investor={holding.investor} subscription={holding.subscription} close={close} />}
+      {open === 'release' && <ReleaseCapital investor={holding.investor} subscription={holding.subscription} close={close} />}
     </section>
   );
 }
@@ -110,7 +110,7 @@ function Sizing({ line: { ceiling }, holding, close }: Props & { close: () => vo
     ...(leverage.value !== before.leverage_max && { leverage_max: leverage.value }),
   };
   const above = (value: string | undefined, most: string): boolean => value !== undefined && compare(value, most) > 0;
-  const too_high = !operates(me) && (above(risk.value, ceiling.risk_fraction) || above(leverage.value, ceiling.leverage_max));
+  const too_high = !is_operator(me) && (above(risk.value, ceiling.risk_fraction) || above(leverage.value, ceiling.leverage_max));
   const ready = !too_high && risk.value !== undefined && leverage.value !== undefined && Object.keys(edits).length > 0;
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -122,14 +122,14 @@ function Sizing({ line: { ceiling }, holding, close }: Props & { close: () => vo
         <NumberField of={risk}>Risk fraction (% of capital)</NumberField>
         <NumberField of={leverage}>Maximum leverage</NumberField>
         <p className={too_high ? 'loss' : 'muted'}>
-          {operates(me)
+          {is_operator(me)
             ? 'A value that you set as an operator also becomes the highest value that the investor may choose.'
             : `The operator allows you a risk fraction of up to ${percent(ceiling.risk_fraction, 7)} and a leverage of up to ` +
               `${ceiling.leverage_max}×.`}{' '}
           New sizing settings apply from the next position that is opened.
         </p>
         <SizingNote />
-        {change.problem && <Refused problem={change.problem} />}
+        {change.problem && <ErrorNotice problem={change.problem} />}
         <button className="main" disabled={!ready || change.busy}>
           Save
         </button>

@@ -3,9 +3,9 @@ import type { ReactNode } from 'react';
 import { money, percent } from '../decimal';
 import { useMe } from '../me';
 import { ChangeLabel } from '../parts/calendar';
-import { Amount, Figures, Money, Share } from '../parts/figures';
+import { Amount, Figures, Money, Percentage } from '../parts/figures';
 import { MonthlyReturns } from '../parts/monthly_returns';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { useWatch } from '../watch';
 
@@ -27,23 +27,23 @@ export function SourceFigures({ source, first }: { source: string; first?: React
       <div className={first ? undefined : 'first'} title="Time-weighted, of all the capital that follows this source">
         <dt>Followers’ return</dt>
         <dd>
-          <Share of={total?.time_weighted} />
+          <Percentage of={total?.time_weighted} />
         </dd>
       </div>
       {!is_investor && (
         <Figure name={<ChangeLabel date={today?.period} />}>
-          <Share of={today?.time_weighted} />
+          <Percentage of={today?.time_weighted} />
         </Figure>
       )}
       <Figure name="Trades">{trades ?? '–'}</Figure>
       <Figure name="Win rate">
-        <Share of={win_rate} plain />
+        <Percentage of={win_rate} plain />
       </Figure>
       <Figure name="Profit factor" title="Gross profit divided by gross loss">
         {profit_factor ? money(profit_factor) : win_rate === '1' ? 'no loss' : '–'}
       </Figure>
       <Figure name="Max drawdown" title="Largest decline of the followers’ return from a peak">
-        <Share of={max_drawdown} />
+        <Percentage of={max_drawdown} />
       </Figure>
     </dl>
   );
@@ -55,9 +55,9 @@ export function SourceRecord({ source, title }: { source: string; title: string 
     <section aria-label={title}>
       <h2>{title}</h2>
       <SourceFigures source={source} />
-      <Shown watch={performance} empty="There are no returns yet.">
+      <WhenLoaded watch={performance} empty="There are no returns yet.">
         {({ row }) => row && <MonthlyReturns months={row.months} />}
-      </Shown>
+      </WhenLoaded>
     </section>
   );
 }
@@ -75,7 +75,7 @@ export function EarnedShare({ source }: { source: string }): JSX.Element {
   return (
     <section aria-label="Your share">
       <h2>Your share</h2>
-      <Shown watch={share} empty="You have not earned a share yet.">
+      <WhenLoaded watch={share} empty="You have not earned a share yet.">
         {({ row }) =>
           row && (
             <>
@@ -97,7 +97,7 @@ export function EarnedShare({ source }: { source: string }): JSX.Element {
             </>
           )
         }
-      </Shown>
+      </WhenLoaded>
     </section>
   );
 }

@@ -3,9 +3,9 @@ import { useState } from 'react';
 import type { TransferPolicy, TransferRow } from '../api';
 import { with_names } from '../names';
 import { InvestorName, useNames } from '../parts/investor_name';
-import { Shown } from '../parts/shown';
+import { WhenLoaded } from '../parts/shown';
 import { command, useRequest } from '../request';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
@@ -22,9 +22,9 @@ export function PendingTransfers({ investor, empty }: { investor?: string; empty
   return (
     <div>
       {empty && (
-        <Shown watch={watch} empty={empty}>
+        <WhenLoaded watch={watch} empty={empty}>
           {() => null}
-        </Shown>
+        </WhenLoaded>
       )}
       <TransferList rows={watch.rows} brief={investor !== undefined} />
       <PageButtons of={pager} />
@@ -110,7 +110,7 @@ function TransferList({ rows, brief }: { rows: TransferRow[]; brief?: boolean })
   const name_of = useNames();
   const me = useMe();
   const { at } = useRoute();
-  const [taking, take] = useState<{ transfer: TransferRow; step: Step }>();
+  const [open_step, set_open_step] = useState<{ transfer: TransferRow; step: Step }>();
   const ordered = [...rows].sort(
     (a, b) =>
       Number(b.open) - Number(a.open) || ms_of(b.requested_at) - ms_of(a.requested_at) || Number(b.number) - Number(a.number),
@@ -128,7 +128,7 @@ function TransferList({ rows, brief }: { rows: TransferRow[]; brief?: boolean })
             <div className="row">
               {!at &&
                 steps_of(transfer, me).map((step) => (
-                  <button key={step} onClick={() => take({ transfer, step })}>
+                  <button key={step} onClick={() => set_open_step({ transfer, step })}>
                     {step_labels[step]}…
                   </button>
                 ))}
@@ -136,7 +136,7 @@ function TransferList({ rows, brief }: { rows: TransferRow[]; brief?: boolean })
           </li>
         ))}
       </ul>
-      {taking && <TakeStep {...taking} close={() => take(undefined)} />}
+      {open_step && <TakeStep {...open_step} close={() => set_open_step(undefined)} />}
     </>
   );
 }
@@ -167,7 +167,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
   const approved = step === 'approve' && transfer.kind === 'withdrawal' && { amount: transfer.amount, payee: transfer.payee };
   const fields =
     step === 'cancel'
-      ? { note, ...(!operates(me) && { investor: transfer.investor }) }
+      ? { note, ...(!is_operator(me) && { investor: transfer.investor }) }
       : { note, action: step, ...approved, ...(credits && { amount: arrived.value }) };
   const summary = credits
     ? arrived.value && (

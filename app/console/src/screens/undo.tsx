@@ -3,8 +3,8 @@ import { useState } from 'react';
 import type { BookingKind, RecentBooking } from '../api';
 import { with_names } from '../names';
 import { useNames } from '../parts/investor_name';
-import { below, useRequest } from '../request';
-import { operates, useMe } from '../me';
+import { post_to_account, useRequest } from '../request';
+import { is_operator, useMe } from '../me';
 import { AccountDay } from '../parts/calendar';
 import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
@@ -29,7 +29,7 @@ export function RecentBookings(): JSX.Element {
       {row.kind === 'opening' && <button onClick={() => set_corrected(row.investor)}>Correct…</button>}
     </>
   );
-  const action = (row: RecentBooking) => (row.reversed ? 'Reversed' : operates(me) && !at && buttons(row));
+  const action = (row: RecentBooking) => (row.reversed ? 'Reversed' : is_operator(me) && !at && buttons(row));
   return (
     <>
       <Paged of={bookings} empty="There are no bookings yet.">
@@ -60,13 +60,13 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
   const [reason, set_reason] = useState('');
   const [to, set_to] = useState('');
   const [date, set_date] = useState('');
-  const reverse = useRequest((key, sent: object) => below<Outcome>('/reversals', sent, key));
+  const reverse = useRequest((key, sent: object) => post_to_account<Outcome>('/reversals', sent, key));
   const body = { kind, number: Number(number), reason: reason.trim(), ...(to && { to }), ...(date && { date }) };
-  const again = to || date ? `, and book it${to && ` to ${to}`}${date && ` with the value date ${date}`}` : '';
+  const rebooking_text = to || date ? `, and book it${to && ` to ${to}`}${date && ` with the value date ${date}`}` : '';
   return (
     <CommandDialog
       title={`${verb} ${kind} ${number}`}
-      summary={body.reason && `${verb} ${kind} ${number} (${title})${again}?`}
+      summary={body.reason && `${verb} ${kind} ${number} (${title})${rebooking_text}?`}
       preview={{ path: '/reversals/preview', body }}
       confirm="Confirm"
       request={reverse}

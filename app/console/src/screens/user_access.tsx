@@ -1,21 +1,21 @@
 // An operator's changes to a user's access, and the account's login policy.
 import { useState } from 'react';
 import type { AccountsHere, LoginPolicy, PersonRow, TokenRow, UserChange } from '../api';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { CheckField } from '../parts/command_dialog';
 import { request, useFetched } from '../request';
-import { go, useRoute } from '../route';
-import { is_of, reach, Role, role_text } from './role';
+import { navigate, useRoute } from '../route';
+import { is_account_bound, role_descriptions, Role, role_text } from './role';
 import { ChangeDialog, scope_of, user_path } from './user_changes';
 
 type DialogProps = { user: PersonRow; close: () => void };
 
-export function UserActions({ user, again }: { user: PersonRow | undefined; again: () => void }): JSX.Element {
+export function UserActions({ user, reload }: { user: PersonRow | undefined; reload: () => void }): JSX.Element {
   // The dialog keeps its user, because it may outlast a removal.
   const [open, set_open] = useState<{ View: (props: DialogProps) => JSX.Element; user: PersonRow }>();
   const close = (): void => {
     set_open(undefined);
-    again();
+    reload();
   };
   return (
     <>
@@ -60,7 +60,7 @@ function ChangeRole({ user, close }: DialogProps): JSX.Element {
   const send = () => request<UserChange>('POST', `${user_path(user.name)}/role`, scope_of(role, of));
   return (
     <ChangeDialog title={`Change the role of ${user.name}`} action="Change role" send={send} close={close}>
-      <Role role={role} set_role={set_role} of={of} set_of={set_of} choices={Object.keys(reach)} />
+      <Role role={role} set_role={set_role} of={of} set_of={set_of} choices={Object.keys(role_descriptions)} />
       <p>The user is logged out, and their API tokens are revoked.</p>
     </ChangeDialog>
   );
@@ -70,7 +70,7 @@ function Remove({ user: { name }, close }: DialogProps): JSX.Element {
   const send = () => request<UserChange>('DELETE', user_path(name));
   const leave = (result?: UserChange): void => {
     close();
-    if (result) go({ screen: 'people', rest: [] });
+    if (result) navigate({ screen: 'people', rest: [] });
   };
   return (
     <ChangeDialog title={`Remove user ${name}`} action={`Remove ${name}`} send={send} close={leave}>
@@ -87,16 +87,16 @@ const login_text = ({ user, token }: Login): string =>
     : `${user.name}, ${role_text(user.role, user.of)}`;
 
 function logins_without_account(user: PersonRow): Login[] {
-  if (is_of(user.role)) return user.account ? [] : [{ user }];
-  return user.tokens.filter(({ role, account }) => is_of(role) && !account).map((token) => ({ user, token }));
+  if (is_account_bound(user.role)) return user.account ? [] : [{ user }];
+  return user.tokens.filter(({ role, account }) => is_account_bound(role) && !account).map((token) => ({ user, token }));
 }
 
-export function UnassignedLogins({ users, again }: { users: PersonRow[]; again: () => void }): JSX.Element {
+export function UnassignedLogins({ users, reload }: { users: PersonRow[]; reload: () => void }): JSX.Element {
   const [open, set_open] = useState<Login>();
   const logins = users.flatMap(logins_without_account);
   const close = (): void => {
     set_open(undefined);
-    again();
+    reload();
   };
   return (
     <>
@@ -149,7 +149,7 @@ export function SecondFactorPolicy(): JSX.Element | null {
   const required = policy.answer.second_factor_required;
   const close = (): void => {
     set_next(undefined);
-    policy.again();
+    policy.reload();
   };
   return (
     <section className="user-section">
@@ -157,7 +157,7 @@ export function SecondFactorPolicy(): JSX.Element | null {
       <p className="muted">
         A code from an authenticator app is {required ? 'required' : 'optional'} for account {account}.
       </p>
-      {operates(me) && (
+      {is_operator(me) && (
         <div className="row">
           <button onClick={() => set_next({ second_factor_required: !required })}>
             {required ? 'Make optional…' : 'Require…'}

@@ -1,21 +1,22 @@
 // The dialog of a change to a user, and the changes that wait for a second operator.
 import { useState, type FormEvent, type ReactNode } from 'react';
 import type { UserChange, UserRequestRow, UserRequests } from '../api';
-import { operates, useMe } from '../me';
+import { is_operator, useMe } from '../me';
 import { Secret } from '../parts/credentials';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
 import { LocalOnly, usePublicOrigin } from '../parts/public_address';
-import { Refused } from '../parts/shown';
+import { ErrorNotice } from '../parts/shown';
 import { request, useFetched, useRequest } from '../request';
-import { here } from '../route';
+import { current_route } from '../route';
 import { moment } from '../time';
-import { is_of } from './role';
+import { is_account_bound } from './role';
 
 export const user_path = (name: string): string => `/people/${encodeURIComponent(name)}`;
 
 /** A role as the API takes it. Investors and providers belong to the account that is open. */
-export const scope_of = (role: string, of: string): object => (is_of(role) ? { role, of, account: here().account } : { role });
+export const scope_of = (role: string, of: string): object =>
+  is_account_bound(role) ? { role, of, account: current_route().account } : { role };
 
 type ChangeProps = {
   title: string;
@@ -45,7 +46,7 @@ export function ChangeDialog({ title, action, send, close, children }: ChangePro
       ) : (
         <form className="fields" onSubmit={submit}>
           {children}
-          {change.problem && <Refused problem={change.problem} />}
+          {change.problem && <ErrorNotice problem={change.problem} />}
           <button className="main" disabled={change.busy}>
             {action}
           </button>
@@ -106,7 +107,7 @@ export function PendingUserChanges({ decided }: { decided?: () => void }): JSX.E
   const actions_of = (row: UserRequestRow): Decision['action'][] => (row.by === me.name ? ['Withdraw'] : ['Approve', 'Reject']);
   const close = (): void => {
     set_decision(undefined);
-    requests.again();
+    requests.reload();
     decided?.();
   };
   return (
@@ -121,7 +122,7 @@ export function PendingUserChanges({ decided }: { decided?: () => void }): JSX.E
                   {row.text} <span className="muted">Expires {moment(row.expires)}.</span>
                 </span>
                 <span className="row">
-                  {operates(me) &&
+                  {is_operator(me) &&
                     actions_of(row).map((action) => (
                       <button key={action} onClick={() => set_decision({ row, action })}>
                         {action}…

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { PeopleRow, PersonRow } from '../api';
 import { useFetched } from '../request';
-import { operates, sees_all, useMe } from '../me';
+import { is_operator, is_staff, useMe } from '../me';
 import { useFilter } from '../parts/filter';
 import { Polled } from '../parts/shown';
 import { Table } from '../parts/table';
@@ -10,7 +10,7 @@ import { to, useRoute } from '../route';
 import { day } from '../time';
 import { Invite } from './invite';
 import { PersonPage } from './person';
-import { is_of, reach, role_text } from './role';
+import { is_account_bound, role_descriptions, role_text } from './role';
 import { SecondFactorPolicy, UnassignedLogins } from './user_access';
 import { PendingUserChanges } from './user_changes';
 
@@ -18,14 +18,14 @@ export function Users(): JSX.Element {
   const me = useMe();
   const { rest } = useRoute();
   const people = useFetched<PeopleRow>('/people');
-  const name = sees_all(me) ? rest[0] : me.name;
+  const name = is_staff(me) ? rest[0] : me.name;
   return (
     <Polled of={people}>
       {({ rows }) =>
         name === undefined ? (
-          <All people={rows} again={people.again} />
+          <UserList people={rows} reload={people.reload} />
         ) : (
-          <PersonPage key={name} name={name} person={rows.find((row) => row.name === name)} again={people.again} />
+          <PersonPage key={name} name={name} person={rows.find((row) => row.name === name)} reload={people.reload} />
         )
       }
     </Polled>
@@ -37,23 +37,23 @@ function login_method({ password, second_factor, link_expires }: PersonRow): str
   return link_expires ? 'invited' : 'no password';
 }
 
-function All({ people, again }: { people: PersonRow[]; again: () => void }): JSX.Element {
+function UserList({ people, reload }: { people: PersonRow[]; reload: () => void }): JSX.Element {
   const me = useMe();
   const [open, set_open] = useState(false);
   const [rows, filter] = useFilter(people, (row) => `${row.name} ${row.role} ${row.of} ${row.account}`);
   const close = (): void => {
     set_open(false);
-    again();
+    reload();
   };
   return (
     <>
       <header className="head">
         <h1>Users</h1>
         {filter}
-        {operates(me) && <button onClick={() => set_open(true)}>Invite user…</button>}
+        {is_operator(me) && <button onClick={() => set_open(true)}>Invite user…</button>}
       </header>
-      <PendingUserChanges decided={again} />
-      {operates(me) && <UnassignedLogins users={people} again={again} />}
+      <PendingUserChanges decided={reload} />
+      {is_operator(me) && <UnassignedLogins users={people} reload={reload} />}
       <Table
         label="Users"
         rows={rows}
@@ -70,7 +70,7 @@ function All({ people, again }: { people: PersonRow[]; again: () => void }): JSX
             ),
           },
           { head: 'Role', cell: ({ role, of }) => role_text(role, of) },
-          { head: 'Account', cell: ({ role, account }) => (is_of(role) ? account || 'none' : 'all') },
+          { head: 'Account', cell: ({ role, account }) => (is_account_bound(role) ? account || 'none' : 'all') },
           { head: 'Login', cell: login_method, wide: true },
           {
             head: 'Last login',
@@ -83,7 +83,7 @@ function All({ people, again }: { people: PersonRow[]; again: () => void }): JSX
             figure: true,
             wide: true,
           },
-          { head: '', cell: ({ role }) => <span className="muted">{reach[role]}</span>, wide: true, grow: true },
+          { head: '', cell: ({ role }) => <span className="muted">{role_descriptions[role]}</span>, wide: true, grow: true },
         ]}
       />
       <SecondFactorPolicy />

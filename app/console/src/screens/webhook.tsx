@@ -2,7 +2,7 @@
 import './webhook.css';
 import { useState } from 'react';
 import type { PeopleRow, PersonRow, SignalDeliveries, SignalDelivery, TokenMade, TokenRow } from '../api';
-import { of_account } from '../configuration';
+import { account_path } from '../configuration';
 import { ChoiceField } from '../parts/command_dialog';
 import { CopyButton, Secret } from '../parts/credentials';
 import { LocalOnly, usePublicOrigin } from '../parts/public_address';
@@ -112,7 +112,7 @@ const Result = ({ of: row }: { of: SignalDelivery }): JSX.Element => (
 );
 
 export function Deliveries({ source }: { source: string }): JSX.Element {
-  const deliveries = useFetched<SignalDeliveries>(of_account(`/deliveries?source=${encodeURIComponent(source)}`));
+  const deliveries = useFetched<SignalDeliveries>(account_path(`/deliveries?source=${encodeURIComponent(source)}`));
   const [shown, set_shown] = useState(10);
   return (
     <section className="wrapping">

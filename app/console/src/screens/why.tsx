@@ -13,26 +13,26 @@ import { useWatch } from '../watch';
 import { is_of_stop } from '../trade_marks';
 import { SignalTable } from './signal_parts';
 import { SignalStory } from './signal_story';
-import { kinds, IntentTable } from './intent_parts';
+import { fill_kind_labels, IntentTable } from './intent_parts';
 import { IntentTimeline, StopTimeline, trace_address } from './intent_timeline';
 
-const own = { trades: 'Fills', wishes: 'Intents' };
-const lists = { ...own, signals: 'Signals' };
+const investor_lists = { trades: 'Fills', wishes: 'Intents' };
+const lists = { ...investor_lists, signals: 'Signals' };
 const filter_names = ['investor', 'subscription', 'source', 'product'] as const;
 
-export function Why(): JSX.Element {
+export function TradeTrace(): JSX.Element {
   const {
-    rest: [what, source, ...key],
+    rest: [subject, source, ...key],
   } = useRoute();
-  if (what === 'signal' && source) return <SignalStory source={source} name={key.join('/')} />;
-  if (what && is_of_stop(what)) return <StopTimeline intent={what} filled_at={source} />;
-  return what ? <IntentTimeline key={what} intent={what} /> : <Begin />;
+  if (subject === 'signal' && source) return <SignalStory source={source} name={key.join('/')} />;
+  if (subject && is_of_stop(subject)) return <StopTimeline intent={subject} filled_at={source} />;
+  return subject ? <IntentTimeline key={subject} intent={subject} /> : <TraceLists />;
 }
 
-function Begin(): JSX.Element {
+function TraceLists(): JSX.Element {
   const me = useMe();
   // Investors may not see a provider's signals.
-  const [list, tabs] = useChoice<keyof typeof lists>('from', me.role === 'investor' ? own : lists);
+  const [list, tabs] = useChoice<keyof typeof lists>('from', me.role === 'investor' ? investor_lists : lists);
   const subscriptions = useWatch('subscriptions').rows;
   const names = list === 'signals' ? (['source', 'product'] as const) : filter_names.slice(me.role === 'investor' ? 1 : 0);
   const name_of = useNames();
@@ -66,7 +66,7 @@ function Begin(): JSX.Element {
 }
 
 function Trades({ filters }: { filters: Filters }): JSX.Element {
-  const fills = usePaged('fills', filters.named);
+  const fills = usePaged('fills', filters.params);
   return (
     <Paged of={fills} empty={filters.active ? no_match : 'No fills yet.'}>
       {({ rows, all }) => (
@@ -80,18 +80,18 @@ function Trades({ filters }: { filters: Filters }): JSX.Element {
             { head: 'Time', cell: (row) => <When at={row.at} date /> },
             { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
             { head: 'Source', cell: (row) => row.source, wide: true },
-            { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} way />, figure: true },
+            { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} with_sign />, figure: true },
             { head: 'Product', cell: (row) => row.product },
             { head: 'Price', cell: (row) => <Price of={row.price} />, figure: true },
             { head: 'Fees', cell: (row) => <Money of={row.fee} currency={row.currency} />, figure: true, wide: true },
             {
               head: 'Cash flow',
-              cell: (row) => <Money of={row.cash} way currency={row.currency} />,
+              cell: (row) => <Money of={row.cash} with_sign currency={row.currency} />,
               figure: true,
               wide: true,
               title: 'Change in the investor’s cash',
             },
-            { head: 'Execution', cell: (row) => kinds[row.kind], wide: true, grow: true },
+            { head: 'Execution', cell: (row) => fill_kind_labels[row.kind], wide: true, grow: true },
           ]}
         />
       )}
@@ -100,7 +100,7 @@ function Trades({ filters }: { filters: Filters }): JSX.Element {
 }
 
 function IntentList({ filters }: { filters: Filters }): JSX.Element {
-  const intents = usePaged('intents', filters.named);
+  const intents = usePaged('intents', filters.params);
   const none = 'There are no intents (requested position changes) yet, because no trading signal has led to a trade.';
   return (
     <Paged of={intents} empty={filters.active ? no_match : none}>
@@ -110,7 +110,7 @@ function IntentList({ filters }: { filters: Filters }): JSX.Element {
 }
 
 function Signals({ filters }: { filters: Filters }): JSX.Element {
-  const signals = usePaged('signals', filters.named);
+  const signals = usePaged('signals', filters.params);
   const none = 'No trading signals yet.';
   return (
     <Paged of={signals} empty={filters.active ? no_match : none}>
