@@ -1,3 +1,5 @@
+// Assembles the table of API actions (HTTP endpoints), and runs one. A list response is paginated here unless its handler does
+// so.
 #include "app/gateway/api/action.hpp"
 
 #include <algorithm>

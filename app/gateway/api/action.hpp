@@ -20,12 +20,12 @@ namespace tally {
 struct RequestContext {
   const HttpRequest& request;
   const boost::json::value& body;  // an empty object if the request has no body
-  const Named& named;
-  const Principal& who;  // has an empty name if the request is unauthenticated
-  Mirrors& mirrors;
+  const Named& named;              // the path and query parameters
+  const Principal& who;            // has an empty name if the request is unauthenticated
+  Mirrors& mirrors;                // read-only copies of the accounts
   Users& users;
   const DataDirectory& data;
-  Runs& runs;
+  Runs& runs;  // background jobs, such as backtests
 };
 
 enum class Access : std::uint8_t {
@@ -38,11 +38,11 @@ enum class Access : std::uint8_t {
 
 struct Action {
   std::string verb;
-  std::string path;  // "/v1/people/{name}"
-  std::string what;
-  Access whom = Access::operators;
-  api::TypePtr takes;  // type of the request body; null if there is none
-  api::TypePtr gives;  // type of the response body; null for {}
+  std::string path;                 // "/v1/people/{name}"
+  std::string what;                 // the description in the API reference
+  Access whom = Access::operators;  // who may call it
+  api::TypePtr takes;               // type of the request body; null if there is none
+  api::TypePtr gives;               // type of the response body; null for {}
   std::function<HttpAnswer(RequestContext&)> handler;
   std::vector<Parameter> parameters{};  // query parameters, which the handler finds in RequestContext::named
   bool pages_itself = false;            // the handler applies `limit` and `cursor` itself
@@ -76,14 +76,14 @@ struct Forbidden : Failure {  // authenticated but not authorized (HTTP 403)
 
 HttpAnswer json_answer(const boost::json::value& value, int status = 200);
 
-template <class Gives>
-HttpAnswer json_response(const Gives& gives, int status = 200) {
-  return json_answer(api::json_of(gives), status);
+template <class Response>
+HttpAnswer json_response(const Response& response, int status = 200) {
+  return json_answer(api::json_of(response), status);
 }
 
-template <class Takes>
-Takes parse_body(const RequestContext& context) {
-  return api::value_of<Takes>(context.body, "$");
+template <class Request>
+Request parse_body(const RequestContext& context) {
+  return api::value_of<Request>(context.body, "$");
 }
 
 // The account named in the path. Throws as Mirrors::account_named does.

@@ -1,3 +1,5 @@
+// Generates the console's TypeScript types and the Markdown API reference from the two endpoint tables: reads (queries of account
+// data) and actions (all other endpoints).
 #include "app/gateway/api/api_description.hpp"
 
 #include "app/gateway/api/action.hpp"

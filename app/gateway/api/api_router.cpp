@@ -1,3 +1,6 @@
+// Routes HTTP requests. It checks the Host and Origin headers, authenticates the caller, and runs the handler on one of three
+// worker pools (lanes): urgent, historical and general. Reads are served from mirrors, which are read-only copies of the
+// accounts.
 #include "app/gateway/api/api_router.hpp"
 
 #include <spdlog/spdlog.h>
@@ -59,7 +62,7 @@ void refuse_without_second_factor(const std::optional<Principal>& who, std::stri
     throw Forbidden("your account requires a second factor. Reload the console to set it up");
 }
 
-Problem problem_here(const std::exception& error) {
+Problem problem_for_api_error(const std::exception& error) {
   if (dynamic_cast<const Forbidden*>(&error)) return {403, "Forbidden", error.what()};
   Problem problem = problem_of(error);
   if (problem.status == 500) spdlog::warn("console: {}", error.what());
@@ -114,7 +117,7 @@ void ApiRouter::admit(HttpRequest& request) const {
 }
 
 HttpAnswer ApiRouter::refusal(const HttpRequest& request, const std::exception& error) {
-  Problem problem = problem_here(error);
+  Problem problem = problem_for_api_error(error);
   const bool is_temporary = problem.status > 500;
   record_delivery(users_, mirrors_, request, problem.status >= 500 ? DeliveryOutcome::failed : DeliveryOutcome::refused,
                   problem.detail);
@@ -132,7 +135,7 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
   try {
     admit(request);
   } catch (const Failure& error) {
-    return respond(problem_here(error).answer());
+    return respond(problem_for_api_error(error).answer());
   }
   Lane& lane = lane_of(request);
   // Senders do not retry webhooks, so their queue is bounded only by the connection limit.
@@ -286,7 +289,7 @@ std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(H
     refuse_without_second_factor(caller, request.path);
     return watches_.begin(*caller, std::move(wake));
   } catch (const std::exception& error) {
-    return problem_here(error).answer();
+    return problem_for_api_error(error).answer();
   }
 }
 

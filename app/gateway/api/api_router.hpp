@@ -29,6 +29,7 @@ class ApiRouter {
   void stop();  // drops queued requests and waits for running ones
 
  private:
+  // A worker pool and the number of its unfinished requests.
   struct Lane {
     explicit Lane(std::size_t workers) : pool(workers) {}
     boost::asio::thread_pool pool;

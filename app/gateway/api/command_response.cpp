@@ -1,3 +1,5 @@
+// Submits a command for an API user, and filters the response by the user's role. A result's `cascade` is the command's journal
+// entry and all entries that it caused. In the response (CommandTold), `said` holds the sentences that describe the outcome.
 #include "app/gateway/api/command_response.hpp"
 
 #include <algorithm>
@@ -113,9 +115,9 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
 
 std::unique_lock<std::mutex> preview_turn() {
   static std::mutex running;
-  std::unique_lock turn(running, std::try_to_lock);
-  if (!turn) throw TryAgain("another preview is being prepared. Try again in a moment");
-  return turn;
+  std::unique_lock lock(running, std::try_to_lock);
+  if (!lock) throw TryAgain("another preview is being prepared. Try again in a moment");
+  return lock;
 }
 
 }  // namespace tally

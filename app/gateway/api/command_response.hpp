@@ -7,6 +7,7 @@
 
 namespace tally {
 
+// The API's response to a command.
 struct CommandTold {
   std::string key;
   Offset offset = 0;

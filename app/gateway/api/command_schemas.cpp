@@ -1,3 +1,4 @@
+// Derives the OpenAPI request schemas of commands and signals from the JSON Schemas of their messages.
 #include "app/gateway/api/command_schemas.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Parses a command from an HTTP request body. `by` is the authenticated user, and `key` is the Idempotency-Key header.
 #include "app/gateway/api/command_text.hpp"
 
 #include <boost/json.hpp>
@@ -17,13 +18,13 @@ Message command_in(const boost::json::value& body, const std::string& by, const 
   const boost::json::object& fields = schema.at("properties").as_object();
   if (fields.contains("by")) command["by"] = by;
   if (fields.contains("key")) {
-    boost::json::value& own = command["key"];
+    boost::json::value& body_key = command["key"];
     if (!key.empty()) {
-      if (own.is_string() && own.get_string() != key)
+      if (body_key.is_string() && body_key.get_string() != key)
         throw BadRequest("$.key: does not match the Idempotency-Key header. Send the key in only one of the two places");
-      own = key;
-    } else if (own.is_null()) {
-      own = fresh_key().text();
+      body_key = key;
+    } else if (body_key.is_null()) {
+      body_key = fresh_key().text();
     }
   }
   return message_from_json(command);

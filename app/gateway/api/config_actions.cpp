@@ -1,3 +1,4 @@
+// Endpoints that read, change and roll back an account's versioned configuration.
 #include "app/gateway/api/config_actions.hpp"
 
 #include <boost/json.hpp>

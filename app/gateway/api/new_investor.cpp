@@ -1,3 +1,4 @@
+// The endpoints that preview and add an investor with a first deposit. They refuse an existing investor, except on a retry.
 #include "app/gateway/api/new_investor.hpp"
 
 #include <boost/algorithm/string/trim.hpp>
@@ -16,7 +17,7 @@ namespace {
 struct FirstDeposit {
   DepositFunds command;
   std::string name;
-  FollowPlan following;  // sent instead of `command` if a plan was chosen
+  FollowPlan follow_plan;  // sent instead of `command` if a plan was chosen
 };
 
 FirstDeposit checked_first_deposit(const RequestContext& context) {
@@ -34,10 +35,10 @@ FirstDeposit checked_first_deposit(const RequestContext& context) {
   const Symbol account = account_in(context);
   if (context.mirrors.require_loaded(account) != Freshness::current)
     throw TryAgain("the account's leader is unreachable, so the name cannot be checked. Try again in a moment");
-  boost::json::object joining{{"message", "FollowPlan"}, {"investor", deposit.investor.text()}, {"deposit", request.amount}};
-  if (!request.plan.value_or("").empty()) joining["plan"] = *request.plan;
-  if (request.name != deposit.investor.text()) joining["name"] = request.name;
-  auto following = std::get<FollowPlan>(command_in(joining, context.who.name, std::string(deposit.key.text())));
+  boost::json::object plan_fields{{"message", "FollowPlan"}, {"investor", deposit.investor.text()}, {"deposit", request.amount}};
+  if (!request.plan.value_or("").empty()) plan_fields["plan"] = *request.plan;
+  if (request.name != deposit.investor.text()) plan_fields["name"] = request.name;
+  auto follow_plan = std::get<FollowPlan>(command_in(plan_fields, context.who.name, std::string(deposit.key.text())));
   const auto existing = context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
     const auto conflict = conflicting_investor(mirror.states().state<Treasury>(account), mirror.books(), deposit.investor,
                                                request.investor ? "" : request.name);
@@ -47,24 +48,24 @@ FirstDeposit checked_first_deposit(const RequestContext& context) {
     return is_retry ? std::nullopt : conflict;
   });
   if (existing) throw Denied("denied INVESTOR_EXISTS: " + investor_exists_text(*existing));
-  return {deposit, request.name, following};
+  return {deposit, request.name, follow_plan};
 }
 
 }  // namespace
 
 HttpAnswer preview_new_investor(RequestContext& context) {
-  const auto [deposit, name, following] = checked_first_deposit(context);
+  const auto [deposit, name, follow_plan] = checked_first_deposit(context);
   InvestorPreview preview{{name + " gets the id " + std::string(deposit.investor.text())}, {}, deposit.investor};
-  if (!following.plan.empty()) preview.investment = requested_plan_preview(context, following);
+  if (!follow_plan.plan.empty()) preview.investment = requested_plan_preview(context, follow_plan);
   return json_response(preview);
 }
 
 HttpAnswer add_new_investor(RequestContext& context) {
   static std::mutex adding;  // the investor entity guards its own id, but cannot see a similar id or name
-  const std::scoped_lock turn(adding);
-  const auto [deposit, name, following] = checked_first_deposit(context);
+  const std::scoped_lock lock(adding);
+  const auto [deposit, name, follow_plan] = checked_first_deposit(context);
   const Symbol account = account_in(context);
-  if (!following.plan.empty()) return json_response(submit_command(context, account, following));
+  if (!follow_plan.plan.empty()) return json_response(submit_command(context, account, follow_plan));
   const CommandTold response = submit_command(context, account, deposit);
   if (name == deposit.investor.text()) return json_response(response);
   // A deposit's idempotency key is scoped to its investor. This key is scoped to the account, so it must include the investor.

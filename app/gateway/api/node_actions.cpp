@@ -15,7 +15,7 @@ struct AccountHere {
   AccountId account;
   std::string currency;
   bool connected = false;  // the node is reachable
-  bool caught_up = false;  // the mirror has every committed entry
+  bool caught_up = false;  // the console's copy of the account (its mirror) has every committed journal entry
   Offset offset = 0;
   Time at;
   Money minimum_unit;     // the currency's smallest unit, to which the console rounds money
@@ -87,16 +87,16 @@ HttpAnswer clock_of_first_account(RequestContext& context) {
 }
 
 HttpAnswer accounts(RequestContext& context) {
-  AccountsHere here;
+  AccountsHere response;
   for (const Symbol account : accessible_accounts(context.mirrors, context.who)) {
     const bool caught_up = context.mirrors.caught_up(account);
-    here.rows.push_back(context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    response.rows.push_back(context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
       const auto& settings = mirror.books().account;
       return AccountHere{AccountId(account), settings.currency, context.mirrors.connected(), caught_up,
                          mirror.offset(),    mirror.at(),       settings.minimum_unit,       settings.time_zone};
     }));
   }
-  return json_response(here);
+  return json_response(response);
 }
 
 HttpAnswer status_response(RequestContext& context) { return json_response(console_status(context.mirrors, context.who)); }

@@ -28,8 +28,8 @@ HttpAnswer test_notifier(RequestContext& context) {
   if (file.empty())
     throw Denied("this account has no notifier, so its alerts reach nobody. Run `tally notify setup` on the node");
   static std::mutex running;
-  const std::unique_lock turn(running, std::try_to_lock);
-  if (!turn) throw TryAgain("another test of the notifier is running. Try again in a moment");
+  const std::unique_lock lock(running, std::try_to_lock);
+  if (!lock) throw TryAgain("another test of the notifier is running. Try again in a moment");
   PipedProcess test({(program_directory() / "tally").string(), "notify", "test", "--json", "--supervised", "--config", file},
                     {.directory = context.data.path});
   boost::system::error_code invalid;

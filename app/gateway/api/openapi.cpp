@@ -1,4 +1,4 @@
-// The OpenAPI document, derived from the tables of reads and actions.
+// The OpenAPI document, derived from the two endpoint tables: reads (queries of account data) and actions (all others).
 #include <algorithm>
 #include <boost/json.hpp>
 
@@ -63,8 +63,8 @@ json::array path_parameters(std::string_view path) {
   return out;
 }
 
-json::object query_parameter(const std::string& name, const std::string& what) {
-  return {{"name", name}, {"in", "query"}, {"description", what}, {"schema", {{"type", "string"}}}};
+json::object query_parameter(const std::string& name, const std::string& description) {
+  return {{"name", name}, {"in", "query"}, {"description", description}, {"schema", {{"type", "string"}}}};
 }
 
 void add_paging_parameters(json::array& parameters, bool has_default) {

@@ -1,3 +1,4 @@
+// Derives an endpoint's OpenAPI operationId from its method and path.
 #include "app/gateway/api/operation_id.hpp"
 
 #include <algorithm>

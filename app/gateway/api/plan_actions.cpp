@@ -1,3 +1,5 @@
+// Endpoints for investment plans (model portfolios): creating one from an investor's subscriptions, and previewing its trades on
+// a copy of the account.
 #include "app/gateway/api/plan_actions.hpp"
 
 #include "app/gateway/api/command_response.hpp"
@@ -31,7 +33,7 @@ HttpAnswer set_plan_like(RequestContext& context) {
   auto command = std::get<SetPlan>(command_in(fields, context.who.name, context.request.idempotency_key));
   command.action = request.change.value_or(false) ? PlanAction::change : PlanAction::create;
   try {
-    const auto turn = preview_turn();
+    const auto preview_lock = preview_turn();
     AccountTrial trial(requested_account(context));
     command.plan = copied_plan(trial, command, InvestorId(request.like), request.waits_for_signal);
   } catch (const NameError& error) {
@@ -51,7 +53,7 @@ HttpAnswer preview_rebalance(RequestContext& context) {
 }  // namespace
 
 PlanPreview requested_plan_preview(const RequestContext& context, const Message& command) {
-  const auto turn = preview_turn();
+  const auto preview_lock = preview_turn();
   const Where where = requested_account(context);
   AccountTrial trial(where);
   return preview_plan_command(trial, where, command);

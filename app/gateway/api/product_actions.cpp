@@ -134,12 +134,12 @@ HttpAnswer upload_product_prices(RequestContext& context) {
   const std::string upload =
       fmt::format("{}\n{}\n{}\n{}", context.who.name, config.account(), name, context.request.idempotency_key);
   static std::mutex one_upload;  // bounds the memory, and keeps a chunk from replacing a file whose size has been checked
-  std::unique_lock turn(one_upload);
+  std::unique_lock lock(one_upload);
   const auto staged = store_upload_piece(context.data, upload, body.position.value_or(0), from_base64(body.base64));
   if (body.more.value_or(false)) return json_response(StoredPrices{});
 
   const ImportedPrices imported = import_prices(staged, product, options);
-  turn.unlock();
+  lock.unlock();
   const auto& files = config.profile().price_files;
   const bool has_own_file = files.contains(product) && std::ranges::count_if(files, [&](const auto& other) {
                                                          return other.second == files.at(product);

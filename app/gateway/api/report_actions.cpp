@@ -148,7 +148,7 @@ HttpAnswer verifier_response(RequestContext& /*context*/) {
 
 // Closes a period. Only the public seal is returned, because the command contains the secret from which the statements' salts
 // derive.
-HttpAnswer closing_response(RequestContext& context) {
+HttpAnswer close_period_response(RequestContext& context) {
   const auto input = parse_body<PeriodToClose>(context);
   const RunningReport report(context);
   ReportSource source = report.source();
@@ -189,7 +189,7 @@ std::vector<Action> report_actions() {
       {"GET", "/v1/verify_statement.py", "Download the script that checks a statement against its proof", Access::everybody,
        nullptr, file, verifier_response},
       {"POST", account + "/periods", "Close a period and publish the root hash of its statements", Access::operators,
-       type_of<PeriodToClose>(), type_of<ClosedSeal>(), closing_response},
+       type_of<PeriodToClose>(), type_of<ClosedSeal>(), close_period_response},
   };
 }
 

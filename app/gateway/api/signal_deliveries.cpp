@@ -1,3 +1,5 @@
+// Logs the webhooks and API signals that were refused, duplicated or lost, and raises alerts about them. Each is stored as a note
+// in the user log, which needs no leader. A note is settled once its alert is raised, or a retry has made that unnecessary.
 #include "app/gateway/api/signal_deliveries.hpp"
 
 #include <spdlog/spdlog.h>
@@ -73,14 +75,16 @@ std::string token_in_text(const std::string& text) {
 // Starts a note for the token with this secret. Expired and revoked tokens are recognized too, and set the note's reason.
 std::optional<DeliveryNote> note_for_token(const UserDirectory& users, const std::string& secret, Time now) {
   const std::string hash = hash_of_secret(secret), id = id_of_secret(hash);
-  const auto made =
+  const auto creation =
       std::ranges::find_if(users.ordered(), [&](const UserRecord* one) { return one->token && one->token->hash == hash; });
-  if (made == users.ordered().end() || now - (*made)->token->expires > expired_token_known_ns) return std::nullopt;
-  const StoredToken& token = *(*made)->token;
-  const StoredUser* user = users.find((*made)->user);
+  if (creation == users.ordered().end() || now - (*creation)->token->expires > expired_token_known_ns) return std::nullopt;
+  const StoredToken& token = *(*creation)->token;
+  const StoredUser* user = users.find((*creation)->user);
   const StoredToken* listed = user ? user->token(id) : nullptr;
-  DeliveryNote note{
-      {.at = now}, listed ? account_of_token(*user, *listed) : (*made)->extension.account.value_or(""), (*made)->user, id};
+  DeliveryNote note{{.at = now},
+                    listed ? account_of_token(*user, *listed) : (*creation)->extension.account.value_or(""),
+                    (*creation)->user,
+                    id};
   if (role_of(token.role) == Role::provider) note.delivery.source = token.of;
   // The directory also drops an expired token when its user gets a new one.
   const auto revokes = [&](const UserRecord* one) { return one->event == AuditEvent::token_revoked && one->target == id; };
@@ -300,7 +304,7 @@ bool raise_delivery_alerts(Users& users, Mirrors& mirrors, const std::string& no
   std::set<std::string> settled, unreachable;
   for (const UserRecord* record : directory->ordered())
     if (record->role == delivery_settled_note) settled.insert(record->target);
-  bool is_any_left = false;
+  bool has_pending = false;
   for (const UserRecord* record : directory->ordered()) {
     if (record->role != delivery_note || settled.contains(record->id)) continue;
     const DeliveryNote note = delivery_note_in(*record);
@@ -312,9 +316,9 @@ bool raise_delivery_alerts(Users& users, Mirrors& mirrors, const std::string& no
       continue;
     }
     if (is_due) unreachable.insert(note.account);
-    is_any_left = true;
+    has_pending = true;
   }
-  return is_any_left;
+  return has_pending;
 }
 
 }  // namespace tally

@@ -1,4 +1,5 @@
-// Endpoints that halt trading, close positions and resume trading.
+// Endpoints that halt trading, close positions and resume (rearm) trading. The structs named ...Asked are request bodies, and
+// those named ...Told are responses. The API publishes these names.
 #include <boost/json.hpp>
 #include <thread>
 
@@ -65,7 +66,7 @@ struct StopTold {
   std::string key;
   std::string scope;
   std::string note;
-  std::uint32_t working = 0;
+  std::uint32_t working = 0;  // the number of entry orders that are still open
   std::vector<StoppedRow> orders;
   std::vector<std::string> remarks;
 };
@@ -74,8 +75,8 @@ BOOST_DESCRIBE_STRUCT(StopTold, (), (key, scope, note, working, orders, remarks)
 struct ClosedRow {
   SubscriptionId subscription;
   ProductId product;
-  Quantity held;
-  Quantity left;
+  Quantity held;        // the position before the command
+  Quantity left;        // the position that remains
   bool closed = false;  // nothing is left, or only dust that the venue does not accept
 };
 BOOST_DESCRIBE_STRUCT(ClosedRow, (), (subscription, product, held, left, closed))
@@ -111,7 +112,7 @@ TradingScope scope_in(const std::optional<ScopeAsked>& input) {
 // Waits until the mirror (the console's copy of the account) reaches offset `from`. Then polls `is_done(mirror)` until it returns
 // true or the timeout expires.
 template <class Predicate>
-void watch(Mirrors& mirrors, Symbol account, Offset from, Predicate is_done) {
+void poll_mirror_until(Mirrors& mirrors, Symbol account, Offset from, Predicate is_done) {
   const auto until = std::chrono::steady_clock::now() + outcome_timeout;
   for (bool done = false; !done && std::chrono::steady_clock::now() < until;) {
     done = mirrors.with(account, {}, [&](AccountMirror& mirror) { return mirror.offset() >= from && is_done(mirror); });
@@ -190,7 +191,7 @@ FlattenTold close_positions(RequestContext& context, Symbol account, const Flatt
   if (!positions_known)
     throw OutcomeUnknown(
         "the positions are being closed, but the console is still loading and cannot list them. Check the positions in a moment");
-  watch(context.mirrors, account, answer.cascade.back()->offset, [&](AccountMirror& mirror) {
+  poll_mirror_until(context.mirrors, account, answer.cascade.back()->offset, [&](AccountMirror& mirror) {
     bool done = true;
     for (auto& [id, position] : flattened.positions) {
       const Subscription::State& state = mirror.states().state<Subscription>(id.symbol());

@@ -42,7 +42,7 @@ BOOST_DESCRIBE_STRUCT(Me, (), (name, role, of, expires, account, needs_second_fa
 
 struct TokenRow {
   std::string id;
-  std::string what;
+  std::string what;  // the description
   std::string role;
   std::string of;
   Time made;
@@ -82,8 +82,9 @@ struct NewPerson {
 };
 BOOST_DESCRIBE_STRUCT(NewPerson, (), (name, role, of, password, account))
 
+// The request to create an API token.
 struct TokenAsked {
-  std::string what;
+  std::string what;  // the description
   std::optional<std::int32_t> days;
   std::optional<std::string> role;
   std::optional<std::string> of;
@@ -128,9 +129,9 @@ void refuse_restricted_token(const Principal& who, const std::string& request) {
                     ". Log in with your password instead");
 }
 
-HttpAnswer session_start_response(const RequestContext& context, const Users::LetIn& in) {
-  HttpAnswer answer = json_response(me_of(in.who, context.request));
-  answer.headers.emplace_back("Set-Cookie", session_cookie(in.cookie, browser_uses_tls(context.request)));
+HttpAnswer session_start_response(const RequestContext& context, const Users::LetIn& session) {
+  HttpAnswer answer = json_response(me_of(session.who, context.request));
+  answer.headers.emplace_back("Set-Cookie", session_cookie(session.cookie, browser_uses_tls(context.request)));
   return answer;
 }
 
@@ -140,7 +141,7 @@ HttpAnswer log_in(RequestContext& context) {
                                 context.users.log_in(login.name, login.password, context.request.peer, login.code.value_or("")));
 }
 
-HttpAnswer first(RequestContext& context) {
+HttpAnswer create_first_operator(RequestContext& context) {
   if (context.request.is_forwarded)
     throw Denied(
         "the first operator cannot be created through a proxy. Open the setup link on the machine that runs the console");
@@ -164,7 +165,7 @@ HttpAnswer change_password(RequestContext& context) {
 }
 
 // Investors and providers see only their own user and tokens. A token that is restricted to such a role sees only itself.
-HttpAnswer list(RequestContext& context) {
+HttpAnswer list_visible_users(RequestContext& context) {
   const Principal& who = context.who;
   const bool all = sees_everything(who);
   PeopleRow list;
@@ -189,7 +190,7 @@ void refuse_second_identity(const RequestContext& context, Role role, const std:
                     remedy);
 }
 
-HttpAnswer add(RequestContext& context) {
+HttpAnswer add_user_response(RequestContext& context) {
   const auto person = parse_body<NewPerson>(context);
   const Role role = role_named(person.role);
   const std::string of = person.of.value_or("");
@@ -243,14 +244,14 @@ std::vector<Action> user_actions() {
       {"POST", "/v1/login", "Log in with a username, a password and any second factor", Access::anybody, type_of<Login>(),
        type_of<Me>(), log_in},
       {"POST", "/v1/first", "Create the first operator, using the setup token printed at startup", Access::anybody,
-       type_of<FirstLogin>(), type_of<Me>(), first},
+       type_of<FirstLogin>(), type_of<Me>(), create_first_operator},
       {"POST", "/v1/logout", "Log out of the current session", Access::everybody, nullptr, nullptr, log_out},
       {"POST", "/v1/password", "Change your password", Access::everybody, type_of<NewPassword>(), change, change_password},
       {"GET", "/v1/me", "Get the current user", Access::everybody, nullptr, type_of<Me>(),
        [](RequestContext& context) { return json_response(me_of(context.who, context.request)); }},
       {"GET", "/v1/people", "List users (investors and providers see only themselves)", Access::everybody, nullptr,
-       type_of<PeopleRow>(), list},
-      {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), change, add, {}, false, 201},
+       type_of<PeopleRow>(), list_visible_users},
+      {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), change, add_user_response, {}, false, 201},
       {"POST",
        "/v1/people/{name}/tokens",
        "Create an API token (the secret is returned only once)",

@@ -1,3 +1,5 @@
+// Rules of user management that depend on the trading accounts: which account a login belongs to, and whether changes need a
+// second operator's approval. The parameter `of` names the investor or signal source that a login represents.
 #include "app/gateway/api/user_policy.hpp"
 
 #include <algorithm>

@@ -1,4 +1,6 @@
-// Webhook for charting sites, which cannot set headers and so send the token in the body.
+// Webhook for charting sites, which cannot set headers and so send the token in the body. A transition is an alert that also
+// names the chart's previous position. A burst is the group of transitions for one bar. A relayed alert came through the reverse
+// proxy, which may retry it.
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
 
@@ -117,8 +119,8 @@ CommandTold send_transition(const RequestContext& context, Symbol account, const
                                         : submit_command(context, account, command_of(signal));
   if (response.repeated) record_duplicate(context, account, command_of({signal.key, alert.direction}));
   for (int corrections = 0; corrections < corrections_max; ++corrections) {
-    const SourceHistory now = source_history(context, account, alert);
-    const AlertHistory alerts = with_duplicates(now);
+    const SourceHistory refreshed = source_history(context, account, alert);
+    const AlertHistory alerts = with_duplicates(refreshed);
     if (const auto correction = correction_of_burst(alerts)) {
       submit_command(context, account, command_of(*correction));
       continue;

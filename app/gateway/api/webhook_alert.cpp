@@ -1,3 +1,8 @@
+// Parses a webhook alert from a charting site such as TradingView, and derives the idempotency key of its signal.
+//
+// A derived key is a stem that ends in "~", a direction letter, and a number (a journal offset or a time). A transition, which is
+// an alert that also names the previous position, has two letters: "abc~FL1700000000000" goes from flat to long. A relayed alert
+// came through the reverse proxy, and its number is the proxy's receive time in milliseconds.
 #include "app/gateway/api/webhook_alert.hpp"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Converts transitions into signals. A transition is a webhook alert that names the chart's previous and new position. The alerts
+// of one bar arrive in any order and may be repeated, so the final position is found by counting the moves into and out of each
+// position. An alert's stem is the prefix of its idempotency key, which the alerts of one bar share.
 #include "app/gateway/api/webhook_transition.hpp"
 
 #include <algorithm>
@@ -61,7 +64,7 @@ class MoveCounts {
     return entered;
   }
 
-  std::array<int, 9> counts_{};
+  std::array<int, 9> counts_{};  // a 3 x 3 matrix, indexed by 3 * from + to
 };
 
 struct ReceivedTransition : Transition {
@@ -192,30 +195,31 @@ TransitionSignal signal_of_transition(const WebhookAlert& alert, std::int64_t at
   const IdempotencyKey key = relayed_key_for_alert(alert, at_ms);
   const std::optional<Transition> parsed = transition_in(key);
   TALLY_ASSERT(parsed && parsed->from != parsed->to);
-  const ReceivedTransition own{*parsed, parsed->has_bad_ratio ? std::nullopt : alert.stop_loss_ratio};
+  const ReceivedTransition incoming{*parsed, parsed->has_bad_ratio ? std::nullopt : alert.stop_loss_ratio};
   if (const auto retried = std::ranges::find(history.signals, key, &SignalRow::key); retried != history.signals.end())
     return {.key = key, .repeats = &*retried};
   AlertBurst burst(history);
-  if (const ReceivedTransition* original = burst.original_of(own); original && (!original->has_bad_ratio || own.has_bad_ratio))
+  if (const ReceivedTransition* original = burst.original_of(incoming);
+      original && (!original->has_bad_ratio || incoming.has_bad_ratio))
     return {.key = original->row->key, .repeats = original->row};
 
   if (!burst.has_key(key)) {
-    bool is_overtaken =
-        burst.is_recent(own) && is_bar_time(own.stem) && is_bar_time(burst.last()->stem) && own.stem < burst.last()->stem;
+    bool is_overtaken = burst.is_recent(incoming) && is_bar_time(incoming.stem) && is_bar_time(burst.last()->stem) &&
+                        incoming.stem < burst.last()->stem;
     for (const SignalRow& row : history.signals) {
       const auto earlier = transition_in(row.key);
-      if (!earlier || earlier->stem != own.stem || alert.key.empty()) continue;
-      if (is_same_move(own, *earlier)) return {.key = row.key, .repeats = &row};
+      if (!earlier || earlier->stem != incoming.stem || alert.key.empty()) continue;
+      if (is_same_move(incoming, *earlier)) return {.key = row.key, .repeats = &row};
       is_overtaken = is_overtaken || std::abs(at_ms - earlier->at_ms) <= overtaking_ms_max;
     }
     if (is_overtaken) deny_as_overtaken();
   }
-  if (is_relayed && !history.signals.empty() && !history.signals.front().key.text().starts_with(own.stem))
+  if (is_relayed && !history.signals.empty() && !history.signals.front().key.text().starts_with(incoming.stem))
     deny_if_overtaken(at_ms, history.signals.front());
 
-  burst.add(own);
+  burst.add(incoming);
   TransitionSignal signal = burst.signal(key);
-  if (signal.direction.value == 0) signal.stop_loss_ratio = own.stop_loss_ratio;  // a later alert may complete its entry
+  if (signal.direction.value == 0) signal.stop_loss_ratio = incoming.stop_loss_ratio;  // a later alert may complete its entry
   return signal;
 }
 

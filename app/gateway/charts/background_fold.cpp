@@ -1,3 +1,5 @@
+// Updates a chart's state from the journal (a fold) on a background thread, so that the update can outlast a request. with()
+// starts or joins an update, waits briefly, and then calls `read` or throws TryAgain. A caller without `may_wait` is polling.
 #include "app/gateway/charts/background_fold.hpp"
 
 #include <utility>
@@ -9,13 +11,13 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::seconds fold_timeout{2};
-constexpr std::chrono::milliseconds fold_timeout_of_polls{50}, fold_age_of_polls{500};
+constexpr std::chrono::milliseconds fold_poll_timeout{50}, fold_poll_age_max{500};
 constexpr const char* chart_is_loading = "the chart is still being computed from the history. Try again in a moment";
 
 }  // namespace
 
 void BackgroundFold::with(Update update, const std::function<void(bool stale)>& read, bool may_wait) {
-  const Clock::time_point start = Clock::now(), deadline = may_wait ? start + fold_timeout : start + fold_timeout_of_polls;
+  const Clock::time_point start = Clock::now(), deadline = may_wait ? start + fold_timeout : start + fold_poll_timeout;
   const std::unique_lock lock(mutex_, deadline);
   if (!lock) throw TryAgain(chart_is_loading);
   if (job_.valid()) {
@@ -23,7 +25,7 @@ void BackgroundFold::with(Update update, const std::function<void(bool stale)>& 
     served_at_ = Clock::now();
     // Serve the update that has just finished. If every update outlasts the timeout, starting another would never give a result.
     if (finished_at_ + fold_timeout > start && (!may_wait || job_was_awaited_)) return read(stale_);
-  } else if (!may_wait && loaded_ && served_at_ + fold_age_of_polls > start) {
+  } else if (!may_wait && loaded_ && served_at_ + fold_poll_age_max > start) {
     return read(stale_);
   }
   job_was_awaited_ = may_wait;

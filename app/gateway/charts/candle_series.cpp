@@ -1,3 +1,5 @@
+// Builds a price chart's candles by merging a strategy's warm-up bars (`history_`) with the venue's recorded bars (the tape). The
+// anchor is the strategy's base timeframe.
 #include "app/gateway/charts/candle_series.hpp"
 
 #include <algorithm>
@@ -17,19 +19,20 @@ CandleSeries::CandleSeries(ProductId product, const std::optional<bars::Timefram
 
 void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
   const StrategyIndicators::Visit annotate = [this](Time closed_at, const std::vector<double>& values) {
-    const auto candle =
-        std::find_if(candles_.rbegin(), candles_.rend(), [&](const Kept& one) { return one.bar.bucket.start < closed_at.ns; });
+    const auto candle = std::find_if(candles_.rbegin(), candles_.rend(),
+                                     [&](const StoredCandle& one) { return one.bar.bucket.start < closed_at.ns; });
     if (candle != candles_.rend()) candle->values = values;
   };
   const Offset end = tape.end().value_or(0);
   // The tape has changed, so start over. Bars that were already read are skipped by their timestamps.
-  if (!still_holds(tape, last_)) next_ = 1;
+  if (!still_holds(tape, last_entry_)) next_offset_ = 1;
   const std::vector<BarObserved>& past = history_->bars;
   while (!to || candles_.empty() || candles_.back().bar.bucket.start <= to->ns) {
-    if (ahead_.empty() && next_ <= end && read_piece(tape)) continue;
-    if (history_taken_ < past.size() && (ahead_.empty() || past[history_taken_].closed_at <= ahead_.front().closed_at))
+    if (pending_bars_.empty() && next_offset_ <= end && read_piece(tape)) continue;
+    if (history_taken_ < past.size() &&
+        (pending_bars_.empty() || past[history_taken_].closed_at <= pending_bars_.front().closed_at))
       take_history(annotate);
-    else if (!ahead_.empty())
+    else if (!pending_bars_.empty())
       take_recorded(annotate);
     else
       return;
@@ -37,13 +40,13 @@ void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
 }
 
 bool CandleSeries::read_piece(BarTape& tape) {
-  const BarTape::Piece piece = tape.read(next_);
-  if (piece.through < next_) return false;
-  next_ = piece.through + 1;
-  if (!piece.entries.empty()) last_ = piece.entries.back();
+  const BarTape::Piece piece = tape.read(next_offset_);
+  if (piece.through < next_offset_) return false;
+  next_offset_ = piece.through + 1;
+  if (!piece.entries.empty()) last_entry_ = piece.entries.back();
   for (const EntryPtr& entry : piece.entries)
     for (const Event& event : entry->events)
-      if (const auto* bar = std::get_if<BarObserved>(&event.body)) ahead_.push_back(*bar);
+      if (const auto* bar = std::get_if<BarObserved>(&event.body)) pending_bars_.push_back(*bar);
   return true;
 }
 
@@ -57,17 +60,17 @@ void CandleSeries::take_history(const StrategyIndicators::Visit& annotate) {
 // Warm-up bars replace the recorded bars of the same period. A chart with a shorter timeframe than the strategy's still takes its
 // candles from the recorded bars.
 void CandleSeries::take_recorded(const StrategyIndicators::Visit& annotate) {
-  const BarObserved& bar = ahead_.front();
+  const BarObserved& bar = pending_bars_.front();
   const bool is_replaced = history_taken_ > 0 && bar.closed_at <= history_->bars.back().closed_at;
   if (bar.product == product_ && (!is_replaced || is_finer_than_anchor_)) take(bar);
   if (indicators_ && !is_replaced) indicators_->take(bar, annotate);
-  ahead_.pop_front();
+  pending_bars_.pop_front();
 }
 
 void CandleSeries::take(const BarObserved& bar) {
   if (bar.closed_at <= last_close_) return;  // late or repeated
   last_close_ = bar.closed_at;
-  Kept candle{{{bar.opened_at.ns, bar.closed_at.ns}, bar.open, bar.high, bar.low, bar.close, bar.volume}};
+  StoredCandle candle{{{bar.opened_at.ns, bar.closed_at.ns}, bar.open, bar.high, bar.low, bar.close, bar.volume}};
   if (timeframe_) {
     const std::int64_t length = bar.closed_at - bar.opened_at, middle = bar.opened_at.ns + length / 2;
     if (const bars::Bucket bucket = timeframe_->bucket_of(middle); length < bucket.end - bucket.start) {
@@ -87,7 +90,7 @@ void CandleSeries::take(const BarObserved& bar) {
 
 std::size_t CandleSeries::closed_by(std::optional<Time> to) const {
   if (!to || *to >= last_close_) return candles_.size();
-  const auto later = std::ranges::upper_bound(candles_, to->ns, {}, [](const Kept& one) { return one.bar.bucket.end; });
+  const auto later = std::ranges::upper_bound(candles_, to->ns, {}, [](const StoredCandle& one) { return one.bar.bucket.end; });
   return static_cast<std::size_t>(later - candles_.begin());
 }
 

@@ -26,9 +26,9 @@ class CandleSeries {
   CandleChart chart(std::optional<Time> to, std::size_t count) const;
 
  private:
-  struct Kept {
+  struct StoredCandle {
     bars::CoarserBar<Price, Quantity> bar;
-    std::vector<double> values{};
+    std::vector<double> values{};  // the indicators at its close
   };
 
   bool read_piece(BarTape& tape);
@@ -43,13 +43,13 @@ class CandleSeries {
   std::optional<StrategyIndicators> indicators_;
   std::shared_ptr<const ChartHistory> history_;  // not null; empty without indicators
   std::size_t history_taken_ = 0;
-  bool is_finer_than_anchor_ = false;
-  std::deque<BarObserved> ahead_;  // bars that were read from the tape but not processed yet
-  std::deque<Kept> candles_;
+  bool is_finer_than_anchor_ = false;     // the chart's timeframe is shorter than the strategy's base timeframe
+  std::deque<BarObserved> pending_bars_;  // bars that were read from the tape but not processed yet
+  std::deque<StoredCandle> candles_;
   bool dropped_ = false;
   Time last_close_;
-  Offset next_ = 1;
-  EntryPtr last_;  // the last entry read from the tape
+  Offset next_offset_ = 1;
+  EntryPtr last_entry_;  // the last entry read from the tape
 };
 
 }  // namespace tally

@@ -1,3 +1,5 @@
+// Reloads the bars on which a strategy warmed up, so that a chart shows the same indicator values. They come from price files,
+// the broker's history or the venue's recorded bars (the tape). The anchor is the strategy's base timeframe.
 #include "app/gateway/charts/chart_warm_up.hpp"
 
 #include "actors/host/live/time_authority.hpp"
@@ -87,12 +89,12 @@ void ChartWarmUp::start(BarTape& tape) {
 }
 
 bool ChartWarmUp::update(BarTape& tape, const std::atomic<bool>& cancelled) {
-  if (version_.after.ns <= 0 || Clock::now() < due_) return false;
+  if (version_.after.ns <= 0 || Clock::now() < next_attempt_at_) return false;
   if (!sources_) start(tape);
   for (; !sources_->fetch(request_, wall_clock()); std::this_thread::sleep_for(std::chrono::milliseconds(10)))
     if (cancelled || Clock::now() >= waits_until_) return false;
   WarmUpBars loaded = sources_->take(request_, recorded_warm_up(tape, request_), splits_);
-  due_ = loaded.is_temporary ? Clock::now() + chart_history_retry : Clock::time_point::max();
+  next_attempt_at_ = loaded.is_temporary ? Clock::now() + chart_history_retry : Clock::time_point::max();
   if (loaded.is_temporary && loaded.bars.size() <= history_->bars.size()) return false;
   history_ =
       std::make_shared<ChartHistory>(ChartHistory{std::move(loaded.bars), request_.until, bars::bar_length_of(request_.anchor)});

@@ -13,7 +13,7 @@ namespace tally {
 struct ChartHistory {
   std::vector<BarObserved> bars{};  // for all of the strategy's products, in time order
   Time until{};                     // the end of the warm-up. Later bars come from the venue's recording (the tape).
-  std::int64_t anchor_ns = 0;
+  std::int64_t anchor_ns = 0;       // the strategy's base timeframe
 };
 
 class ChartWarmUp {
@@ -37,7 +37,7 @@ class ChartWarmUp {
   ActionLog splits_;
   WarmUpRequest request_;
   std::optional<WarmUpSources> sources_;
-  Clock::time_point waits_until_, due_;
+  Clock::time_point waits_until_, next_attempt_at_;
   std::shared_ptr<const ChartHistory> history_ = std::make_shared<ChartHistory>();
 };
 

@@ -1,3 +1,5 @@
+// Computes and caches the console's equity and price charts. Each cache entry has a BackgroundFold, which updates it on its own
+// thread from the journal and the venue's recorded bars (the tape).
 #include "app/gateway/charts/charts.hpp"
 
 #include <algorithm>
@@ -107,16 +109,16 @@ class Charts::State {
     const std::shared_ptr<CachedCandles> cached = series_of(std::move(recipe));
     std::optional<CandleChart> chart;
     cached->fold.with(
-        [this, account, to, count, own = cached.get()](const std::atomic<bool>& cancelled) {
+        [this, account, to, count, entry = cached.get()](const std::atomic<bool>& cancelled) {
           const ChartSource source(data_, account, cancelled);
           if (!source.report.bars) throw TapeUnavailable("the venue is down, or the profile has no venue.address");
-          if (own->recipe.strategy && !own->warm_up)
-            own->warm_up.emplace(data_, account, *own->recipe.strategy, own->recipe.splits);
-          const bool has_new_history = own->warm_up && own->warm_up->update(*source.report.bars, cancelled);
-          if (has_new_history || !own->series.can_serve(to, count))
-            own->series = own->warm_up ? own->recipe.series(own->warm_up->history()) : own->recipe.series();
-          own->series.follow(*source.report.bars, to);
-          own->followed_to = to;
+          if (entry->recipe.strategy && !entry->warm_up)
+            entry->warm_up.emplace(data_, account, *entry->recipe.strategy, entry->recipe.splits);
+          const bool has_new_history = entry->warm_up && entry->warm_up->update(*source.report.bars, cancelled);
+          if (has_new_history || !entry->series.can_serve(to, count))
+            entry->series = entry->warm_up ? entry->recipe.series(entry->warm_up->history()) : entry->recipe.series();
+          entry->series.follow(*source.report.bars, to);
+          entry->followed_to = to;
         },
         [&](bool stale) {
           // The update covered another request's range.
@@ -137,9 +139,9 @@ class Charts::State {
   std::shared_ptr<CachedCandles> series_of(CandleRecipe recipe) {
     std::shared_ptr<CachedCandles> evicted;  // destroyed without the lock, because that waits for its update
     const std::lock_guard lock(mutex_);
-    const auto known = std::ranges::find_if(series_, [&](const auto& one) { return one->recipe.key == recipe.key; });
-    if (known != series_.end()) {
-      series_.splice(series_.begin(), series_, known);
+    const auto found = std::ranges::find_if(series_, [&](const auto& one) { return one->recipe.key == recipe.key; });
+    if (found != series_.end()) {
+      series_.splice(series_.begin(), series_, found);
       return series_.front();
     }
     if (std::ranges::count_if(series_, [](const auto& one) { return one->fold.running(); }) >= candle_series_loading_max)

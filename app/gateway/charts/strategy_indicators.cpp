@@ -1,3 +1,5 @@
+// Computes a strategy's indicator values for a price chart, with one small compiled program (a probe) per indicator. A role is
+// the strategy's name for one of its products. An anchor bar is a bar of the strategy's base timeframe.
 #include "app/gateway/charts/strategy_indicators.hpp"
 
 #include <algorithm>
@@ -30,19 +32,19 @@ StrategyIndicators::StrategyIndicators(const StrategyVersionAdopted& version, Pr
     : last_bars_(version.definition.roles.size(), INT64_MIN) {
   const std::vector<std::string>& roles = version.definition.roles;
   const std::int64_t half_bar = std::min(bars::bar_length_of(version.definition.anchor), ns_per_day) / 2;
-  std::optional<std::uint32_t> own;
+  std::optional<std::uint32_t> product_role;
   for (const StrategyBinding& bound : version.bindings) {
     const auto role = static_cast<std::uint32_t>(std::ranges::find(roles, bound.role) - roles.begin());
     if (role == roles.size()) continue;
-    if (!own && bound.product == product) own = role;
+    if (!product_role && bound.product == product) product_role = role;
     if (const auto history = splits.find(bound.product); history != splits.end())
       for (const BookedSplit& split : history->second)
         splits_.emplace(split.effective_at.ns + half_bar, std::pair(role, indicators::Scale{split.old_shares, split.new_shares}));
   }
-  if (!own)
+  if (!product_role)
     throw BadRequest("strategy '" + std::string(version.strategy.text()) + "' does not read " + std::string(product.text()) +
                      ". Choose one of its products, or remove the parameter 'strategy'");
-  role_ = *own;
+  role_ = *product_role;
   builder_.adopt(version);
   for (const StrategyIndicator& indicator : version.definition.indicators) {
     if (names_.size() == count_max) break;

@@ -26,6 +26,7 @@ class StrategyIndicators {
   const std::vector<std::string>& names() const { return names_; }
 
  private:
+  // A compiled program that evaluates one indicator, and its state.
   struct Probe {
     strategy::ProgramPtr program;
     strategy::Memory memory;
@@ -35,7 +36,7 @@ class StrategyIndicators {
   void end_step(const Visit& visit);
 
   AnchorBuilder builder_;
-  std::uint32_t role_ = 0;
+  std::uint32_t role_ = 0;  // the product's index among the strategy's roles (its names for products)
   std::vector<std::string> names_;
   std::vector<Probe> probes_;
   // Pending stock splits as (role, scale), by time. Each applies to the bars that close later.

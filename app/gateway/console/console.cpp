@@ -1,3 +1,5 @@
+// Assembles the web console's server: read-only copies of the accounts (mirrors), users, WebSocket subscriptions (watches),
+// background jobs (runs), the API router and the HTTP listener.
 #include "app/gateway/console/console.hpp"
 
 #include <spdlog/spdlog.h>
@@ -20,7 +22,7 @@
 namespace tally {
 namespace {
 
-std::vector<std::string> names_of(const ConsoleSettings& settings) {
+std::vector<std::string> accepted_host_names(const ConsoleSettings& settings) {
   std::vector<std::string> names = machine_names();
   for (const char* own : {"localhost", "127.0.0.1", "[::1]"}) names.emplace_back(own);
   names.push_back(settings.listen.substr(0, settings.listen.rfind(':')));
@@ -53,7 +55,7 @@ class Console::Components {
         watches_(mirrors_, [this](const Principal& who) { return users_.still_in(who); }),
         runs_(data, {.data_files = settings.data_files,
                      .on_failure = [this](const Run& run) { audit_refusal(users_, run.by, "Run " + run.id, run.outcome); }}),
-        router_(data, mirrors_, users_, watches_, runs_, {names_of(settings), page_file, proxy_}),
+        router_(data, mirrors_, users_, watches_, runs_, {accepted_host_names(settings), page_file, proxy_}),
         tls_(tls_of(data, settings)),
         server_(std::make_unique<HttpServer>(
             settings.listen, tls_, HttpServer::Bounds{},

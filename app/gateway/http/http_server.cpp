@@ -1,3 +1,4 @@
+// An HTTP/1.1 and WebSocket server on Boost.Beast, with optional TLS. An optional second listener serves the reverse proxy.
 #ifdef __clang__  // with concepts, clang finds two async_teardown overloads for the ssl_stream of Boost 1.81
 #define BOOST_ASIO_DISABLE_CONCEPTS
 #endif
@@ -42,10 +43,10 @@ std::string gzipped(const std::string& text) {
   stream.avail_in = static_cast<uInt>(text.size());
   stream.next_out = reinterpret_cast<Bytef*>(out.data());
   stream.avail_out = static_cast<uInt>(out.size());
-  const bool whole = deflate(&stream, Z_FINISH) == Z_STREAM_END;
+  const bool complete = deflate(&stream, Z_FINISH) == Z_STREAM_END;
   out.resize(stream.total_out);
   deflateEnd(&stream);
-  return whole ? out : std::string();
+  return complete ? out : std::string();
 }
 
 using Message = http::request<http::string_body>;
@@ -90,8 +91,8 @@ http::response<http::string_body> response_of(HttpAnswer answer, unsigned versio
   response.set(http::field::content_type, answer.type);
   for (const auto& [name, value] : answer.headers) response.set(name, value);
   if (takes_gzip && answer.body.size() >= compression_bytes_min) {
-    if (std::string small = gzipped(answer.body); !small.empty()) {
-      answer.body = std::move(small);
+    if (std::string compressed = gzipped(answer.body); !compressed.empty()) {
+      answer.body = std::move(compressed);
       response.set(http::field::content_encoding, "gzip");
     }
     response.set(http::field::vary, "Accept-Encoding");
@@ -112,13 +113,13 @@ struct HttpServerContext {
 };
 
 struct HttpConnectionSlot {
-  explicit HttpConnectionSlot(HttpServerContext& serving) : serving_(serving) { ++serving_.connections; }
-  ~HttpConnectionSlot() { --serving_.connections; }
+  explicit HttpConnectionSlot(HttpServerContext& server_context) : context_(server_context) { ++context_.connections; }
+  ~HttpConnectionSlot() { --context_.connections; }
   HttpConnectionSlot(const HttpConnectionSlot&) = delete;
   HttpConnectionSlot& operator=(const HttpConnectionSlot&) = delete;
 
  private:
-  HttpServerContext& serving_;
+  HttpServerContext& context_;
 };
 
 // Wakes a WebSocket session from any thread. The callback runs on the server's thread.
@@ -138,12 +139,12 @@ struct WebSocketWaker {
 // A WebSocket connection. It reads continuously and writes the handler's messages one at a time.
 class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
  public:
-  WebSocketSession(ServerStream stream, HttpServerContext& serving, std::shared_ptr<HttpConnectionSlot> slot)
-      : socket_(std::move(stream)), serving_(serving), slot_(std::move(slot)), write_timer_(socket_.get_executor()) {}
+  WebSocketSession(ServerStream stream, HttpServerContext& server_context, std::shared_ptr<HttpConnectionSlot> slot)
+      : socket_(std::move(stream)), context_(server_context), slot_(std::move(slot)), write_timer_(socket_.get_executor()) {}
 
   void begin(const Message& message, std::shared_ptr<WebSocketHandler> handler, WebSocketWaker& waker) {
     auto timeout = websocket::stream_base::timeout::suggested(beast::role_type::server);
-    timeout.idle_timeout = std::chrono::seconds(serving_.bounds.idle_seconds);
+    timeout.idle_timeout = std::chrono::seconds(context_.bounds.idle_seconds);
     timeout.keep_alive_pings = true;
     socket_.set_option(timeout);
     websocket::permessage_deflate deflate;
@@ -152,7 +153,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
     deflate.memLevel = 5;
     deflate.msg_size_threshold = compression_bytes_min;
     socket_.set_option(deflate);
-    socket_.read_message_max(serving_.bounds.text_max);
+    socket_.read_message_max(context_.bounds.text_max);
     waker.on_wake = [weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->write();
     };
@@ -188,7 +189,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
     }
     writing_ = true;
     out_ = std::move(*next);
-    write_timer_.expires_after(std::chrono::seconds(serving_.bounds.deaf_seconds));
+    write_timer_.expires_after(std::chrono::seconds(context_.bounds.deaf_seconds));
     write_timer_.async_wait([self = shared_from_this()](error_code error) {
       if (!error && self->writing_) beast::get_lowest_layer(self->socket_).close();
     });
@@ -213,7 +214,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
   }
 
   websocket::stream<ServerStream> socket_;
-  HttpServerContext& serving_;
+  HttpServerContext& context_;
   std::shared_ptr<HttpConnectionSlot> slot_;
   asio::steady_timer write_timer_;
   beast::flat_buffer buffer_;
@@ -225,16 +226,16 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
 
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
  public:
-  HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, HttpServerContext& serving)
+  HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, HttpServerContext& server_context)
       : stream_(std::move(stream)),
         peer_(std::move(peer)),
         on_second_address_(on_second_address),
-        serving_(serving),
-        slot_(std::make_shared<HttpConnectionSlot>(serving)) {}
+        context_(server_context),
+        slot_(std::make_shared<HttpConnectionSlot>(server_context)) {}
 
   void begin() {
     if (!stream_.secure()) return read();
-    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
+    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(context_.bounds.request_seconds));
     stream_.async_handshake([self = shared_from_this()](error_code error) {
       if (!error) self->read();
     });
@@ -243,13 +244,13 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
  private:
   void read() {
     parser_.emplace();
-    parser_->header_limit(static_cast<std::uint32_t>(serving_.bounds.header_max));
-    parser_->body_limit(serving_.bounds.body_max);
+    parser_->header_limit(static_cast<std::uint32_t>(context_.bounds.header_max));
+    parser_->body_limit(context_.bounds.body_max);
     // One timeout covers both waiting for the next request and reading it.
-    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
+    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(context_.bounds.request_seconds));
     http::async_read(stream_, buffer_, *parser_, [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return self->refuse(error);
-      self->take(self->parser_->release());
+      self->handle_request(self->parser_->release());
     });
   }
 
@@ -271,8 +272,8 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
           11, false, false, false);
   }
 
-  void take(Message message) {
-    if (websocket::is_upgrade(message) && serving_.upgrade) return upgrade(message);
+  void handle_request(Message message) {
+    if (websocket::is_upgrade(message) && context_.upgrade) return upgrade(message);
     const unsigned version = message.version();
     const bool keep_alive = message.keep_alive(), head = message.method() == http::verb::head;
     HttpRequest request = request_of(std::move(message), peer_, stream_.secure(), on_second_address_);
@@ -291,7 +292,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     };
     answered_ = false;
     try {
-      serving_.answer(std::move(request), respond);
+      context_.answer(std::move(request), respond);
     } catch (const std::exception& error) {
       spdlog::error("http: {}", error.what());
       respond({500, "text/plain; charset=utf-8", "internal server error. See the server log for details\n"});
@@ -301,11 +302,11 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void upgrade(const Message& message) {
     const auto waker = std::make_shared<WebSocketWaker>(WebSocketWaker{stream_.get_executor()});
     auto granted =
-        serving_.upgrade(request_of(message, peer_, stream_.secure(), on_second_address_), WebSocketWaker::wake(waker));
+        context_.upgrade(request_of(message, peer_, stream_.secure(), on_second_address_), WebSocketWaker::wake(waker));
     if (auto* refused = std::get_if<HttpAnswer>(&granted))
       return write(std::move(*refused), message.version(), false, false, false);
     beast::get_lowest_layer(stream_).expires_never();
-    const auto session = std::make_shared<WebSocketSession>(std::move(stream_), serving_, slot_);
+    const auto session = std::make_shared<WebSocketSession>(std::move(stream_), context_, slot_);
     session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *waker);
   }
 
@@ -315,7 +316,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   void send(http::response<http::string_body> response) {
     response_ = std::move(response);
-    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.idle_seconds));
+    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(context_.bounds.idle_seconds));
     http::async_write(stream_, response_, [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return;
       if (self->response_.need_eof()) return self->finish();
@@ -332,7 +333,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   ServerStream stream_;
   const tcp::endpoint peer_;
   const bool on_second_address_;
-  HttpServerContext& serving_;
+  HttpServerContext& context_;
   std::shared_ptr<HttpConnectionSlot> slot_;
   beast::flat_buffer buffer_;
   std::optional<http::request_parser<http::string_body>> parser_;
@@ -358,8 +359,8 @@ asio::ssl::context server_tls() {
 class HttpListener : public std::enable_shared_from_this<HttpListener> {
  public:
   HttpListener(asio::io_context& io, const std::string& address, std::optional<asio::ssl::context> tls, bool is_second,
-               HttpServerContext& serving)
-      : serving_(serving), is_second_(is_second), tls_(std::move(tls)), acceptor_(io, endpoint_of(address)), pause_(io) {}
+               HttpServerContext& server_context)
+      : context_(server_context), is_second_(is_second), tls_(std::move(tls)), acceptor_(io, endpoint_of(address)), pause_(io) {}
 
   tcp::endpoint local() const { return acceptor_.local_endpoint(); }
   void close() { acceptor_.close(); }
@@ -372,11 +373,11 @@ class HttpListener : public std::enable_shared_from_this<HttpListener> {
         pause_.async_wait([self](error_code) { self->accept(); });
         return;
       }
-      error_code gone;
-      const tcp::endpoint peer = socket.remote_endpoint(gone);
-      if (!gone && serving_.connections < serving_.bounds.connections_max) {
-        socket.set_option(tcp::no_delay(true), gone);
-        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, is_second_, serving_)
+      error_code socket_error;
+      const tcp::endpoint peer = socket.remote_endpoint(socket_error);
+      if (!socket_error && context_.connections < context_.bounds.connections_max) {
+        socket.set_option(tcp::no_delay(true), socket_error);
+        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, is_second_, context_)
             ->begin();
       }
       accept();
@@ -384,7 +385,7 @@ class HttpListener : public std::enable_shared_from_this<HttpListener> {
   }
 
  private:
-  HttpServerContext& serving_;
+  HttpServerContext& context_;
   const bool is_second_;
   std::optional<asio::ssl::context> tls_;
   tcp::acceptor acceptor_;
@@ -406,14 +407,14 @@ void explain_listen_failure(const std::string& address, const std::function<void
 class HttpServer::Sockets {
  public:
   Sockets(const std::string& address, const std::optional<TlsFiles>& files, Bounds bounds, Answer answer, Upgrade upgrade)
-      : serving_{bounds, std::move(answer), std::move(upgrade)} {
+      : context_{bounds, std::move(answer), std::move(upgrade)} {
     std::optional<asio::ssl::context> tls;
     if (files) {
       tls.emplace(server_tls());
       tls->use_certificate_chain_file(files->certificate.string());
       tls->use_private_key_file(files->key.string(), asio::ssl::context::pem);
     }
-    first_ = std::make_shared<HttpListener>(io_, address, std::move(tls), false, serving_);
+    first_ = std::make_shared<HttpListener>(io_, address, std::move(tls), false, context_);
     first_->accept();
     thread_ = std::thread([this] { run(); });
   }
@@ -432,7 +433,7 @@ class HttpServer::Sockets {
       asio::ssl::context tls = server_tls();
       tls.use_certificate(asio::buffer(pem), asio::ssl::context::pem);
       tls.use_private_key(asio::buffer(pem), asio::ssl::context::pem);
-      second_ = std::make_shared<HttpListener>(io_, address, std::move(tls), true, serving_);
+      second_ = std::make_shared<HttpListener>(io_, address, std::move(tls), true, context_);
       second_->accept();
     });
     std::future<void> done = replace->get_future();
@@ -451,7 +452,7 @@ class HttpServer::Sockets {
     }
   }
 
-  HttpServerContext serving_;
+  HttpServerContext context_;
   asio::io_context io_{1};
   std::shared_ptr<HttpListener> first_, second_;
   std::thread thread_;

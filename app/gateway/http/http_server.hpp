@@ -28,10 +28,10 @@ struct HttpRequest {
 
   // Each is empty if the header is missing or repeated.
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
-  std::string forwarded_for;   // the last address in X-Forwarded-For, which the nearest proxy added; not validated
-  std::string proxy_secret{};  // Tally-Proxy
-  bool is_forwarded = false;   // the request has a header that proxies add
-  bool on_second_address = false;
+  std::string forwarded_for;       // the last address in X-Forwarded-For, which the nearest proxy added; not validated
+  std::string proxy_secret{};      // Tally-Proxy
+  bool is_forwarded = false;       // the request has a header that proxies add
+  bool on_second_address = false;  // the request arrived at the listener of listen_also()
 
   // The API's router sets these.
   std::string public_origin{};

@@ -1,3 +1,4 @@
+// A metrics server that retries in the background if its port is in use, so that the node can still start.
 #include "app/gateway/metrics/retrying_metrics_server.hpp"
 
 #include <spdlog/spdlog.h>
@@ -14,14 +15,14 @@ constexpr std::chrono::seconds metrics_listen_retry_interval{2};
 }  // namespace
 
 RetryingMetricsServer::RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources,
-                                             const Missing& missing, MetricsEndpoint::Health health)
+                                             const Missing& on_failure, MetricsEndpoint::Health health)
     : address_(std::move(address)), sources_(std::move(sources)), health_(std::move(health)) {
-  is_name(address_);
+  is_name(address_);  // throws if the address is not HOST:PORT
   const std::string why = listen();
   if (why.empty()) return;
   spdlog::error("{}. The node runs without metrics until the address is free. Give each node its own metrics address", why);
-  if (missing) missing(why);
-  waiting_.start({.name = "metrics-port", .step = [this] { retry(); }, .consequence = "no metrics are served"});
+  if (on_failure) on_failure(why);
+  retry_worker_.start({.name = "metrics-port", .step = [this] { retry(); }, .consequence = "no metrics are served"});
 }
 
 int RetryingMetricsServer::port() const {
@@ -42,7 +43,7 @@ std::string RetryingMetricsServer::listen() {
 }
 
 void RetryingMetricsServer::retry() {
-  if (port() == 0 && !listen().empty()) waiting_.wake_after(metrics_listen_retry_interval);
+  if (port() == 0 && !listen().empty()) retry_worker_.wake_after(metrics_listen_retry_interval);
 }
 
 }  // namespace tally

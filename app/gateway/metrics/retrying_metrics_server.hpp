@@ -14,7 +14,7 @@ class RetryingMetricsServer {
   using Missing = std::function<void(const std::string& why)>;  // called by the constructor if the first attempt fails
 
   // Throws SocketError if `address` is not HOST:PORT.
-  RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& missing = nullptr,
+  RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& on_failure = nullptr,
                         MetricsEndpoint::Health health = nullptr);
 
   int port() const;  // 0 until it is listening
@@ -28,7 +28,7 @@ class RetryingMetricsServer {
   const MetricsEndpoint::Health health_;
   mutable std::mutex mutex_;
   std::unique_ptr<MetricsEndpoint> endpoint_;
-  Worker waiting_;  // declared last because it uses the other members
+  Worker retry_worker_;  // declared last because it uses the other members
 };
 
 }  // namespace tally

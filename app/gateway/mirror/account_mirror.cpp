@@ -1,3 +1,5 @@
+// An account mirror is the console's read-only copy of an account. It is built by applying (folding) journal entries, starting
+// from the nearest snapshot.
 #include "app/gateway/mirror/account_mirror.hpp"
 
 #include <algorithm>
@@ -12,7 +14,7 @@ constexpr std::size_t snapshot_bytes_per_event = 256;  // the most disk space th
 constexpr std::chrono::seconds indexing_timeout{2};
 
 // Counts the entries before the last input. They form complete cascades. A cascade is an input and all entries that it caused.
-std::size_t in_whole_cascades(std::span<const EntryPtr> entries) {
+std::size_t entries_in_complete_cascades(std::span<const EntryPtr> entries) {
   std::size_t count = entries.size() - 1;
   while (count > 0 && !entries[count]->is_input()) --count;
   return count;
@@ -34,18 +36,18 @@ bool AccountMirror::follow(Offset upto, std::size_t entries_max) {
     restart(upto);
   else if (upto > offset() && (purpose_ == Purpose::past || offset() == 0))
     skip_to_snapshot(upto);
-  std::vector<EntryPtr> ahead;
+  std::vector<EntryPtr> pending;
   while (offset() < upto && entries_max > 0) {
-    const Offset from = offset() + ahead.size() + 1;
+    const Offset from = offset() + pending.size() + 1;
     const auto read = journal_.read(account_, from, std::min({entries_per_read, entries_max, upto - from + 1}));
     if (read.empty()) return false;
-    ahead.insert(ahead.end(), read.begin(), read.end());
-    const std::size_t count = ahead.back()->offset == upto ? ahead.size() : in_whole_cascades(ahead);
+    pending.insert(pending.end(), read.begin(), read.end());
+    const std::size_t count = pending.back()->offset == upto ? pending.size() : entries_in_complete_cascades(pending);
     entries_max -= std::min(entries_max, count);
-    if (take(std::span(ahead).first(count))) {
-      ahead.erase(ahead.begin(), ahead.begin() + static_cast<std::ptrdiff_t>(count));
+    if (apply_entries(std::span(pending).first(count))) {
+      pending.erase(pending.begin(), pending.begin() + static_cast<std::ptrdiff_t>(count));
     } else {
-      ahead.clear();
+      pending.clear();
       restart(upto);
     }
   }
@@ -74,7 +76,7 @@ void AccountMirror::skip_to_snapshot(Offset upto) {
   events_since_snapshot_ = 0;
 }
 
-bool AccountMirror::take(std::span<const EntryPtr> entries) {
+bool AccountMirror::apply_entries(std::span<const EntryPtr> entries) {
   statement_.reset();
   if (purpose_ == Purpose::indexing) history_->add(entries, indexing_timeout);
   while (!entries.empty()) {
@@ -104,6 +106,7 @@ void AccountMirror::save_snapshot() {
   events_since_snapshot_ = 0;
 }
 
+// Applies prices that are newer than those in the journal.
 void AccountMirror::see(const std::vector<MarkCaptured>& prices) {
   for (const MarkCaptured& price : prices) state_->books.see(price);
   statement_.reset();

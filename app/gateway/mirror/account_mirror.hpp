@@ -49,7 +49,7 @@ class AccountMirror {
  private:
   void restart(Offset upto);
   void skip_to_snapshot(Offset upto);
-  bool take(std::span<const EntryPtr> entries);
+  bool apply_entries(std::span<const EntryPtr> entries);
   void save_snapshot();
 
   const Journal& journal_;

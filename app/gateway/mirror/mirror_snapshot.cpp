@@ -1,3 +1,5 @@
+// Serializes an account mirror (the console's read-only copy of an account). A snapshot starts with a hash of its layout, so that
+// one from another version is refused.
 #include "app/gateway/mirror/mirror_snapshot.hpp"
 
 #include "node/storage/cached_fold.hpp"
@@ -17,7 +19,7 @@ struct StoredMirror {
   std::map<AlertGroups::Key, AlertGroup> open_alerts;
   std::optional<AlertRow> last_alert;
   std::map<SubscriptionId, IntentRow> last_intents;
-  std::map<EntityRef, RecentActivity::Life> lives;
+  std::map<EntityRef, RecentActivity::Life> lives;  // each actor's version and restart history
   RecentActivity::Decisions decisions;
   Time first_at;
   std::optional<Time> reconciled_at;

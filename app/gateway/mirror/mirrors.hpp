@@ -76,11 +76,11 @@ class Mirrors {
   // Like with(), but calls `use(mirror, release)`. `release` unlocks the mirror early, and `use` must not touch it afterwards.
   template <class Use>
   auto with_release(Symbol account, const AsOf& moment, Use use) {
-    Held& held = held_of(account);
+    GuardedMirror& guarded = guarded_mirror(account);
     if (!moment.now())
       return past_.with(account, moment.offset, moment.time, [&](AccountMirror& mirror) { return use(mirror, [] {}); });
-    ReaderLock lock(held);
-    return use(held.mirror, [&lock] { lock.release(); });
+    ReaderLock lock(guarded);
+    return use(guarded.mirror, [&lock] { lock.release(); });
   }
   // Like with() for the current mirror, but ahead of all waiting readers. Returns false if a reader still holds it after
   // `timeout`.
@@ -101,8 +101,8 @@ class Mirrors {
     bool confirmed = false;  // by the leader
   };
 
-  struct Held {
-    Held(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history)
+  struct GuardedMirror {
+    GuardedMirror(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history)
         : mirror(journal, account, std::move(history)) {}
 
     std::mutex readers;          // queues the readers, so that only one of them competes for `mutex`
@@ -113,8 +113,8 @@ class Mirrors {
 
     // Guarded by status_mutex_.
     MirrorStatus status{};
-    std::uint64_t requested = 0, served = 0;
-    bool confirmed = true;  // the leader confirmed the barrier that was served last
+    std::uint64_t requested = 0, served = 0;  // the last ticket that synchronize() took, and the last one served
+    bool confirmed = true;                    // the leader confirmed the barrier that was served last
 
     // Used only by the follower thread.
     std::optional<Barrier> barrier{};
@@ -124,7 +124,7 @@ class Mirrors {
 
   class ReaderLock {
    public:
-    explicit ReaderLock(Held& held);
+    explicit ReaderLock(GuardedMirror& guarded);
     ~ReaderLock() { release(); }
     ReaderLock(const ReaderLock&) = delete;
     ReaderLock& operator=(const ReaderLock&) = delete;
@@ -132,15 +132,15 @@ class Mirrors {
     void release();
 
    private:
-    Held& held_;
-    std::unique_lock<std::mutex> turn_;
+    GuardedMirror& guarded_;
+    std::unique_lock<std::mutex> queue_lock_;
   };
 
-  static std::unique_lock<std::timed_mutex> lock_before_readers(Held& held, Clock::time_point give_up_at);
-  Held& held_of(Symbol account) const;
+  static std::unique_lock<std::timed_mutex> lock_before_readers(GuardedMirror& guarded, Clock::time_point give_up_at);
+  GuardedMirror& guarded_mirror(Symbol account) const;
   void set_barrier(Symbol account);
-  bool follow_account(Symbol account, Clock::time_point looked_at, bool with_prices);
-  std::optional<std::vector<MarkCaptured>> new_prices(Symbol account, Held& held);
+  bool follow_account(Symbol account, Clock::time_point polled_at, bool with_prices);
+  std::optional<std::vector<MarkCaptured>> new_prices(Symbol account, GuardedMirror& guarded);
 
   RemoteJournal journal_;
   PastMirrors past_;
@@ -148,7 +148,7 @@ class Mirrors {
   Charts charts_;
   std::atomic<bool> connected_{false};
   mutable std::mutex accounts_mutex_;
-  std::map<Symbol, std::unique_ptr<Held>> accounts_;
+  std::map<Symbol, std::unique_ptr<GuardedMirror>> accounts_;
   Clock::time_point prices_received_{};
   std::atomic<bool> accounts_known_{false};
   mutable std::mutex status_mutex_;

@@ -1,3 +1,5 @@
+// Serves historical queries from a small pool of mirrors (read-only copies of an account), which move to the requested journal
+// offset. A background worker writes the history index and the snapshots from which they start.
 #include "app/gateway/mirror/past_mirrors.hpp"
 
 #include <spdlog/spdlog.h>

@@ -1,66 +1,75 @@
+// Tracks the latest intent of each subscription, the latest decision of each strategy, and the open alerts, by applying (folding)
+// journal events. `lives_` holds each actor's version and restart history.
 #include "app/gateway/mirror/recent_activity.hpp"
 
 namespace tally {
 
 class RecentActivity::EventFolder {
  public:
-  EventFolder(RecentActivity& all, const Entry& entry, std::uint32_t number) : all_(all), entry_(entry), number_(number) {}
+  EventFolder(RecentActivity& activity, const Entry& entry, std::uint32_t number)
+      : activity_(activity), entry_(entry), number_(number) {}
 
   // These three events register actors, so that an actor is listed before it has emitted anything.
-  void operator()(const SubscriptionUpdated& updated) { all_.lives_[{EntityKind::subscription, updated.subscription.symbol()}]; }
+  void operator()(const SubscriptionUpdated& updated) {
+    activity_.lives_[{EntityKind::subscription, updated.subscription.symbol()}];
+  }
   void operator()(const ProductDefined& defined) {
-    for (const EntityKind kind : {EntityKind::signal, EntityKind::netting_book}) all_.lives_[{kind, defined.product.symbol()}];
+    for (const EntityKind kind : {EntityKind::signal, EntityKind::netting_book})
+      activity_.lives_[{kind, defined.product.symbol()}];
   }
   void operator()(const AccountConfigured& configured) {
     using enum EntityKind;
     for (const EntityKind kind : {broker_session, reconciliation, risk_authority, transfers, treasury})
-      all_.lives_[{kind, configured.account.symbol()}];
+      activity_.lives_[{kind, configured.account.symbol()}];
   }
 
-  void operator()(const IntentCreated& intent) { all_.last_intents_[intent.intent.subscription] = intent_row(entry_, intent); }
+  void operator()(const IntentCreated& intent) {
+    activity_.last_intents_[intent.intent.subscription] = intent_row(entry_, intent);
+  }
   void operator()(const IntentReleased& released) {
     if (IntentRow* row = find(released.intent)) add_released(*row, released);
   }
   void operator()(const FillSplit& split) { fill(split.rows); }
   void operator()(const InternalNettingSettled& cross) { fill(cross.rows); }
   void operator()(const ReconciliationCompleted&) {
-    if (entry_.at != Time{}) all_.reconciled_at_ = entry_.at;  // a bar-driven clock is 0 until the first bar
+    if (entry_.at != Time{}) activity_.reconciled_at_ = entry_.at;  // a bar-driven clock is 0 until the first bar
   }
   void operator()(const AlertTriggered& alert) {
-    all_.last_alert_ = {entry_.offset, number_, alert.at, alert.rule, alert.severity, alert.subject, alert.text};
+    activity_.last_alert_ = {entry_.offset, number_, alert.at, alert.rule, alert.severity, alert.subject, alert.text};
   }
   void operator()(const StrategyIntent& intent) {
-    all_.decisions_[{intent.strategy, intent.role}] = {entry_.offset,   intent.version,         intent.role,
-                                                       intent.product,  intent.direction,       intent.rule,
-                                                       intent.evidence, intent.anchor_closed_at};
+    activity_.decisions_[{intent.strategy, intent.role}] = {entry_.offset,   intent.version,         intent.role,
+                                                            intent.product,  intent.direction,       intent.rule,
+                                                            intent.evidence, intent.anchor_closed_at};
   }
   void operator()(const EntityRestarted& restarted) {
-    ++all_.lives_[restarted.entity].restarts;
-    note(restarted.entity, {entry_.offset, entry_.recorded_at, restarted.input, restarted.attempt, restarted.cause, false});
+    ++activity_.lives_[restarted.entity].restarts;
+    record_restart(restarted.entity,
+                   {entry_.offset, entry_.recorded_at, restarted.input, restarted.attempt, restarted.cause, false});
   }
   void operator()(const EntityStopped& stopped) {
-    all_.lives_[stopped.entity].restarts += stopped.attempt;
-    note(stopped.entity, {entry_.offset, entry_.recorded_at, stopped.input, stopped.attempt, stopped.cause, true});
+    activity_.lives_[stopped.entity].restarts += stopped.attempt;
+    record_restart(stopped.entity, {entry_.offset, entry_.recorded_at, stopped.input, stopped.attempt, stopped.cause, true});
   }
   template <class M>
   void operator()(const M&) {}
 
  private:
   IntentRow* find(const IntentId& intent) {
-    const auto last = all_.last_intents_.find(intent.subscription);
-    return last != all_.last_intents_.end() && last->second.intent == intent ? &last->second : nullptr;
+    const auto last = activity_.last_intents_.find(intent.subscription);
+    return last != activity_.last_intents_.end() && last->second.intent == intent ? &last->second : nullptr;
   }
   void fill(const auto& shares) {
     for (const SplitRow& share : shares)
       if (IntentRow* row = find(share.intent)) add_filled(*row, share.quantity);
   }
-  void note(const EntityRef& entity, RestartRow row) {
-    std::vector<RestartRow>& last = all_.lives_[entity].last;
+  void record_restart(const EntityRef& entity, RestartRow row) {
+    std::vector<RestartRow>& last = activity_.lives_[entity].last;
     if (last.size() >= restarts_max) last.erase(last.begin());
     last.push_back(std::move(row));
   }
 
-  RecentActivity& all_;
+  RecentActivity& activity_;
   const Entry& entry_;
   const std::uint32_t number_;
 };

@@ -16,7 +16,7 @@ struct RestartRow {
 };
 BOOST_DESCRIBE_STRUCT(RestartRow, (), (offset, at, input, attempt, cause, stopped))
 
-// A strategy's latest target direction for one of its roles, and the rule that set it.
+// A strategy's latest target direction for one of its roles (its names for products), and the rule that set it.
 struct DecisionRow {
   Offset offset = 0;
   std::uint64_t version = 0;

@@ -1,3 +1,5 @@
+// The console's second listener, which serves only the reverse proxy (Caddy). It authenticates the proxy, restores the client's
+// original request, and reports when the proxy stops making contact.
 #include "app/gateway/proxy/proxy_endpoint.hpp"
 
 #include "app/gateway/reads/target.hpp"

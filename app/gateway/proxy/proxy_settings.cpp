@@ -1,3 +1,5 @@
+// Stores the reverse proxy's settings as a note in the replicated user log, and generates its secret and the consoles'
+// certificate.
 #include "app/gateway/proxy/proxy_settings.hpp"
 
 #include <openssl/x509v3.h>

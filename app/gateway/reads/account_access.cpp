@@ -1,3 +1,4 @@
+// Resolves the accounts that a logged-in user may access. `mirrors` holds the console's read-only copies of the accounts.
 #include "app/gateway/reads/account_access.hpp"
 
 #include <algorithm>

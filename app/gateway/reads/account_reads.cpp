@@ -37,9 +37,9 @@ struct Overview {
   bool armed = false;   // a reconciliation has allowed entries since the last start
   bool halted = false;  // new entries are halted for the account or a part of it
   std::vector<HaltRow> halts;
-  bool conservation_holds = false;
-  Money difference;
-  std::optional<Time> prices_at;  // the time of the newest price
+  bool conservation_holds = false;  // the investors' books add up to the account's equity
+  Money difference;                 // the amount by which they do not
+  std::optional<Time> prices_at;    // the time of the newest price
   std::optional<AlertRow> last_alert;
   Money shortfall;     // owed by investors whose equity is negative
   Money cash_missing;  // at the broker

@@ -68,7 +68,9 @@ struct ClosedPeriodRow {
 };
 BOOST_DESCRIBE_STRUCT(ClosedPeriodRow, (), (period, from, to, root, note, closed_at))
 
-bool passes(const std::optional<std::string>& filter, InvestorId investor) { return !filter || *filter == investor.text(); }
+bool passes_investor_filter(const std::optional<std::string>& filter, InvestorId investor) {
+  return !filter || *filter == investor.text();
+}
 
 std::string joined_key(std::string_view first, std::string_view second, std::string_view third = {}) {
   return std::string(first).append(" ").append(second).append(" ").append(third);
@@ -200,7 +202,7 @@ Keyed<PositionMismatch> listed_mismatches(QueryContext& query) {
   Keyed<PositionMismatch> rows;
   const auto only = query.investor();
   for (const PositionMismatch& row : position_mismatches(query.account.states(), sees_everything(query.who)))
-    if (passes(only, row.investor)) rows.emplace_back(row.subscription.text(), row);
+    if (passes_investor_filter(only, row.investor)) rows.emplace_back(row.subscription.text(), row);
   return rows;
 }
 

@@ -1,3 +1,4 @@
+// Parses the filters, time range and paging cursor of an API request for an account's history.
 #include "app/gateway/reads/history_query.hpp"
 
 #include "files/time_text.hpp"
