@@ -9,7 +9,7 @@ namespace tally {
 namespace {
 
 template <class... Types>
-bool is(const std::exception& error) {
+bool is_any_error_of(const std::exception& error) {
   return (... || dynamic_cast<const Types*>(&error));
 }
 
@@ -17,12 +17,12 @@ bool is(const std::exception& error) {
 
 ExitCode exit_code_of(const std::exception& error) {
   if (const auto* failed = dynamic_cast<const CommandFailed*>(&error)) return failed->code;
-  if (is<BadRequest, ProfileError>(error)) return exit_usage;
-  if (is<Denied>(error)) return exit_denied;
-  if (is<Refused, DirectoryTaken, DiskFull>(error)) return exit_refused;
-  if (is<NotFound>(error)) return exit_not_found;
-  if (is<Damaged, JournalDamaged, JournalCorrupt>(error)) return exit_differs;
-  if (is<Unreachable, JournalLocked>(error)) return exit_busy;
+  if (is_any_error_of<BadRequest, ProfileError>(error)) return exit_usage;
+  if (is_any_error_of<Denied>(error)) return exit_denied;
+  if (is_any_error_of<Refused, DirectoryTaken, DiskFull>(error)) return exit_refused;
+  if (is_any_error_of<NotFound>(error)) return exit_not_found;
+  if (is_any_error_of<Damaged, JournalDamaged, JournalCorrupt>(error)) return exit_differs;
+  if (is_any_error_of<Unreachable, JournalLocked>(error)) return exit_busy;
   return exit_failed;
 }
 

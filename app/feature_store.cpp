@@ -1,3 +1,4 @@
+// Stores the feature sets of prediction models and their computed datasets, in DIRECTORY/NAME/VERSION/. The version is a hash.
 #include "app/feature_store.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// `tally protection`: the standing instructions for protective stops and the margin close-out.
+// `tally protection`: the standing instructions for protective stops, and for the close-out, which liquidates an investor whose
+// equity falls below a fraction of their margin requirement.
 #include <iostream>
 
 #include "actors/capital.hpp"

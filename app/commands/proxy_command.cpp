@@ -1,3 +1,4 @@
+// `tally proxy`: records the console's public address, and prints the Caddyfile for the reverse proxy that serves it.
 #include "app/commands/proxy_command.hpp"
 
 #include <algorithm>
@@ -34,8 +35,8 @@ std::string origin_of_public_name(const std::string& name) try {
 
 // Chooses the address at which the proxy reaches a node. A known node keeps its port, and nodes on one machine get different
 // ports.
-std::string proxied_address(const std::string& host, const ProxiedNode* known, std::vector<ProxiedNode>& taken) {
-  if (known) return known->is_chosen ? known->address : host + ':' + port_part(known->address);
+std::string proxied_address(const std::string& host, const ProxiedNode* existing, std::vector<ProxiedNode>& taken) {
+  if (existing) return existing->is_chosen ? existing->address : host + ':' + port_part(existing->address);
   for (int port = first_proxied_port;; ++port) {
     std::string address = host + ':' + (is_loopback_host(host) ? port_part(PortReservation().address()) : std::to_string(port));
     if (std::ranges::count(taken, address, &ProxiedNode::address) == 0)
@@ -50,8 +51,8 @@ std::vector<ProxiedNode> proxied_nodes(const std::optional<ClusterSettings>& clu
   std::vector<ProxiedNode> nodes, taken = before.nodes;
   for (const ClusterMember& member : members) {
     if (member.gone || member.duty == consensus::Duty::witness) continue;
-    const ProxiedNode* known = before.find(member.name);
-    nodes.push_back({member.name, proxied_address(host_part(member.address), known, taken), known && known->is_chosen});
+    const ProxiedNode* existing = before.find(member.name);
+    nodes.push_back({member.name, proxied_address(host_part(member.address), existing, taken), existing && existing->is_chosen});
   }
   if (nodes.empty()) throw CommandFailed(exit_refused, "this node does not know its cluster yet. Start tallyd, and try again");
   return nodes;

@@ -1,3 +1,5 @@
+// `tally drill rehearse`: trades a strategy live against a mock broker, and compares the result with its backtest. This file
+// prepares the inputs, and then hands over to the Python package.
 #include "app/commands/rehearse_command.hpp"
 
 #include <cstdlib>
@@ -21,7 +23,8 @@ struct RehearseOptions {
   std::uint64_t seed = 1;
   int seeds = 1, faults = 0;
   std::string closed_market = "queue";
-  bool no_quotes = false, prepare_only = false, life = false;
+  bool no_quotes = false, prepare_only = false;
+  bool life = false;  // a scripted investor joins, deposits, pays fees and leaves during the run
 };
 
 std::filesystem::path rehearsal_directory(const RehearseOptions& options) {

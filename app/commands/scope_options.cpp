@@ -1,3 +1,4 @@
+// The options that limit a command to one strategy, signal source, investor or subscription.
 #include "app/commands/scope_options.hpp"
 
 #include <vector>

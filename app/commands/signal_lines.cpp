@@ -1,3 +1,5 @@
+// Sends trading signals that are given as command-line options or as JSON lines. A signal with an unreadable stop ratio is still
+// sent, because it may be an exit. A response's `cascade` is the command's journal entry and all entries that it caused.
 #include "app/commands/signal_lines.hpp"
 
 #include <poll.h>
@@ -110,9 +112,9 @@ ParsedSignal parse_signal_line(const std::string& line, const std::string& sourc
 }  // namespace
 
 void send_one_signal(const CommandLine& line, const SignalOptions& options) {
-  const ParsedSignal read = parse_signal_options(options);
-  if (read.ratio_error.empty()) return submit_and_print(line, read.signal);
-  send_despite(read.ratio_error, [&] { submit_and_print(line, *open_account(line.where), read.signal); });
+  const ParsedSignal input = parse_signal_options(options);
+  if (input.ratio_error.empty()) return submit_and_print(line, input.signal);
+  send_despite(input.ratio_error, [&] { submit_and_print(line, *open_account(line.where), input.signal); });
 }
 
 void send_signal_lines(const CommandLine& line, const std::string& file, const std::string& source) {
@@ -134,10 +136,10 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
     if (text.find_first_not_of(" \t\r") == std::string::npos) continue;
     json::object response{{"line", number}, {"ok", true}};
     try {
-      const ParsedSignal read = parse_signal_line(text, source);
-      response["key"] = read.signal.key.text();
-      const json::object answer = send_despite(read.ratio_error, [&] {
-        return node.ask([&](NodeAccess& account) { return submit_signal_line(account, line.producer(), read.signal); });
+      const ParsedSignal input = parse_signal_line(text, source);
+      response["key"] = input.signal.key.text();
+      const json::object answer = send_despite(input.ratio_error, [&] {
+        return node.ask([&](NodeAccess& account) { return submit_signal_line(account, line.producer(), input.signal); });
       });
       for (const auto& field : answer) response[field.key()] = field.value();
     } catch (const Unreachable& unreachable) {  // the node is down, so later lines cannot be sent either

@@ -17,7 +17,7 @@ struct SignalOptions {
 };
 
 // Sends one signal, and prints the result. An unreadable stop ratio fails the command, but does not hold back an exit.
-void send_one_signal(const CommandLine& line, const SignalOptions& asked);
+void send_one_signal(const CommandLine& line, const SignalOptions& options);
 
 // Sends the lines of `file` in order. If `file` is empty or "-", it reads standard input. Each response is printed before the
 // next line is read. A refused line does not stop the others, but causes CommandFailed at the end.

@@ -1,3 +1,4 @@
+// The warning that a read-only command prints if a cluster node's data may be out of date.
 #include "app/commands/stale_notice.hpp"
 
 #include <algorithm>

@@ -24,22 +24,22 @@ void print_present_statement(const CommandLine& line, const StatementOptions& op
     throw CommandFailed(exit_usage, "--format and --proof need a period, such as --period 2026-03.");
   const std::optional<InvestorId> only = parsed_if<InvestorId>(options.investor, "INVESTOR");
   const OpenedJournal opened = open_journal(line.where);
-  AccountStatement all = present_statement(opened, line.where);
+  AccountStatement account_state = present_statement(opened, line.where);
   if (only) {
-    std::erase_if(all.investors, [&](const InvestorStatement& one) { return one.investor != *only; });
-    if (all.investors.empty())
+    std::erase_if(account_state.investors, [&](const InvestorStatement& one) { return one.investor != *only; });
+    if (account_state.investors.empty())
       throw CommandFailed(exit_not_found,
                           "there is no investor '" + options.investor + "'. `tally statement` lists all investors.");
   }
   if (options.ledger)
     std::cout << ledger_export(*opened.journal, opened.account, only);
   else if (line.json)
-    print_json(state_json(all));
+    print_json(state_json(account_state));
   else
-    print_statement(std::cout, all, only, on_terminal());
-  if (!all.conservation.holds)
+    print_statement(std::cout, account_state, only, on_terminal());
+  if (!account_state.conservation.holds)
     throw CommandFailed(exit_differs, "conservation check failed: the books differ from the account's equity by " +
-                                          all.conservation.difference.text() +
+                                          account_state.conservation.difference.text() +
                                           ". Run `tally journal verify` and `tally replay` to find the cause.");
 }
 

@@ -1,3 +1,5 @@
+// `tally reconcile --statement FILE`: compares the account with a broker's statement, and can book the missing facts. A fact is a
+// corporate action, or a payment that is not a trade.
 #include "app/commands/statement_reconciliation.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// `tally status`: prints the health of a running node's accounts, with a remedy for each problem.
 #include "app/commands/status_command.hpp"
 
 #include <unistd.h>
@@ -104,15 +105,15 @@ void print_with_remedies(const char* heading, const std::vector<HealthProblem>& 
   if (!problems.empty()) std::cout << '\n' << heading << '\n';
   std::map<std::string, std::size_t> counts;
   for (const HealthProblem& problem : problems) {
-    const std::size_t before = counts[problem.code]++;
-    if (before == status_rows_max) std::cout << "  ... (--json lists more of " << problem.code << ")\n";
-    if (before >= status_rows_max) continue;
+    const std::size_t earlier_count = counts[problem.code]++;
+    if (earlier_count == status_rows_max) std::cout << "  ... (--json lists more of " << problem.code << ")\n";
+    if (earlier_count >= status_rows_max) continue;
     std::cout << "  " << problem.severity << ' ' << problem.code << ": " << indented_problem_text(problem.text) << '\n';
     if (!problem.remedy.empty()) std::cout << "    -> " << problem.remedy << '\n';
   }
 }
 
-// Returns the operator's tasks, without those that repeat a problem. A missed entry is reported as both.
+// Returns the operator's tasks, without those that repeat a problem. A missed entry signal is reported as both.
 std::vector<HealthProblem> tasks_beside_problems(const HostedHealth& hosted) {
   std::vector<HealthProblem> tasks = hosted.tasks;
   for (const HealthProblem& problem : hosted.problems)

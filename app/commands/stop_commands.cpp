@@ -36,34 +36,34 @@ void print_remarks(const std::vector<std::string>& remarks) {
 }
 
 // Returns a sentence that explains how the unfinished work continues after this command exits.
-std::string unfinished_work_hint(const CommandLine& line, const char* activity, bool waits) {
+std::string unfinished_work_hint(const CommandLine& line, const char* activity, bool is_entity_stopped) {
   if (!LineSocket::connect(data_directory(line.where).socket()))
     return std::string("No node is running. Start tallyd to continue ") + activity + '.';
   return std::string("The node will continue ") + activity +
-         (waits ? " after you resume the stopped entity (see `tally tree`)." : ".");
+         (is_entity_stopped ? " after you resume the stopped entity (see `tally tree`)." : ".");
 }
 
 void print_orders(const CommandLine& line, const HaltTrading& halt, const Stopped& stopped) {
   Table table({{"ORDER"}, {"PRODUCT"}, {"SIDE"}, {"QUANTITY", true}, {"FILLED", true}, {"STATUS"}});
   json::array rows;
-  std::size_t working = 0;
+  std::size_t open_count = 0;
   for (const auto& [id, order] : stopped.orders) {
-    const std::string now = order.outcome.empty() ? "still works" : order.outcome;
-    if (order.outcome.empty()) ++working;
+    const std::string status = order.outcome.empty() ? "still works" : order.outcome;
+    if (order.outcome.empty()) ++open_count;
     table.row({std::string(id.text()), std::string(order.product.text()), std::string(shape::enumerator_name(order.side)),
-               order.quantity.text(), order.filled.text(), order.outcome.empty() ? "open" : now});
+               order.quantity.text(), order.filled.text(), order.outcome.empty() ? "open" : status});
     rows.push_back(json::object{{"order", id.text()},
                                 {"product", order.product.text()},
                                 {"side", shape::enumerator_name(order.side)},
                                 {"quantity", order.quantity.text()},
                                 {"filled", order.filled.text()},
-                                {"now", now}});
+                                {"now", status}});
   }
   if (line.json)
     return print_json(json::object{{"key", halt.key.text()},
                                    {"scope", scope_json(halt.scope)},
                                    {"note", stopped.note},
-                                   {"working", working},
+                                   {"working", open_count},
                                    {"orders", std::move(rows)},
                                    {"remarks", remarks_json(stopped.remarks)}});
   std::cout << "New entries are halted for " << text_of(halt.scope) << ". Exits are still allowed.\n";
@@ -81,7 +81,7 @@ void print_orders(const CommandLine& line, const HaltTrading& halt, const Stoppe
             << " --reason TEXT\n";
 }
 
-void stop(const CommandLine& line, const StopOptions& options) {
+void run_halt_command(const CommandLine& line, const StopOptions& options) {
   const HaltTrading halt{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), options.reason,
                          scope_of(*options.scope)};
   const auto node = open_account(line.where);
@@ -120,7 +120,7 @@ void print_positions(const CommandLine& line, const FlattenPositions& command, c
   print_remarks(flattened.remarks);
 }
 
-bool confirmed(const TradingScope& scope, const ClosedPositions& positions) {
+bool confirm_flatten(const TradingScope& scope, const ClosedPositions& positions) {
   for (const auto& [id, position] : positions)
     std::cerr << "  " << id.text() << " holds " << position.held.text() << ' ' << position.product.text() << '\n';
   std::cerr << "Close all positions of " << text_of(scope) << " at market now? Type yes to confirm: ";
@@ -129,7 +129,7 @@ bool confirmed(const TradingScope& scope, const ClosedPositions& positions) {
   return answer == "yes";
 }
 
-void flatten(const CommandLine& line, const StopOptions& options) {
+void run_flatten_command(const CommandLine& line, const StopOptions& options) {
   const FlattenPositions command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), options.reason,
                                  scope_of(*options.scope)};
   if (!options.yes && ::isatty(STDIN_FILENO) == 0)
@@ -139,7 +139,7 @@ void flatten(const CommandLine& line, const StopOptions& options) {
   const ClosedPositions held = positions_held(*node, command.scope);
   if (!options.yes) {
     node.reset();  // release the data directory, so that a node can start while the prompt waits
-    if (!confirmed(command.scope, held)) throw CommandFailed(exit_failed, "not confirmed. No positions were closed.");
+    if (!confirm_flatten(command.scope, held)) throw CommandFailed(exit_failed, "not confirmed. No positions were closed.");
     node = open_account(line.where);
   }
   const Flattened flattened = flatten_positions(*node, command, held, line.producer(), stop_command_timeout(options));
@@ -172,8 +172,8 @@ void add_stop_commands(Command app, CommandLine& line) {
                                      "`tally flatten` to close open positions.",
                                      line);
   halt.alias("stop").example("tally halt").example("tally halt --strategy crossing --reason 'bad market data'");
-  const auto stopped = add_options(halt, line, "no reason given");
-  halt.callback([stopped, &line] { stop(line, *stopped); });
+  const auto halt_options = add_options(halt, line, "no reason given");
+  halt.callback([halt_options, &line] { run_halt_command(line, *halt_options); });
 
   Command close = add_account_command(app, "flatten",
                                       "Close positions with market orders. All positions of the account are closed unless you "
@@ -181,9 +181,9 @@ void add_stop_commands(Command app, CommandLine& line) {
                                       "confirmation first.",
                                       line);
   close.example("tally flatten").example("tally flatten --investor ann --yes");
-  const auto closed = add_options(close, line, "flatten");
-  close.add_flag("--yes", closed->yes, "Do not ask for confirmation");
-  close.callback([closed, &line] { flatten(line, *closed); });
+  const auto flatten_options = add_options(close, line, "flatten");
+  close.add_flag("--yes", flatten_options->yes, "Do not ask for confirmation");
+  close.callback([flatten_options, &line] { run_flatten_command(line, *flatten_options); });
 }
 
 }  // namespace tally

@@ -1,3 +1,4 @@
+// The command-line options that specify how to read an input table, such as a CSV file of bars.
 #include "app/commands/table_options.hpp"
 
 #include <iostream>

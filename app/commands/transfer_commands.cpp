@@ -1,3 +1,4 @@
+// `tally transfer`: tracks deposits and withdrawals, and lets a second operator approve them and other sensitive changes.
 #include <boost/json.hpp>
 #include <iostream>
 
@@ -72,6 +73,7 @@ void list_transfers(const CommandLine& line, const TransferOptions& options) {
               {{"NEXT STEP"}, transfer_next_step}});
 }
 
+// Writes a supplement to the final statement, if the transfer is a later payout to an investor who is already closed.
 void write_supplement(const CommandLine& line, NodeAccess& node, const TransferOptions& options) {
   const OpenedJournal opened{node.journal(), node.account(), node.venue()};
   const TransfersState transfers = transfers_of(*opened.journal, opened.account);
@@ -175,18 +177,18 @@ struct PolicyOptions {
 };
 
 void show_or_set_policy(const CommandLine& line, const PolicyOptions& options) {
-  const bool sets_on = options.on || !options.approval_above.empty() || options.expiry_minutes;
-  if (!sets_on && !options.off) {
+  const bool enables = options.on || !options.approval_above.empty() || options.expiry_minutes;
+  if (!enables && !options.off) {
     const OpenedJournal opened = open_journal(line.where);
     const TransferPolicy policy = transfers_of(*opened.journal, opened.account).policy;
     if (line.json) return print_json(state_json(policy));
     std::cout << "The transfer policy is: " << policy_text(policy) << '\n';
     return;
   }
-  if (sets_on && options.off) throw CommandFailed(exit_usage, "--off cannot be combined with other settings.");
+  if (enables && options.off) throw CommandFailed(exit_usage, "--off cannot be combined with other settings.");
   const auto node = open_node(line.where);
   TransferPolicy policy = options.off ? TransferPolicy{} : transfers_of(*node->journal(), node->account()).policy;
-  policy.enabled = sets_on;
+  policy.enabled = enables;
   if (options.approval_above == "none")
     policy.approval_above.reset();
   else if (!options.approval_above.empty())

@@ -1,3 +1,5 @@
+// `tally tree`: prints the supervision tree, from the cluster down to the actors. If no node is running, the account is "at
+// rest", and the tree is read from the journal.
 #include "app/commands/tree_command.hpp"
 
 #include <boost/json.hpp>

@@ -1,3 +1,4 @@
+// `tally undo`: lists recent bookings, and reverses one. It can also rebook a payment to another investor or value date.
 #include "app/commands/undo_command.hpp"
 
 #include "actors/treasury/treasury.hpp"

@@ -1,3 +1,4 @@
+// `tally user`: manages the console's users, roles and API tokens.
 #include "app/commands/user_commands.hpp"
 
 #include <boost/json.hpp>
@@ -25,7 +26,10 @@ namespace {
 namespace json = boost::json;
 
 struct UserOptions {
-  std::string name, role, of, what, revoke, token, url;
+  std::string name, role, token, url;
+  std::string of;      // the investor or signal source that the user represents
+  std::string what;    // the description of a new token
+  std::string revoke;  // the id of the token to revoke
   std::optional<std::filesystem::path> password_file;
   bool no_password = false, second_factor = false, require = false, optional = false, revoke_tokens = false;
   int days = 90;
@@ -260,9 +264,9 @@ void second_factor_policy(const CommandLine& line, Users& users, const UserOptio
 using UserSubcommandAction = void (*)(const CommandLine&, Users&, const UserOptions&);
 
 // Adds a subcommand that works on the data directory's users, whether or not a console is running.
-Command add_user_subcommand(Command group, const char* name, const char* what, CommandLine& line,
+Command add_user_subcommand(Command group, const char* name, const char* description, CommandLine& line,
                             const std::shared_ptr<UserOptions>& options, UserSubcommandAction action) {
-  Command command = add_command(group, name, what, line);
+  Command command = add_command(group, name, description, line);
   command.callback([options, action, &line] {
     Users users(data_directory(line.where));
     action(line, users, *options);

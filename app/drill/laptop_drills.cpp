@@ -1,3 +1,4 @@
+// Launches the failover drills that simulate the loss of a whole machine. The Python package implements them.
 #include "app/drill/laptop_drills.hpp"
 
 #include "app/drill/python_module.hpp"

@@ -1,3 +1,4 @@
+// Measures outages in a fault-injection drill: the periods in which no client command was acknowledged.
 #include "app/drill/outage.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Replaces this process with a Python interpreter that can import the bundled package.
 #include "app/drill/python_module.hpp"
 
 #include <unistd.h>

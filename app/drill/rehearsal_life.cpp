@@ -1,3 +1,5 @@
+// Scripted investor activity for `tally drill rehearse --life`: a guest copies an investor's subscriptions, deposits more, pays
+// fees and leaves. Each command is scheduled at one of the bar close times in `closes`, a given number of eighths into the run.
 #include "app/drill/rehearsal_life.hpp"
 
 #include "app/exit_code.hpp"
@@ -9,7 +11,8 @@ std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& conf
     throw CommandFailed(exit_usage,
                         "--life needs a subscription, and two bars in a row without a trade. Choose a longer period.");
   const InvestorId guest("rehearsal-guest"), manager("rehearsal-manager");
-  const InvestorId model = config.subscriptions.empty() ? config.groups.front().investor : config.subscriptions.front().investor;
+  const InvestorId copied_investor =
+      config.subscriptions.empty() ? config.groups.front().investor : config.subscriptions.front().investor;
   const OperatorId by("rehearsal");
   std::vector<std::pair<Time, Message>> commands;
   const auto add = [&](std::size_t eighths, auto command) {
@@ -18,13 +21,13 @@ std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& conf
   };
   std::vector<AddSubscription> subscriptions;
   for (AddSubscription copy : config.subscriptions) {
-    if (std::exchange(copy.investor, guest) != model || copy.capital == Money{}) continue;
+    if (std::exchange(copy.investor, guest) != copied_investor || copy.capital == Money{}) continue;
     copy.subscription = SubscriptionId("rehearsal-guest-" + std::to_string(subscriptions.size() + 1));
     subscriptions.push_back(copy);
   }
   std::vector<AddGroup> groups;
   for (AddGroup copy : config.groups) {
-    if (std::exchange(copy.investor, guest) != model || copy.capital == Money{}) continue;
+    if (std::exchange(copy.investor, guest) != copied_investor || copy.capital == Money{}) continue;
     copy.group = GroupId("rehearsal-group-" + std::to_string(groups.size() + 1));
     groups.push_back(std::move(copy));
   }

@@ -1,3 +1,5 @@
+// Prepares a rehearsal, which replays a backtest's bars through a live node and a mock broker. It runs the reference backtests,
+// and writes plan.json for the Python driver. "Life" is scripted investor activity during the run.
 #include "app/drill/rehearsal_plan.hpp"
 
 #include <yaml-cpp/yaml.h>

@@ -1,3 +1,5 @@
+// Samples the supervision tree during a fault-injection drill, for the console to show. Consecutive samples with the same summary
+// form one phase.
 #include "app/drill/tree_recorder.hpp"
 
 #include <algorithm>
