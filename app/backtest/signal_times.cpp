@@ -252,7 +252,7 @@ void check_event_times(Config& config, const SignalFileSource& source, SignalRow
   const std::string remedy =
       "If those are the starts of the bars that they use, pass --signal-stamp open, or options={'signal_stamp': 'open'} in "
       "Python. If the signals were known at those times, confirm that with 'end'";
-  const bool foresee = bars.are_foreseen_by(rows, period_ns) || (period_ns > bar_ns && bars.are_foreseen_by(rows, bar_ns));
+  const bool foresee = bars.show_look_ahead_in(rows, period_ns) || (period_ns > bar_ns && bars.show_look_ahead_in(rows, bar_ns));
   const char* finding = foresee ? "the signals almost certainly look ahead, so do not trust this result. At least four in five "
                                   "follow from the price move after their times. "
                                 : "the signals act at their times, and may look ahead. ";
@@ -295,7 +295,7 @@ std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource s
   const SignalTimes times(config, source, rows, bars.rows());
   std::string doubt;
   const char* periods = longer_periods_of(rows, config.timeframe_ns, times.start_before_bars(rows), source.stamp == "open");
-  if (periods && !times.are_at_session_ends(rows) && !bars.have_rows_of(rows))
+  if (periods && !times.are_at_session_ends(rows) && !bars.match_one_to_one(rows))
     doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
             ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
             "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used. " +

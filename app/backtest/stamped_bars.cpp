@@ -49,14 +49,14 @@ bool StampedBars::have_stamps_of(std::span<const SignalFileRow> signals) const {
   return any;
 }
 
-bool StampedBars::have_rows_of(std::span<const SignalFileRow> signals) const {
+bool StampedBars::match_one_to_one(std::span<const SignalFileRow> signals) const {
   const auto stamp_of = [](const SignalFileRow& signal) { return signal.day ? *signal.day * ns_per_day : signal.at.ns; };
   const auto later = rows().subspan(count_before(stamp_of(signals.front())));
   return later.size() >= signals.size() &&
          std::ranges::equal(signals, later.first(signals.size()), {}, stamp_of, &StampedBar::stamp_ns);
 }
 
-bool StampedBars::are_foreseen_by(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {
+bool StampedBars::show_look_ahead_in(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {
   // `after` and `before` count the direction changes that agree with the following or preceding price move, minus those that
   // disagree.
   double changes = 0, after = 0, before = 0;

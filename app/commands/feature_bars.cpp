@@ -1,5 +1,5 @@
 // Reads the bars and the externally computed columns for `tally features` and `tally model`, and checks them for look-ahead bias
-// (SeesAhead). The anchor is the feature set's base timeframe.
+// (LookAheadFinding). The anchor is the feature set's base timeframe.
 #include "app/commands/feature_bars.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@
 namespace tally {
 namespace {
 
-using training::SeesAhead;
+using training::LookAheadFinding;
 
 // Generates one-minute bars from a fixed seed, and restamps them as bars of length `anchor_ns`.
 std::vector<AnchorBar> synthetic_feature_bars(std::size_t count, std::int64_t anchor_ns) {
@@ -55,7 +55,7 @@ std::vector<AnchorBar> read_bars_option(const FeatureBarsOptions& options, const
   return bars;
 }
 
-void refuse_look_ahead_bias(const std::optional<SeesAhead>& found) {
+void refuse_look_ahead_bias(const std::optional<LookAheadFinding>& found) {
   if (!found) return;
   throw CommandFailed(exit_differs, "SEES_AHEAD: look-ahead bias in '" + found->feature + "'. Its value at " +
                                         iso_time(Time{found->at}) + " changes when the bars are cut off at " +
@@ -109,7 +109,7 @@ FeatureBars read_feature_bars(const FeatureBarsOptions& options, const advice::F
     out.columns.push_back(make(out.bars));
     refuse_look_ahead_bias(training::column_sees_ahead(names[i], out.columns.back(), make, out.bars));
   }
-  refuse_look_ahead_bias(training::features_see_ahead(features, out.bars, out.columns));
+  refuse_look_ahead_bias(training::find_feature_look_ahead(features, out.bars, out.columns));
   return out;
 }
 

@@ -69,15 +69,15 @@ std::string AlertReader::report(boost::json::object request) {
   return response.contains("shutdown") ? std::string(response.at("shutdown").as_string()) : "";
 }
 
-NodeStanding AlertReader::standing() {
+NodeLeadership AlertReader::standing() {
   const boost::json::object status = is_standalone_ ? boost::json::object{} : ask_if_possible({{"op", "cluster_status"}});
-  if (status.empty()) return NodeStanding::leader;
+  if (status.empty()) return NodeLeadership::leader;
   for (const boost::json::value& group : status.at("groups").as_array()) {
     if (group.at("shard").as_string() != account_.text()) continue;
-    if (group.at("role").as_string() == "leader") return NodeStanding::leader;
-    if (!group.at("leader").as_string().empty()) return NodeStanding::follower;
+    if (group.at("role").as_string() == "leader") return NodeLeadership::leader;
+    if (!group.at("leader").as_string().empty()) return NodeLeadership::follower;
   }
-  return NodeStanding::no_leader;
+  return NodeLeadership::no_leader;
 }
 
 void AlertReader::open(SavedCursor& cursor, Offset first) {

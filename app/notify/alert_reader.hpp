@@ -12,7 +12,7 @@
 
 namespace tally {
 
-enum class NodeStanding : std::uint8_t { leader, follower, no_leader };
+enum class NodeLeadership : std::uint8_t { leader, follower, no_leader };
 
 // All members throw Failure if the node goes down.
 class AlertReader {
@@ -21,7 +21,7 @@ class AlertReader {
   AlertReader(const Where& where, const NotifySettings& settings, const std::string& from);
 
   std::string account() const { return std::string(account_.text()); }
-  NodeStanding standing();
+  NodeLeadership standing();
   NodeHealth health();  // empty if the node cannot report it now
   // Sends a request for DeliveryWatch::take_report(). Returns the node's shutdown notice, if it has one.
   std::string report(boost::json::object request);

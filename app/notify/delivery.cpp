@@ -107,12 +107,12 @@ DeliveryFailure deliver(const NotifyDestination& destination, const Notification
   return send_body(destination, body, timeout_seconds);
 }
 
-DeliveryFailure request_switch(const DeadMansSwitch& settings, std::int64_t timeout_seconds) {
+DeliveryFailure ping_dead_mans_switch(const DeadMansSwitch& settings, std::int64_t timeout_seconds) {
   return {send_body(settings.destination(), "", timeout_seconds).cause};
 }
 
 DeliveryFailure deliver_test(const NotifyDestination& destination, std::int64_t timeout_seconds) {
-  if (destination.name == DeadMansSwitch::name) return request_switch({destination.webhook_file}, timeout_seconds);
+  if (destination.name == DeadMansSwitch::name) return ping_dead_mans_switch({destination.webhook_file}, timeout_seconds);
   return deliver(destination, {NotificationKind::test, {}, 0, "This destination works."}, "", timeout_seconds);
 }
 

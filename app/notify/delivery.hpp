@@ -19,7 +19,7 @@ std::string delivery_obstacle(const NotifyDestination& destination);
 DeliveryFailure deliver(const NotifyDestination& destination, const Notification& notification, const std::string& account,
                         std::int64_t timeout_seconds);
 // Pings the dead man's switch with a GET request. A failure omits curl's output, which could reveal the host.
-DeliveryFailure request_switch(const DeadMansSwitch& settings, std::int64_t timeout_seconds);
+DeliveryFailure ping_dead_mans_switch(const DeadMansSwitch& settings, std::int64_t timeout_seconds);
 // Sends a test message to a destination, or one request to DeadMansSwitch::destination().
 DeliveryFailure deliver_test(const NotifyDestination& destination, std::int64_t timeout_seconds);
 

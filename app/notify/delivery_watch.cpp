@@ -99,7 +99,7 @@ void DeliveryWatch::report_to(NodeHealth& health) const {
   const std::lock_guard lock(mutex_);
   for (AccountHealth& account : health.accounts) {
     const auto reaches_operator = [&](const auto& one) {
-      return one.first.first == account.account && one.second.tells_operator &&
+      return one.first.first == account.account && one.second.notifies_operator &&
              (one.first.second.empty() || !is_silent(one.second));
     };
     if ((account.hosted.mode == "real" || account.hosted.mode == "dry_run") && std::ranges::none_of(reports_, reaches_operator))

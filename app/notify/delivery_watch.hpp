@@ -37,7 +37,7 @@ class DeliveryWatch {
   struct Report {
     Clock::time_point at = Clock::now();
     std::map<std::string, std::string> failures{};  // by destination
-    bool tells_operator = true;
+    bool notifies_operator = true;
     bool has_announced = false;  // the notifier has finished sending the shutdown warning
   };
 

@@ -1,7 +1,7 @@
 // Two decisions that the alert notifier derives from the node's health report:
 // - exit_obstacle() returns the code of a problem that could block exit orders. The dead man's switch is pinged only if there is
 //   none.
-// - must_stand_in() decides whether this standby node must deliver alerts because the leader cannot.
+// - must_take_over_delivery() decides whether this standby node must deliver alerts because the leader cannot.
 #include "app/notify/duties.hpp"
 
 #include <algorithm>
@@ -35,7 +35,7 @@ std::string exit_obstacle(const NodeHealth& health, const std::string& account) 
   return "";
 }
 
-bool must_stand_in(const NodeHealth& health, const std::string& account, const std::string& destination) {
+bool must_take_over_delivery(const NodeHealth& health, const std::string& account, const std::string& destination) {
   const AccountHealth* status = health.find(account);
   if (!status || status->leader.empty()) return false;
   bool leader_fails = false;

@@ -11,6 +11,6 @@ std::string exit_obstacle(const NodeHealth& health, const std::string& account);
 
 // Whether this standby must take over delivery to a destination. It must if delivery fails on the leader and on every standby
 // whose node name sorts earlier.
-bool must_stand_in(const NodeHealth& health, const std::string& account, const std::string& destination);
+bool must_take_over_delivery(const NodeHealth& health, const std::string& account, const std::string& destination);
 
 }  // namespace tally

@@ -85,8 +85,8 @@ class Notifier {
   void follow(AlertReader& reader, const std::function<bool()>& stop) {
     std::vector<bool> reading(channels_.size());
     next_duty_check_ = {};
-    for (NodeStanding previous = NodeStanding::no_leader; !stop(); pause()) {
-      const NodeStanding standing = reader.standing();
+    for (NodeLeadership previous = NodeLeadership::no_leader; !stop(); pause()) {
+      const NodeLeadership standing = reader.standing();
       const std::vector<bool> duties = duties_of(reader, standing, std::exchange(previous, standing) != standing);
       const bool has_duties = std::ranges::count(duties, true) > 0;
       if (std::exchange(reading, duties) != duties && has_duties) start_reading(reader);
@@ -97,11 +97,11 @@ class Notifier {
       for (std::size_t at = 0; at < channels_.size(); ++at) {
         NotifyChannel& channel = *channels_[at];
         channel.active = duties[at];
-        if (channel.active || standing == NodeStanding::no_leader) continue;
+        if (channel.active || standing == NodeLeadership::no_leader) continue;
         channel.forget_failure();  // a standby makes no attempts, so it would never learn of a recovery
         channel.outbox.retry_now();
       }
-      if (standing != NodeStanding::no_leader) healthy_at_ = steady_time();
+      if (standing != NodeLeadership::no_leader) healthy_at_ = steady_time();
       dispatch();
       lock.unlock();
       report(reader);
@@ -141,15 +141,15 @@ class Notifier {
   }
 
   // For each destination, whether this notifier delivers to it.
-  std::vector<bool> duties_of(AlertReader& reader, NodeStanding standing, bool has_changed) {
-    const bool delivers = standing == NodeStanding::leader || !settings_.only_on_leader;
+  std::vector<bool> duties_of(AlertReader& reader, NodeLeadership standing, bool has_changed) {
+    const bool delivers = standing == NodeLeadership::leader || !settings_.only_on_leader;
     if (!has_changed && steady_time() < next_duty_check_) return duties_;
     next_duty_check_ = steady_time() + duty_check_interval_ns;
     const NodeHealth health =
-        delivers || standing == NodeStanding::no_leader || channels_.empty() ? NodeHealth{} : reader.health();
+        delivers || standing == NodeLeadership::no_leader || channels_.empty() ? NodeHealth{} : reader.health();
     duties_.clear();
     for (const auto& channel : channels_)
-      duties_.push_back(delivers || must_stand_in(health, reader.account(), channel->destination.name));
+      duties_.push_back(delivers || must_take_over_delivery(health, reader.account(), channel->destination.name));
     const std::scoped_lock lock(mutex_);
     for (const Channels* channels : {&channels_, &switch_})
       for (const auto& channel : *channels) {
@@ -162,14 +162,14 @@ class Notifier {
   }
 
   // Pings the dead man's switch. Each ping requires a fresh health report, so the pings stop if the node hangs.
-  void ping_switch(AlertReader& reader, NodeStanding standing) {
+  void ping_switch(AlertReader& reader, NodeLeadership standing) {
     NotifyChannel& channel = *switch_.front();
     std::unique_lock lock(mutex_);
     if (channel.due || steady_time() < next_switch_check_) return;
     lock.unlock();
-    const NodeHealth health = standing == NodeStanding::leader ? reader.health() : NodeHealth{};
+    const NodeHealth health = standing == NodeLeadership::leader ? reader.health() : NodeHealth{};
     std::string obstacle =
-        standing == NodeStanding::leader ? exit_obstacle(health, reader.account()) : std::string(text_of(Code::NOT_LEADER));
+        standing == NodeLeadership::leader ? exit_obstacle(health, reader.account()) : std::string(text_of(Code::NOT_LEADER));
     const Time now = steady_time();
     if (obstacle.empty()) {
       const std::int64_t checked_at = health.find(reader.account())->hosted.checked_at;
@@ -190,18 +190,18 @@ class Notifier {
 
   void report(AlertReader& reader) {
     boost::json::object failures;
-    bool tells_operator = false, has_announced = has_shutdown_notice_;
+    bool notifies_operator = false, has_announced = has_shutdown_notice_;
     std::unique_lock lock(mutex_);
     for (const Channels* channels : {&channels_, &switch_})
       for (const auto& channel : *channels) {
         failures[channel->destination.name] = as_utf8(channel->obstacle.empty() ? channel->lasting_failure : channel->obstacle);
-        tells_operator |= channel->is_for_operator();
+        notifies_operator |= channel->is_for_operator();
         has_announced &= !channel->shutdown_notice_pending;
       }
     lock.unlock();
     std::string notice = reader.report({{"cursor", settings_.supervised ? "" : settings_.cursor},
                                         {"failures", std::move(failures)},
-                                        {"tells_operator", tells_operator},
+                                        {"tells_operator", notifies_operator},
                                         {"has_announced", has_announced}});
     if (notice.empty() || std::exchange(has_shutdown_notice_, true)) return;
     lock.lock();
@@ -276,7 +276,7 @@ class Notifier {
         group.newest.text = completed_remedy(group.newest.rule.text(), group.newest.text, options_);
     const Time began = steady_time();
     const std::int64_t timeout = settings_.intervals.timeout_seconds;
-    const DeliveryFailure failure = channel.is_switch() ? request_switch(settings_.dead_mans_switch, timeout)
+    const DeliveryFailure failure = channel.is_switch() ? ping_dead_mans_switch(settings_.dead_mans_switch, timeout)
                                                         : deliver(channel.destination, due, account, timeout);
     const bool failed = !failure.cause.empty();
     const std::string what = channel.destination.name + ": " +

@@ -95,9 +95,10 @@ ServiceReport AccountService::update(const Journal& journal, const std::function
   const auto tested = standby_.verdict();
   ServiceReport report{.unready = broker.unready.empty() ? interpreter_error_ : broker.unready};
   if (report.unready.empty()) report.unready = tested->keys.empty() ? tested->programs : tested->keys;
-  report.lacks_only_programs = !report.unready.empty() && broker.unready.empty() && tested->keys.empty() && !broker.is_elsewhere;
-  if (tested->outreaches_leader) report.broker_reach = ServiceHooks::BrokerReach::proven;
-  if (broker.may_be_general) report.broker_reach = ServiceHooks::BrokerReach::lost;
+  report.lacks_only_programs =
+      !report.unready.empty() && broker.unready.empty() && tested->keys.empty() && !broker.is_pinned_elsewhere;
+  if (tested->reaches_broker_unlike_leader) report.broker_reach = ServiceHooks::BrokerReach::proven;
+  if (broker.may_affect_all_nodes) report.broker_reach = ServiceHooks::BrokerReach::lost;
   if (runs_broker_) report_broker(broker, report);
   for (const auto& [name, process] : feeds_and_notifier_) report.add(account_.text(), name, process.status());
   if (!report.unready.empty())
@@ -112,7 +113,7 @@ ServiceReport AccountService::update(const Journal& journal, const std::function
         "The " + broker.outdated_adapter + " adapter is from another release, so it may lack safeguards for orders in doubt.", "",
         "Run `tally broker install " + broker.outdated_adapter +
             "` on that machine, as the user of tallyd. The broker process then restarts."));
-  if (broker.is_elsewhere) report.unready = broker.placement;
+  if (broker.is_pinned_elsewhere) report.unready = broker.placement;
   return report;
 }
 
@@ -128,7 +129,7 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
     return report.problems.push_back(problem_of(Code::PROCESS_DOWN, Severity::critical, text, "", "Upgrade all nodes."));
   report.problems.push_back(problem_of(
       Code::CONFIRMATION_NEEDED, text, "",
-      broker.is_elsewhere
+      broker.is_pinned_elsewhere
           ? "Start that node. If it is lost, run `tally broker confirm --by NAME --reason 'node lost'`, and set the "
             "sequence numbers as in `tally broker repair --help`."
           : "Stop the original on every machine, then run `tally broker confirm --by NAME --reason 'original stopped'`."));

@@ -92,7 +92,7 @@ BrokerSetup inspect_broker(const DataDirectory& data, const Profile& profile) {
   try {
     const BrokerConfig config = service_broker_config(data, profile);
     setup.kind = config.broker;
-    setup.is_stationary = !std::ranges::all_of(fix_sessions_of(config), &FixLineSettings::reset_on_logon);
+    setup.is_pinned_session = !std::ranges::all_of(fix_sessions_of(config), &FixLineSettings::reset_on_logon);
     std::string inputs = secrets_of(config) + boost::json::serialize(json_codec::write(profile.feeds));
     inputs += config.venue.text();
     for (const BrokerProduct& product : config.products)

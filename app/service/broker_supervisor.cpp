@@ -37,7 +37,7 @@ void BrokerSupervisor::configure(const Profile& profile) {
   const std::lock_guard lock(mutex_);
   profile_ = profile;
   if (setup.missing.empty() && setup.inputs != setup_.inputs) {
-    key_marks_ = profile.service.runs_broker() ? key_marks(service_broker_config(data_, profile)) : KeyMarks{};
+    key_fingerprints_ = profile.service.runs_broker() ? key_fingerprints(service_broker_config(data_, profile)) : KeyMarks{};
     failure_.clear();
     outage_ = {};
   }
@@ -105,17 +105,17 @@ BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) 
     state.is_cut_off = !state.unready.empty();
   }
   state.outdated_adapter = setup_.outdated_adapter;
-  state.may_be_general = setup_.missing.empty() && !state.unready.empty();
+  state.may_affect_all_nodes = setup_.missing.empty() && !state.unready.empty();
   const auto& assignment = authorization_.assignment;
   if (state.leads && format_ && format_() < format_with_order_deadlines) {
     state.obstacle = "the broker process cannot follow the leader until all cluster nodes are upgraded";
   } else if (!profile_.service.simulated_broker && authorization_.is_unconfirmed_copy(journal, account_)) {
     state.obstacle = "this account was restored or recovered, and its original may still be trading";
     state.needs_confirmation = true;
-  } else if (setup_.is_stationary && assignment && !assignment->session_store.empty()) {
+  } else if (setup_.is_pinned_session && assignment && !assignment->session_store.empty()) {
     state.placement = "the FIX session stays on node " + assignment->node + ", because resetOnLogon is not set";
-    state.is_elsewhere = state.needs_confirmation = assignment->session_store != session_store_;
-    if (state.is_elsewhere) state.obstacle = state.placement;
+    state.is_pinned_elsewhere = state.needs_confirmation = assignment->session_store != session_store_;
+    if (state.is_pinned_elsewhere) state.obstacle = state.placement;
   }
   return state;
 }
@@ -129,8 +129,12 @@ ProcessPlan BrokerSupervisor::process_plan() const {
 }
 
 BrokerConnectionAssigned BrokerSupervisor::assignment_here(OperatorId by, const std::string& reason) const {
-  return {
-      journal_->generation(account_), node_->name(), setup_.is_stationary ? session_store_ : "", by, reason, node_->time().now()};
+  return {journal_->generation(account_),
+          node_->name(),
+          setup_.is_pinned_session ? session_store_ : "",
+          by,
+          reason,
+          node_->time().now()};
 }
 
 // Journals that the session is pinned to this node, or is no longer pinned. Returns false until the process may start.
@@ -138,11 +142,11 @@ bool BrokerSupervisor::sync_session_assignment() {
   const BrokerConnectionAssigned recorded = authorization_.assignment.value_or(BrokerConnectionAssigned{});
   const bool is_here = recorded.session_store == session_store_;
   if (node_ && !profile_.service.simulated_broker && Clock::now() - assigned_at_ > std::chrono::seconds(2) &&
-      (setup_.is_stationary ? !is_here || recorded.node != node_->name() : !recorded.session_store.empty())) {
+      (setup_.is_pinned_session ? !is_here || recorded.node != node_->name() : !recorded.session_store.empty())) {
     assigned_at_ = Clock::now();
     node_->node().submit(account_, {assignment_here({}, "")}, node_->name());
   }
-  return is_here || !setup_.is_stationary;
+  return is_here || !setup_.is_pinned_session;
 }
 
 // Moves the broker process's own journal (its record) aside if it is stale, because the process would otherwise first replay all
@@ -152,7 +156,8 @@ void BrokerSupervisor::prepare_record() {
   const std::filesystem::path current = directory_.broker().path, previous = directory_.path / "broker.previous";
   const std::string venue = setup_.kind + ' ' + std::string(profile_.venue.venue.text());
   const std::optional<std::string> recorded = read_if_there(directory_.path / "venue");
-  if (((record_is_stale_ && !setup_.is_stationary) || recorded.value_or(venue) != venue) && std::filesystem::exists(current)) {
+  if (((record_is_stale_ && !setup_.is_pinned_session) || recorded.value_or(venue) != venue) &&
+      std::filesystem::exists(current)) {
     std::filesystem::remove_all(previous);
     std::filesystem::rename(current, previous);
   }
@@ -196,7 +201,7 @@ void BrokerSupervisor::check_connection() {
 void BrokerSupervisor::renew_record() {
   const std::lock_guard one_request(request_mutex_);
   std::unique_lock lock(mutex_);
-  if (!journal_ || setup_.is_stationary || !setup_.missing.empty()) return;
+  if (!journal_ || setup_.is_pinned_session || !setup_.missing.empty()) return;
   record_is_stale_ = true;
   process_.plan(std::nullopt);
   lock.unlock();
@@ -207,7 +212,7 @@ void BrokerSupervisor::renew_record() {
 
 KeyMarks BrokerSupervisor::keys_in_use() const {
   const std::lock_guard lock(mutex_);
-  return key_marks_;
+  return key_fingerprints_;
 }
 
 void BrokerSupervisor::require_broker() const {

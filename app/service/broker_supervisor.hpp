@@ -25,13 +25,13 @@ class BrokerSupervisor {
   struct Condition {
     bool leads = false;
     SupervisedProcess::Status process{};
-    std::string unready{};      // why this node is not ready to trade
-    std::string placement{};    // describes which node a pinned session runs on
-    bool is_elsewhere = false;  // the session is pinned to another node
-    std::string obstacle{};     // why the journal's state forbids starting the process here
+    std::string unready{};             // why this node is not ready to trade
+    std::string placement{};           // describes which node a pinned session runs on
+    bool is_pinned_elsewhere = false;  // the session is pinned to another node
+    std::string obstacle{};            // why the journal's state forbids starting the process here
     bool needs_confirmation = false;
-    bool is_cut_off = false;      // the node is unready because it cannot reach the broker
-    bool may_be_general = false;  // other nodes may have the same fault
+    bool is_cut_off = false;            // the node is unready because it cannot reach the broker
+    bool may_affect_all_nodes = false;  // other nodes may have the same fault
     std::string outdated_adapter{};
   };
 
@@ -78,7 +78,7 @@ class BrokerSupervisor {
   mutable std::mutex mutex_;
   Profile profile_;
   BrokerSetup setup_;
-  KeyMarks key_marks_;
+  KeyMarks key_fingerprints_;
   std::string session_store_;  // a random id of this node's storage, to which a FIX session can be pinned
   BrokerAuthorization authorization_;
   const Journal* journal_ = nullptr;  // set while this node leads

@@ -31,7 +31,7 @@ KeyCheck check_adapter_keys(const BrokerConfig& config, const KeyMarks& leader, 
   AdapterLink link(read_external_settings(config));
   const std::stop_callback interrupt(stop, [&] { link.kill(); });
   const Use use = link.initialize("check").standby_check;
-  const KeyMarks own = key_marks(config);
+  const KeyMarks own = key_fingerprints(config);
   const bool is_shared = std::ranges::includes(own, leader) || std::ranges::includes(leader, own);
   if (use == Use::never || (use == Use::own_key && is_shared)) return {};
   try {
@@ -47,7 +47,7 @@ KeyCheck check_adapter_keys(const BrokerConfig& config, const KeyMarks& leader, 
 
 }  // namespace
 
-KeyMarks key_marks(const BrokerConfig& config) try {
+KeyMarks key_fingerprints(const BrokerConfig& config) try {
   KeyMarks marks;
   if (config.broker != "external") return marks;
   const ExternalSettings settings = read_external_settings(config);

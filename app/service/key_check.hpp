@@ -15,7 +15,7 @@ namespace tally {
 // A 16-bit fingerprint of each entry in an adapter's key file. That is enough to distinguish keys, but too short to verify a
 // guessed key.
 using KeyMarks = std::set<std::uint16_t>;
-KeyMarks key_marks(const BrokerConfig& config);  // empty if the file cannot be read
+KeyMarks key_fingerprints(const BrokerConfig& config);  // empty if the file cannot be read
 
 struct KeyCheck {
   bool reached_broker = false;  // the broker responded and accepted the key

@@ -123,7 +123,7 @@ void StandbyCheck::test_keys(const std::function<bool()>& leads, const ControlSe
   const bool has_keys = !profile_.service.broker_file.empty();
   const std::optional<Leader> leader =
       has_keys && (!is_leader || keys_.failures > 0) ? query_leader(broker_status) : std::nullopt;
-  if (is_leader || !leader || leader->connected) outreaches_leader_ = false;
+  if (is_leader || !leader || leader->connected) reaches_broker_unlike_leader_ = false;
   if (!has_keys || (is_leader && (keys_.failures == 0 || (leader && leader->connected)))) keys_ = {};
   if (is_leader || !leader || worker_.stopping()) return;
   const BrokerSetup setup = inspect_broker(data_, profile_);
@@ -139,11 +139,12 @@ void StandbyCheck::test_keys(const std::function<bool()>& leads, const ControlSe
   if (stop.stop_requested()) return;
   keys_.record(result.failure);
   // The first success after a failure may only mean that the broker is back, and that the leader has yet to reconnect.
-  outreaches_leader_ = std::exchange(reached_broker_, result.reached_broker) && result.reached_broker && !leader->connected;
+  reaches_broker_unlike_leader_ =
+      std::exchange(reached_broker_, result.reached_broker) && result.reached_broker && !leader->connected;
 }
 
 void StandbyCheck::publish() {
-  Verdict next{.outreaches_leader = outreaches_leader_};
+  Verdict next{.reaches_broker_unlike_leader = reaches_broker_unlike_leader_};
   for (const Program& program : programs_)
     if (next.programs.empty()) next.programs = program.test.failure;
   // A single failure may be only a lost packet.

@@ -18,9 +18,9 @@ namespace tally {
 class StandbyCheck {
  public:
   struct Verdict {
-    std::string programs{};          // why a strategy program does not start; empty if all do
-    std::string keys{};              // why the key test fails; empty if it does not
-    bool outreaches_leader = false;  // this node reached the broker while the leader could not
+    std::string programs{};                     // why a strategy program does not start; empty if all do
+    std::string keys{};                         // why the key test fails; empty if it does not
+    bool reaches_broker_unlike_leader = false;  // this node reached the broker while the leader could not
   };
 
   StandbyCheck(DataDirectory data, Symbol account) : data_(std::move(data)), account_(account) {}
@@ -68,7 +68,7 @@ class StandbyCheck {
   Test keys_;
   bool leader_was_connected_ = false;
   bool reached_broker_ = false;
-  bool outreaches_leader_ = false;
+  bool reaches_broker_unlike_leader_ = false;
   Published<std::stop_source> key_test_;
   Published<Verdict> verdict_;
   Worker worker_;

@@ -22,8 +22,8 @@ bool nearly_equal_values(double a, double b) {
 
 }  // namespace
 
-std::optional<SeesAhead> difference(const std::string& name, const std::vector<Known>& whole, const std::vector<Known>& shorter,
-                                    std::int64_t cut_at) {
+std::optional<LookAheadFinding> difference(const std::string& name, const std::vector<Known>& whole,
+                                           const std::vector<Known>& shorter, std::int64_t cut_at) {
   for (std::size_t i = 0;; ++i) {
     const bool in_whole = i < whole.size() && whole[i].known_at <= cut_at;
     const bool in_truncated = i < shorter.size() && shorter[i].known_at <= cut_at;
@@ -31,12 +31,12 @@ std::optional<SeesAhead> difference(const std::string& name, const std::vector<K
     if (in_whole && in_truncated && whole[i].known_at == shorter[i].known_at &&
         nearly_equal_values(whole[i].value, shorter[i].value))
       continue;
-    return SeesAhead{name, in_whole ? whole[i].known_at : shorter[i].known_at, cut_at};
+    return LookAheadFinding{name, in_whole ? whole[i].known_at : shorter[i].known_at, cut_at};
   }
 }
 
-std::optional<SeesAhead> column_sees_ahead(const std::string& name, const std::vector<Known>& whole, const ColumnMaker& make,
-                                           std::span<const AnchorBar> bars) {
+std::optional<LookAheadFinding> column_sees_ahead(const std::string& name, const std::vector<Known>& whole,
+                                                  const ColumnMaker& make, std::span<const AnchorBar> bars) {
   for (std::size_t k = 0; k < cuts && !bars.empty(); ++k) {
     const std::span<const AnchorBar> shorter = bars.first(truncated_length(bars.size(), k));
     if (auto found = difference(name, whole, make(shorter), shorter.back().closed_at)) return found;
@@ -44,20 +44,20 @@ std::optional<SeesAhead> column_sees_ahead(const std::string& name, const std::v
   return std::nullopt;
 }
 
-std::optional<SeesAhead> features_see_ahead(const advice::FeatureSetPtr& set, std::span<const AnchorBar> bars,
-                                            const Columns& columns) {
+std::optional<LookAheadFinding> find_feature_look_ahead(const advice::FeatureSetPtr& set, std::span<const AnchorBar> bars,
+                                                        const Columns& columns) {
   std::vector<std::vector<double>> rows(bars.size());  // the feature rows of the full series
   advice::Features whole(set);
   play(whole, bars, columns, [&](std::size_t i) { rows[i].assign(whole.row().begin(), whole.row().end()); });
   for (std::size_t k = 0; k < cuts && !bars.empty(); ++k) {
     const std::span<const AnchorBar> shorter = bars.first(truncated_length(bars.size(), k));
     advice::Features features(set);
-    std::optional<SeesAhead> found;
+    std::optional<LookAheadFinding> found;
     play(features, shorter, columns, [&](std::size_t i) {
       if (found || std::equal(rows[i].begin(), rows[i].end(), features.row().begin(), features.row().end())) return;
       std::size_t column = 0;
       while (column + 1 < rows[i].size() && column < features.row().size() && rows[i][column] == features.row()[column]) ++column;
-      found = SeesAhead{set->names()[column], bars[i].closed_at, shorter.back().closed_at};
+      found = LookAheadFinding{set->names()[column], bars[i].closed_at, shorter.back().closed_at};
     });
     if (found) return found;
   }

@@ -14,25 +14,25 @@ namespace tally::training {
 inline constexpr std::size_t cuts = 20;  // the number of truncated copies
 
 // A feature with look-ahead bias, and the first time at which its value differed.
-struct SeesAhead {
+struct LookAheadFinding {
   std::string feature;
   std::int64_t at = 0;      // the bar's close, or the known_at of a column's value
   std::int64_t cut_at = 0;  // the close of the last bar of the truncated series
 };
 
 // The first difference, up to `cut_at`, between a column computed from all bars and one computed from the truncated series.
-std::optional<SeesAhead> difference(const std::string& name, const std::vector<Known>& whole, const std::vector<Known>& shorter,
-                                    std::int64_t cut_at);
+std::optional<LookAheadFinding> difference(const std::string& name, const std::vector<Known>& whole,
+                                           const std::vector<Known>& shorter, std::int64_t cut_at);
 
 // Computes a column from only the given bars.
 using ColumnMaker = std::function<std::vector<Known>(std::span<const AnchorBar>)>;
 
 // Tests an imported column. `whole` is the result of `make` for all bars.
-std::optional<SeesAhead> column_sees_ahead(const std::string& name, const std::vector<Known>& whole, const ColumnMaker& make,
-                                           std::span<const AnchorBar> bars);
+std::optional<LookAheadFinding> column_sees_ahead(const std::string& name, const std::vector<Known>& whole,
+                                                  const ColumnMaker& make, std::span<const AnchorBar> bars);
 
 // Tests the features of a feature set. The expression language should make look-ahead impossible, and this test verifies that.
-std::optional<SeesAhead> features_see_ahead(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars,
-                                            const Columns& columns);
+std::optional<LookAheadFinding> find_feature_look_ahead(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars,
+                                                        const Columns& columns);
 
 }  // namespace tally::training

@@ -147,7 +147,7 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
     const auto in_use = watches_.use();
     HttpAnswer answer;
     try {
-      answer = answer_now(request);
+      answer = route_request(request);
     } catch (const std::exception& error) {
       answer = refusal(request, error);
     }
@@ -193,7 +193,7 @@ std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
   return secret.empty() ? std::nullopt : users_.by_session(secret);
 }
 
-HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
+HttpAnswer ApiRouter::route_request(const HttpRequest& request) {
   // A load balancer's probe often names no host.
   if (request.path == "/readyz" && request.query == "for=proxy") return readiness_response(why_not_for_proxy(mirrors_));
   if (request.path == "/readyz") return readiness_response(console_not_ready(mirrors_, probed_account(request)));
@@ -202,7 +202,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
     return mirrors_.connected() ? HttpAnswer{200, "text/plain", "ok\n"}
                                 : HttpAnswer{503, "text/plain", "the node is unreachable\n"};
   if (!request.path.starts_with("/v1/")) {
-    if (is_meant_as_webhook(request)) throw NotLetIn(no_webhook_here);
+    if (is_meant_as_webhook(request)) throw AuthenticationFailed(no_webhook_here);
     if (request.method != "GET" && request.method != "HEAD")
       return Problem{405, "Method not allowed", "the console's pages support only GET and HEAD. API paths start with /v1/"}
           .answer();
@@ -222,8 +222,8 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
     path_known = true;
     if (action.verb == request.method) return act(action, request, named, caller);
   }
-  if (!caller && is_meant_as_webhook(request)) throw NotLetIn(no_webhook_here);
-  if (!caller) throw NotLetIn(login_needed);
+  if (!caller && is_meant_as_webhook(request)) throw AuthenticationFailed(no_webhook_here);
+  if (!caller) throw AuthenticationFailed(login_needed);
   if (request.method == "GET" || request.method == "HEAD") return read(request, *caller);
   if (!path_known)
     throw NotFound("no such endpoint: " + request.method + ' ' + as_utf8(request.path.substr(0, 120)) +
@@ -236,7 +236,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
 HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, const Named& named,
                           const std::optional<Principal>& who) {
   if (action.whom != Access::anybody) {
-    if (!who) throw NotLetIn(login_needed);
+    if (!who) throw AuthenticationFailed(login_needed);
     const Rights& rights = rights_of(who->role);
     if ((action.whom == Access::operators && rights.changes != Reach::all) ||
         (action.whom == Access::all_seeing && rights.sees != Reach::all) ||
@@ -264,7 +264,7 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
 HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {
   const Target target = target_of(request.path, request.query, who, mirrors_);
   const bool stale = target.moment.now() && mirrors_.require_loaded(target.account) == Freshness::last_known;
-  const QueryResult result = read_now(target, mirrors_);
+  const QueryResult result = execute_read(target, mirrors_);
   boost::json::object out{{"offset", std::to_string(result.offset)}, {"at", exact_iso_time(result.at)}};
   if (stale) out["stale"] = true;
   if (target.read->list) {
@@ -284,7 +284,7 @@ std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(H
     refuse_unknown_host(request);
     if (request.path != "/v1/stream") throw NotFound("no WebSocket at this path. Connect to /v1/stream");
     const std::optional<Principal> caller = who(request);
-    if (!caller) throw NotLetIn(login_needed);
+    if (!caller) throw AuthenticationFailed(login_needed);
     if (!request.authorization.starts_with(bearer)) refuse_foreign_origin(request);
     refuse_without_second_factor(caller, request.path);
     return watches_.begin(*caller, std::move(wake));

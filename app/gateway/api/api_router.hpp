@@ -40,7 +40,7 @@ class ApiRouter {
   void add_status_headers(const HttpRequest& request, HttpAnswer& answer) const;
   void admit(HttpRequest& request) const;
   HttpAnswer refusal(const HttpRequest& request, const std::exception& error);
-  HttpAnswer answer_now(const HttpRequest& request);
+  HttpAnswer route_request(const HttpRequest& request);
   HttpAnswer act(const Action& action, const HttpRequest& request, const Named& named, const std::optional<Principal>& who);
   HttpAnswer read(const HttpRequest& request, const Principal& who);
   void refuse_unknown_host(const HttpRequest& request) const;

@@ -236,7 +236,7 @@ HttpAnswer submit_booking(RequestContext& context) {
 }
 
 HttpAnswer preview_answer(const RequestContext& context, const Message& booking) {
-  const auto preview_lock = preview_turn();
+  const auto preview_lock = acquire_preview_lock();
   BookingPreview preview = preview_booking({context.data.path, {}, std::string(account_in(context).text())}, booking);
   std::erase_if(preview.lines, [](const std::string& line) { return line.starts_with("Next step: "); });
   return json_response(preview);

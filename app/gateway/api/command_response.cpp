@@ -113,7 +113,7 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
   return response;
 }
 
-std::unique_lock<std::mutex> preview_turn() {
+std::unique_lock<std::mutex> acquire_preview_lock() {
   static std::mutex running;
   std::unique_lock lock(running, std::try_to_lock);
   if (!lock) throw TryAgain("another preview is being prepared. Try again in a moment");

@@ -24,6 +24,6 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
 
 // Takes the lock for a preview, or throws TryAgain. A preview rebuilds the account, so only one may run at a time. This leaves a
 // worker free for a halt.
-std::unique_lock<std::mutex> preview_turn();
+std::unique_lock<std::mutex> acquire_preview_lock();
 
 }  // namespace tally

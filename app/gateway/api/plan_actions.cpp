@@ -33,7 +33,7 @@ HttpAnswer set_plan_like(RequestContext& context) {
   auto command = std::get<SetPlan>(command_in(fields, context.who.name, context.request.idempotency_key));
   command.action = request.change.value_or(false) ? PlanAction::change : PlanAction::create;
   try {
-    const auto preview_lock = preview_turn();
+    const auto preview_lock = acquire_preview_lock();
     AccountTrial trial(requested_account(context));
     command.plan = copied_plan(trial, command, InvestorId(request.like), request.waits_for_signal);
   } catch (const NameError& error) {
@@ -53,7 +53,7 @@ HttpAnswer preview_rebalance(RequestContext& context) {
 }  // namespace
 
 PlanPreview requested_plan_preview(const RequestContext& context, const Message& command) {
-  const auto preview_lock = preview_turn();
+  const auto preview_lock = acquire_preview_lock();
   const Where where = requested_account(context);
   AccountTrial trial(where);
   return preview_plan_command(trial, where, command);

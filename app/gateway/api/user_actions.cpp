@@ -129,7 +129,7 @@ void refuse_restricted_token(const Principal& who, const std::string& request) {
                     ". Log in with your password instead");
 }
 
-HttpAnswer session_start_response(const RequestContext& context, const Users::LetIn& session) {
+HttpAnswer session_start_response(const RequestContext& context, const Users::LoginResult& session) {
   HttpAnswer answer = json_response(me_of(session.who, context.request));
   answer.headers.emplace_back("Set-Cookie", session_cookie(session.cookie, browser_uses_tls(context.request)));
   return answer;
@@ -201,13 +201,13 @@ HttpAnswer add_user_response(RequestContext& context) {
 }
 
 // Operators manage any user's tokens. Other users manage only their own.
-void refuse_others(const RequestContext& context) {
+void require_own_tokens(const RequestContext& context) {
   if (context.who.role != Role::operator_ && context.named.text("name") != context.who.name)
     throw Forbidden("you cannot manage another user's tokens. Ask an operator to create or revoke the token");
 }
 
 HttpAnswer make_token(RequestContext& context) {
-  refuse_others(context);
+  require_own_tokens(context);
   refuse_restricted_token(context.who, "create tokens");
   const auto body = parse_body<TokenAsked>(context);
   if (body.password) context.users.confirm_password(context.who, *body.password, context.request.peer);
@@ -229,7 +229,7 @@ HttpAnswer make_token(RequestContext& context) {
 }
 
 HttpAnswer revoke_token(RequestContext& context) {
-  refuse_others(context);
+  require_own_tokens(context);
   if (context.named.text("id") != context.who.session) refuse_restricted_token(context.who, "revoke other tokens");
   context.users.revoke_token(context.named.text("name"), context.named.text("id"), requester_of(context));
   return replicated_change(context);

@@ -174,7 +174,8 @@ HttpAnswer list_deliveries(RequestContext& context) {
 
 HttpAnswer receive_alert(RequestContext& context) {
   const auto who = context.users.by_token(token_in_alert(context.body));
-  if (!who) throw NotLetIn("the token is invalid or has expired. Create a new one in the console, or ask an operator");
+  if (!who)
+    throw AuthenticationFailed("the token is invalid or has expired. Create a new one in the console, or ask an operator");
   if (who->role != Role::provider)
     throw Forbidden(
         "a webhook requires a signal provider's token. Create one with `tally user token NAME --role provider --of SOURCE`");

@@ -52,7 +52,7 @@ class Console::Components {
                {.record = [this](const AlertTriggered& alert) { record(alert); },
                 .candidate_accounts =
                     [this, data](Role role, const std::string& of) { return candidate_accounts(mirrors_, data, role, of); }}),
-        watches_(mirrors_, [this](const Principal& who) { return users_.still_in(who); }),
+        watches_(mirrors_, [this](const Principal& who) { return users_.is_still_authorized(who); }),
         runs_(data, {.data_files = settings.data_files,
                      .on_failure = [this](const Run& run) { audit_refusal(users_, run.by, "Run " + run.id, run.outcome); }}),
         router_(data, mirrors_, users_, watches_, runs_, {accepted_host_names(settings), page_file, proxy_}),
@@ -81,7 +81,7 @@ class Console::Components {
 
   std::string url() const { return (tls_ ? "https://" : "http://") + server_->address() + '/'; }
   std::string first_url() {
-    const std::string token = users_.first_token();
+    const std::string token = users_.create_setup_token();
     return token.empty() ? token : url() + "#first=" + token;
   }
 

@@ -68,7 +68,7 @@ HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure, 
   request.peer = peer.address().to_string();
   request.from_loopback = peer.address().is_loopback();
   request.secure = secure;
-  request.takes_gzip = single_http_header(message, "Accept-Encoding").find("gzip") != std::string::npos;
+  request.accepts_gzip = single_http_header(message, "Accept-Encoding").find("gzip") != std::string::npos;
   request.host = single_http_header(message, "Host");
   request.origin = single_http_header(message, "Origin");
   request.cookie = single_http_header(message, "Cookie");
@@ -86,11 +86,12 @@ HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure, 
   return request;
 }
 
-http::response<http::string_body> response_of(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool takes_gzip) {
+http::response<http::string_body> response_of(HttpAnswer answer, unsigned version, bool keep_alive, bool head,
+                                              bool accepts_gzip) {
   http::response<http::string_body> response{http::int_to_status(static_cast<unsigned>(answer.status)), version};
   response.set(http::field::content_type, answer.type);
   for (const auto& [name, value] : answer.headers) response.set(name, value);
-  if (takes_gzip && answer.body.size() >= compression_bytes_min) {
+  if (accepts_gzip && answer.body.size() >= compression_bytes_min) {
     if (std::string compressed = gzipped(answer.body); !compressed.empty()) {
       answer.body = std::move(compressed);
       response.set(http::field::content_encoding, "gzip");
@@ -189,7 +190,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
     }
     writing_ = true;
     out_ = std::move(*next);
-    write_timer_.expires_after(std::chrono::seconds(context_.bounds.deaf_seconds));
+    write_timer_.expires_after(std::chrono::seconds(context_.bounds.write_timeout_seconds));
     write_timer_.async_wait([self = shared_from_this()](error_code error) {
       if (!error && self->writing_) beast::get_lowest_layer(self->socket_).close();
     });
@@ -277,15 +278,15 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     const unsigned version = message.version();
     const bool keep_alive = message.keep_alive(), head = message.method() == http::verb::head;
     HttpRequest request = request_of(std::move(message), peer_, stream_.secure(), on_second_address_);
-    const bool takes_gzip = request.takes_gzip;
+    const bool accepts_gzip = request.accepts_gzip;
     beast::get_lowest_layer(stream_).expires_never();  // the request handler has its own timeouts
-    auto respond = [self = shared_from_this(), version, keep_alive, head, takes_gzip](HttpAnswer answer) {
+    auto respond = [self = shared_from_this(), version, keep_alive, head, accepts_gzip](HttpAnswer answer) {
       if (answer.status == HttpAnswer::hang_up) {
         asio::post(self->stream_.get_executor(), [self] { self->finish(); });
         return;
       }
       // The caller's thread compresses the body, so that a large response does not delay other connections.
-      auto response = response_of(std::move(answer), version, keep_alive, head, takes_gzip);
+      auto response = response_of(std::move(answer), version, keep_alive, head, accepts_gzip);
       asio::post(self->stream_.get_executor(), [self, response = std::move(response)]() mutable {
         if (!std::exchange(self->answered_, true)) self->send(std::move(response));
       });
@@ -310,8 +311,8 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *waker);
   }
 
-  void write(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool takes_gzip) {
-    send(response_of(std::move(answer), version, keep_alive, head, takes_gzip));
+  void write(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool accepts_gzip) {
+    send(response_of(std::move(answer), version, keep_alive, head, accepts_gzip));
   }
 
   void send(http::response<http::string_body> response) {

@@ -3,7 +3,7 @@
 //
 // Limits (see Bounds): a header above header_max gets 431 and a body above body_max gets 413. A connection is closed if it
 // exceeds connections_max, takes longer than request_seconds to send a request, or sends a WebSocket message above text_max. A
-// WebSocket whose peer does not read for deaf_seconds is closed, so a slow client never blocks others.
+// WebSocket whose peer does not read for write_timeout_seconds is closed, so a slow client never blocks others.
 #pragma once
 
 #include <filesystem>
@@ -24,7 +24,7 @@ struct HttpRequest {
   std::string peer;  // client address, without the port
   bool from_loopback = false;
   bool secure = false;  // over TLS
-  bool takes_gzip = false;
+  bool accepts_gzip = false;
 
   // Each is empty if the header is missing or repeated.
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
@@ -72,7 +72,7 @@ class HttpServer {
     std::size_t text_max = std::size_t{64} << 10;
     int request_seconds = 15;
     int idle_seconds = 75;
-    int deaf_seconds = 10;  // the WebSocket write timeout
+    int write_timeout_seconds = 10;  // the WebSocket write timeout
   };
   using Respond = std::function<void(HttpAnswer)>;  // thread-safe; only the first call on an open socket has an effect
   using Answer = std::function<void(HttpRequest, Respond)>;

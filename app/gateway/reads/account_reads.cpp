@@ -252,15 +252,16 @@ Keyed<SpanRow> span(QueryContext& query) {
 
 std::vector<Read> account_reads() {
   return {
-      read_of<Overview>("", "Account summary: equity, P&L, cash, open orders and halts", Visibility::by_nobody_else, false,
-                        overview)
+      read_of<Overview>("", "Account summary: equity, P&L, cash, open orders and halts", Visibility::operators_and_auditors,
+                        false, overview)
           .with_prices(),
-      read_of<RiskRow>("risk", "Risk limits, current exposure and halts", Visibility::by_nobody_else, false, risk).with_prices(),
-      read_of<OpenAlertRow>("alerts/open", "Critical alerts that nobody has acknowledged", Visibility::by_nobody_else, true,
-                            unacknowledged_alerts)
+      read_of<RiskRow>("risk", "Risk limits, current exposure and halts", Visibility::operators_and_auditors, false, risk)
+          .with_prices(),
+      read_of<OpenAlertRow>("alerts/open", "Critical alerts that nobody has acknowledged", Visibility::operators_and_auditors,
+                            true, unacknowledged_alerts)
           .limited(),
-      read_of<DriftRow>("drifts", "Reconciliation breaks (drifts) and their resolutions", Visibility::by_nobody_else, true,
-                        drifts),
+      read_of<DriftRow>("drifts", "Reconciliation breaks (drifts) and their resolutions", Visibility::operators_and_auditors,
+                        true, drifts),
       read_of<SpanRow>("span", "Offset and time of the first and last journal entries", Visibility::by_both, false, span),
   };
 }

@@ -225,17 +225,17 @@ std::vector<Read> accounting_reads() {
   const Parameter investor{"investor", "Filter by investor"};
   constexpr Visibility own = Visibility::by_investors;
   return {
-      read_of<FactListRow>("facts", "Dividends, splits, charges and other facts, newest first", Visibility::by_nobody_else, true,
-                           listed_facts,
+      read_of<FactListRow>("facts", "Dividends, splits, charges and other facts, newest first",
+                           Visibility::operators_and_auditors, true, listed_facts,
                            {{"product", "Filter by product"}, {"status", "scheduled, booked, confirmed or reversed"}})
           .limited(),
       read_of<RecentBooking>("reversible", "Recent bookings that an operator can name in a reversal, newest first",
-                             Visibility::by_nobody_else, true, listed_reversible,
+                             Visibility::operators_and_auditors, true, listed_reversible,
                              {{"kind", "deposit, withdrawal, fact, drift, fee or opening"}, investor})
           .limited(),
       read_of<PlanRow>("plans", "Plans with their parts and investors", own, true, listed_plans, {investor}),
       read_of<SuggestedTerms>("suggested-terms", "The most common sizing terms of each source's followers",
-                              Visibility::by_nobody_else, true, listed_suggested_terms),
+                              Visibility::operators_and_auditors, true, listed_suggested_terms),
       read_of<FeeTerms>("fees/terms", "Fee terms; for one investor, those that apply", own, true, listed_fee_terms, {investor}),
       read_of<published::FeeBalance>("fees/balances", "Accrued and unpaid fees, and high-water marks", own, true,
                                      listed_fee_balances, {investor}),

@@ -49,7 +49,7 @@ std::vector<Read> history_reads() {
       read_of<BookingRow>("bookings", "Allocations of facts and payments of fees, newest first", Visibility::by_investors, true,
                           listed_bookings, history_parameters({investor, {"fact", "Filter by the number of a fact"}}))
           .paged(),
-      read_of<AlertRow>("alerts", "Alerts, newest first", Visibility::by_nobody_else, true, listed_alerts,
+      read_of<AlertRow>("alerts", "Alerts, newest first", Visibility::operators_and_auditors, true, listed_alerts,
                         history_parameters({{"rule", "Filter by rule code"}}))
           .paged(),
   };

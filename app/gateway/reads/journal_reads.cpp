@@ -155,12 +155,12 @@ Keyed<EntryStory> story(QueryContext& query) {
 
 std::vector<Read> journal_reads() {
   return {
-      read_of<EventRow>("entries", "Journal entries, newest first", Visibility::by_nobody_else, true, entries,
+      read_of<EventRow>("entries", "Journal entries, newest first", Visibility::operators_and_auditors, true, entries,
                         history_parameters({{"topic", "Filter by topic pattern, such as order.*"},
                                             {"before", "Return only entries before this offset"}}))
           .paged(),
-      read_of<EntryStory>("entries/{entry}", "A journal entry with its causes and effects", Visibility::by_nobody_else, false,
-                          story)
+      read_of<EntryStory>("entries/{entry}", "A journal entry with its causes and effects", Visibility::operators_and_auditors,
+                          false, story)
           .each(1'000),
   };
 }

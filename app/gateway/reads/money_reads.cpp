@@ -236,7 +236,7 @@ std::vector<Read> money_reads() {
       read_of<HoldingRow>("subscriptions", "Subscriptions with their terms, position, last signal and last intent",
                           Visibility::by_investors, true, subscriptions, {investor, source}),
       read_of<PositionRow>("positions", "Positions by product: of the subscriptions, in the books and at the broker",
-                           Visibility::by_nobody_else, true, positions)
+                           Visibility::operators_and_auditors, true, positions)
           .with_prices(),
       read_of<PriceRow>("prices", "Mark price of each product", Visibility::by_both, true, prices).with_prices(),
   };

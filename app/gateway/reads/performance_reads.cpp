@@ -78,19 +78,20 @@ Read performance_read(std::string path, std::string summary, Visibility visibili
 
 std::vector<Read> performance_reads() {
   return {
-      performance_read("performance", "The account's return and P&L: in total, today and by month", Visibility::by_nobody_else),
+      performance_read("performance", "The account's return and P&L: in total, today and by month",
+                       Visibility::operators_and_auditors),
       performance_read("investors/{investor}/performance", "An investor's return and P&L: in total, today and by month",
                        Visibility::by_investors),
       performance_read("sources/{source}/performance", "The track record of a strategy or signal provider", Visibility::by_both),
-      read_of<InvestorReturn>("performance/investors", "Each investor's time-weighted return", Visibility::by_nobody_else, true,
-                              listed_investor_returns)
+      read_of<InvestorReturn>("performance/investors", "Each investor's time-weighted return", Visibility::operators_and_auditors,
+                              true, listed_investor_returns)
           .polled_each(performance_poll_ms),
       read_of<SourceReturn>("performance/sources",
                             "Return, maximum drawdown and a short curve of each strategy and signal provider",
-                            Visibility::by_nobody_else, true, listed_source_returns)
+                            Visibility::operators_and_auditors, true, listed_source_returns)
           .polled_each(performance_poll_ms),
       read_of<EquityChartPoint>("sources/{source}/equity", "Equity and return of the capital that follows a source, oldest first",
-                                Visibility::by_nobody_else, true, listed_source_equity,
+                                Visibility::operators_and_auditors, true, listed_source_equity,
                                 {{"from", "Start of the range, and the base of the returns"}, {"to", "End of the range"}})
           .polled_each(performance_poll_ms),
   };

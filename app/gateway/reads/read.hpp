@@ -75,12 +75,12 @@ struct Parameter {
 };
 
 // The roles that may use a read in addition to operators and auditors, who see everything.
-enum class Visibility : std::uint8_t { by_nobody_else = 0, by_investors = 1, by_providers = 2, by_both = 3 };
+enum class Visibility : std::uint8_t { operators_and_auditors = 0, by_investors = 1, by_providers = 2, by_both = 3 };
 
 struct Read {
   std::string path;  // relative to an account: "investors/{investor}/statement"
   std::string what;  // summary for OpenAPI and the reference
-  Visibility seen = Visibility::by_nobody_else;
+  Visibility seen = Visibility::operators_and_auditors;
   bool list = true;  // false: a single row
   api::TypePtr row;
   std::vector<Parameter> parameters{};
@@ -113,7 +113,7 @@ struct Read {
     by_prices = true;
     return std::move(*this);
   }
-  Read of_now() && {
+  Read without_history() && {
     now_only = true;
     return std::move(*this);
   }

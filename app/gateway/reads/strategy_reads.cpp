@@ -66,25 +66,25 @@ std::vector<Read> strategy_reads() {
   return {
       Read{"strategies",
            "Strategies running on the node",
-           Visibility::by_nobody_else,
+           Visibility::operators_and_auditors,
            true,
            api::type_of<boost::json::value>(),
            {},
            strategies}
-          .of_now()
+          .without_history()
           .each(1'000),
       Read{"models",
            "Models that filter strategy entries: predictions, blocked entries and accuracy",
-           Visibility::by_nobody_else,
+           Visibility::operators_and_auditors,
            true,
            api::type_of<boost::json::value>(),
            {},
            models}
-          .of_now()
+          .without_history()
           .each(1'000),
       read_of<StrategySource>("strategies/{strategy}", "A strategy's source file and the rules that fired last",
-                              Visibility::by_nobody_else, false, source)
-          .of_now()
+                              Visibility::operators_and_auditors, false, source)
+          .without_history()
           .each(1'000),
   };
 }

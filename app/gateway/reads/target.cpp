@@ -125,7 +125,7 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
   throw missing();
 }
 
-QueryResult read_now(const Target& target, Mirrors& mirrors, bool may_wait) {
+QueryResult execute_read(const Target& target, Mirrors& mirrors, bool may_wait) {
   const NodeStatus node = mirrors.node().latest();
   return mirrors.with_release(target.account, target.moment, [&](AccountMirror& account, const std::function<void()>& release) {
     QueryContext context{account, mirrors.journal(), target.who, target.named, target.moment.now()};

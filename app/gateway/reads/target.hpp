@@ -31,7 +31,7 @@ struct QueryResult {
   std::string next{};  // the cursor of the next page; empty after the last
 };
 // Executes the read. Throws Failure. Without `may_wait`, it throws TryAgain instead of waiting for a history index.
-QueryResult read_now(const Target& target, Mirrors& mirrors, bool may_wait = true);
+QueryResult execute_read(const Target& target, Mirrors& mirrors, bool may_wait = true);
 
 // Decodes a query string such as "open=true&limit=5". Throws BadRequest.
 Named query_parameters(std::string_view query);

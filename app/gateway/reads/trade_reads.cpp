@@ -229,8 +229,8 @@ std::vector<Read> trade_reads() {
           .paged(),
       read_of<IntentTrace>("intents/{subscription}/{number}", "Trace of an intent from its signal to its last fill",
                            Visibility::by_investors, false, trace),
-      read_of<OrderRow>("orders", "Orders sent to the broker, newest first", Visibility::by_nobody_else, true, venue_orders,
-                        history_parameters({{"open", "If true, return only open orders"}, product}))
+      read_of<OrderRow>("orders", "Orders sent to the broker, newest first", Visibility::operators_and_auditors, true,
+                        venue_orders, history_parameters({{"open", "If true, return only open orders"}, product}))
           .paged(),
       read_of<FillRow>("fills", "Fill allocations by subscription, newest first", Visibility::by_investors, true, fills,
                        history_parameters({investor, source, subscription, product}))

@@ -52,7 +52,7 @@ std::vector<Read> tree_reads() {
   return {read_of<SupervisionRow>("tree", "The supervision tree: cluster, nodes, replicas, supervisors and actors, parents first",
                                   Visibility::by_investors, true, supervision_rows,
                                   {{"investor", "Only the actors of this investor"}})
-              .of_now()
+              .without_history()
               .each(1'000)};
 }
 

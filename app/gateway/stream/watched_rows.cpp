@@ -37,7 +37,7 @@ bool WatchedRows::take(const Rows& rows) {
     changes_.emplace(version_, row->first);
     row = rows_.erase(row);
   }
-  while (deleted_.size() > gone_max) {
+  while (deleted_.size() > deleted_keys_max) {
     const auto oldest = deleted_by_version_.begin();
     pruned_version_ = oldest->first;
     changes_.erase(oldest->first);

@@ -14,7 +14,7 @@ namespace tally {
 
 class WatchedRows {
  public:
-  static constexpr std::size_t gone_max = 5'000;  // the number of deleted keys remembered
+  static constexpr std::size_t deleted_keys_max = 5'000;  // the number of deleted keys remembered
 
   // `epoch` must be unique to this instance. Positions from another epoch are invalid here.
   explicit WatchedRows(std::uint64_t epoch) : epoch_(epoch) {}

@@ -363,7 +363,7 @@ void Watches::refresh(const std::set<Symbol>& moved) {
 
 void Watches::read(Watch& watch) {
   try {
-    const QueryResult result = read_now(watch.target, mirrors_, !watch.target.moment.now());
+    const QueryResult result = execute_read(watch.target, mirrors_, !watch.target.moment.now());
     std::lock_guard lock(mutex_);
     const bool changed = watch.rows.take(result.rows) || !watch.read || watch.next != result.next;
     watch.next = result.next;

@@ -49,7 +49,7 @@ void refuse_loss_of_operator(const AccessDraft& draft, const StoredUser& user) {
 std::string draft_scope(const AccessDraft& draft) {
   const AccessChange& change = draft.change;
   const Role role = role_named(change.role);
-  refuse_unless_scope(role, change.of, change.account);
+  validate_role_scope(role, change.of, change.account);
   draft.record.role = change.role;
   draft.record.of = change.of;
   if (!change.account.empty()) draft.record.extension.account = change.account;
@@ -106,7 +106,7 @@ std::string draft_removal(const AccessDraft& draft, const StoredUser& user) {
 
 std::string draft_assignment(const AccessDraft& draft, const StoredUser& user) {
   const AccessChange& change = draft.change;
-  refuse_unless_name(change.account, "the account");
+  validate_user_field_name(change.account, "the account");
   const StoredToken* token = user.token(change.token);
   if (!change.token.empty() && (!token || is_account_bound(user.role)))
     throw NotFound("user '" + user.name + "' has no restricted token '" + change.token + "'. Run `tally user token " + user.name +
@@ -128,7 +128,7 @@ std::string draft_assignment(const AccessDraft& draft, const StoredUser& user) {
 }
 
 std::string draft_login_policy(const AccessDraft& draft) {
-  refuse_unless_name(draft.change.account, "the account");
+  validate_user_field_name(draft.change.account, "the account");
   const bool required = draft.change.kind == AccessChangeKind::require_second_factor;
   const std::string setting = (required ? "mandatory for account " : "optional for account ") + draft.change.account;
   draft.record.event = required ? AuditEvent::second_factor_required : AuditEvent::second_factor_optional;

@@ -20,14 +20,14 @@ std::int64_t FailureCounts::pause_s(const std::string& key, Time now) const {
 void FailureCounts::failed(const std::string& key, Time now) {
   if (!rows_.contains(key)) make_room(now);
   Row& row = rows_[key];
-  if (now - row.last >= forgotten_ns) row.failures = 0;
+  if (now - row.last >= failure_expiry_ns) row.failures = 0;
   ++row.failures;
   row.last = now;
 }
 
 void FailureCounts::make_room(Time now) {
   if (rows_.size() < rows_max) return;
-  std::erase_if(rows_, [&](const auto& row) { return now - row.second.last >= forgotten_ns; });
+  std::erase_if(rows_, [&](const auto& row) { return now - row.second.last >= failure_expiry_ns; });
   if (rows_.size() < rows_max) return;
   rows_.erase(std::min_element(rows_.begin(), rows_.end(), [](const auto& a, const auto& b) {
     return std::pair(a.second.failures, a.second.last) < std::pair(b.second.failures, b.second.last);
@@ -35,24 +35,24 @@ void FailureCounts::make_room(Time now) {
 }
 
 std::int64_t LoginPauses::pause_s(const std::string& name, const std::string& address, Time now) const {
-  return std::max(names_.pause_s(counter_key(name, address), now), addresses_.pause_s(household_of(address), now));
+  return std::max(names_.pause_s(counter_key(name, address), now), addresses_.pause_s(client_network_of(address), now));
 }
 
 void LoginPauses::failed(const std::string& name, const std::string& address, Time now) {
   names_.failed(counter_key(name, address), now);
-  addresses_.failed(household_of(address), now);
+  addresses_.failed(client_network_of(address), now);
 }
 
 void LoginPauses::succeeded(const std::string& name, const std::string& address) {
   names_.forget(counter_key(name, address));
-  const std::string user_and_network = name + ' ' + household_of(address);
+  const std::string user_and_network = name + ' ' + client_network_of(address);
   if (std::find(past_logins_.begin(), past_logins_.end(), user_and_network) != past_logins_.end()) return;
   past_logins_.push_back(user_and_network);
   if (past_logins_.size() > known_max) past_logins_.pop_front();
 }
 
 std::string LoginPauses::counter_key(const std::string& name, const std::string& address) const {
-  std::string user_and_network = name + ' ' + household_of(address);
+  std::string user_and_network = name + ' ' + client_network_of(address);
   return std::find(past_logins_.begin(), past_logins_.end(), user_and_network) != past_logins_.end() ? user_and_network : name;
 }
 

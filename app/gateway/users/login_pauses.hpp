@@ -17,7 +17,7 @@ namespace tally {
 class FailureCounts {
  public:
   static constexpr std::size_t rows_max = 4'096;  // when full, the row with the fewest failures is evicted
-  static constexpr std::int64_t forgotten_ns = 3'600 * ns_per_s;
+  static constexpr std::int64_t failure_expiry_ns = 3'600 * ns_per_s;
 
   FailureCounts(int failure_threshold, std::int64_t pause_s_max)
       : failure_threshold_(failure_threshold), pause_s_max_(pause_s_max) {}

@@ -15,7 +15,7 @@ const StoredUser& user_of_link(const UserDirectory& users, std::string_view link
   for (const UserRecordPtr& request : pending_user_changes(*users.log(), now))
     if (request->extension.request->link_hash == hash)
       throw Denied("a second operator has not approved this link yet. Open it again when you have the confirmation code");
-  throw NotLetIn("this link was already used, has expired or is incomplete. Ask an operator for a new link");
+  throw AuthenticationFailed("this link was already used, has expired or is incomplete. Ask an operator for a new link");
 }
 
 }  // namespace
@@ -32,7 +32,7 @@ void Users::use_link(std::string_view link, std::string_view code, std::string_v
   const StoredUser& user = user_of_link(*before, link, now());
   const bool approved = !user.link->code_hash.empty();
   if (approved && hash_of_typed_code(code) != user.link->code_hash)
-    throw NotLetIn("the confirmation code is incorrect. Ask the operator who approved the link for it");
+    throw AuthenticationFailed("the confirmation code is incorrect. Ask the operator who approved the link for it");
   if (!approved && user.link_issuer && can_move_money(user.role) && policy.required())
     throw Denied("this link was created before a second approval became required. Ask an operator for a new link");
   UserRecord change = new_record(AuditEvent::password_changed, user.name, "User " + user.name + " set a password with a link.");

@@ -37,7 +37,7 @@ bool is_this_machine(const std::string& address) {
 }
 
 // The key for rate limits: the whole IPv4 address, or the /64 prefix of an IPv6 address.
-std::string household_of(const std::string& address) {
+std::string client_network_of(const std::string& address) {
   auto bytes = bytes_of(address);
   if (!bytes) return address;
   if (!is_version_4(*bytes)) std::fill(bytes->begin() + 8, bytes->end(), 0);

@@ -13,6 +13,6 @@ bool is_this_machine(const std::string& address);
 
 // The client's network, for rate limiting: the whole IPv4 address, or the /64 prefix of an IPv6 address. An IPv6 client can
 // change the remaining bits at will.
-std::string household_of(const std::string& address);
+std::string client_network_of(const std::string& address);
 
 }  // namespace tally

@@ -32,7 +32,7 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
   int failures = 0;
   commit(new_record(AuditEvent::login_failed, name, ""), name, [&](const UserDirectory& users, UserRecord& record) {
     const std::optional<SecondFactor>& factor = existing_user(users, name).second_factor;
-    if (!factor) throw NotLetIn("the second factor was removed by another request. Log in again");
+    if (!factor) throw AuthenticationFailed("the second factor was removed by another request. Log in again");
     refuse_in_code_pause(*factor, record.at);
     record.address = address;
     record.extension.checked_factor = id = factor->id;
@@ -55,7 +55,7 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
                 std::to_string(failures) + " logins of user " + name +
                     " had the right password and an incorrect code. If that was someone else, reset the password and revoke the "
                     "user's API tokens");
-  throw NotLetIn("the code is incorrect or was already used. Enter the next code from your app, or a recovery code");
+  throw AuthenticationFailed("the code is incorrect or was already used. Enter the next code from your app, or a recovery code");
 }
 
 void Users::change_second_factor(UserRecord change, const Principal& who, const Reauthentication& proof) {
@@ -65,7 +65,7 @@ void Users::change_second_factor(UserRecord change, const Principal& who, const 
   change.extension.checked_factor = check_code(who.name, proof.code, proof.address);
   commit(std::move(change), {who, proof.address}, [&](const UserDirectory& users, UserRecord& record) {
     if (!passes_second_factor(existing_user(users, who.name), record))
-      throw NotLetIn("the second factor was changed by another request. Log in again");
+      throw AuthenticationFailed("the second factor was changed by another request. Log in again");
   });
 }
 

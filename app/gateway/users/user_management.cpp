@@ -16,7 +16,8 @@ constexpr std::string_view token_prefix = "tally_";
 void validate_token_description(std::string_view description) {
   const bool printable =
       std::none_of(description.begin(), description.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
-  if (description.empty() || description.size() > Users::what_max || !printable || as_utf8(description) != description)
+  if (description.empty() || description.size() > Users::token_description_max || !printable ||
+      as_utf8(description) != description)
     throw BadRequest("the token description must be a single line of 1 to 100 bytes");
 }
 
@@ -64,7 +65,7 @@ void Users::commit(UserRecord record, const Requester& by, const Decide& decide)
     const Directory users = directory_of(log);
     record.by = by.name;
     if (by.principal) {
-      if (!is_valid(*users, *by.principal)) throw NotLetIn("your session or token is no longer valid. Log in again");
+      if (!is_valid(*users, *by.principal)) throw AuthenticationFailed("your session or token is no longer valid. Log in again");
       record.address = by.address;
       record.credential = {by.name, users->find(by.name)->version(), by.principal->by_token ? by.principal->session : ""};
     }
@@ -104,8 +105,8 @@ void Users::add_user(UserRecord record, const Requester& by, bool first_operator
 
 void Users::add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
                 const Requester& by, const std::string& account) {
-  refuse_unless_name(name, "the username");
-  refuse_unless_scope(role, of, account);
+  validate_user_field_name(name, "the username");
+  validate_role_scope(role, of, account);
   if (!password && role == Role::operator_)
     throw BadRequest("an operator must have a password. Enter a password of at least 8 characters, and omit --no-password");
   UserRecord added =
@@ -128,7 +129,7 @@ void Users::set_password(const std::string& name, std::string_view password, con
 Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& request, const Requester& by) {
   validate_token_description(request.what);
   if (request.days < 1 || request.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
-  if (request.role) refuse_unless_scope(*request.role, request.of, request.account);
+  if (request.role) validate_role_scope(*request.role, request.of, request.account);
   if (!request.role && !request.of.empty())
     throw BadRequest(
         "a token that is limited to one investor or signal source also needs a role. Specify the role investor or provider");

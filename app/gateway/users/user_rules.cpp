@@ -16,7 +16,7 @@ const StoredUser& existing_user(const UserDirectory& users, std::string_view nam
   throw NotFound("user '" + std::string(name) + "' not found. Run `tally user list` to see all users");
 }
 
-void refuse_unless_name(std::string_view name, const std::string& what) {
+void validate_user_field_name(std::string_view name, const std::string& what) {
   if (name.empty()) throw BadRequest(what + " must not be empty");
   try {
     const Symbol validated(name);
@@ -25,24 +25,24 @@ void refuse_unless_name(std::string_view name, const std::string& what) {
   }
 }
 
-void refuse_unless_scope(Role role, const std::string& of, const std::string& account) {
+void validate_role_scope(Role role, const std::string& of, const std::string& account) {
   const std::string text(text_of(role));
   const bool is_bound = is_account_bound(role);
-  if (!account.empty()) refuse_unless_name(account, "the account");
+  if (!account.empty()) validate_user_field_name(account, "the account");
   if (!is_bound && !account.empty())
     throw BadRequest("role " + text + " has access to all accounts. Omit --account, or the API field 'account'");
   if (is_bound && of.empty())
     throw BadRequest("role " + text + " requires the name of the " + (role == Role::investor ? "investor" : "signal source") +
                      " that the user represents. Give the name with --of, or in the API field 'of'");
-  if (is_bound) return refuse_unless_name(of, role == Role::investor ? "the investor's name" : "the signal source's name");
+  if (is_bound) return validate_user_field_name(of, role == Role::investor ? "the investor's name" : "the signal source's name");
   if (!of.empty())
     throw BadRequest("role " + text + " cannot be limited to one investor or signal source. Omit --of, or the API field 'of'");
 }
 
 void refuse_unless_new_user(const UserDirectory& users, const std::string& name) {
-  refuse_unless_name(name, "the username");
+  validate_user_field_name(name, "the username");
   if (users.find(name)) throw Denied("user '" + name + "' already exists. Choose another username");
-  if (users.users().size() >= Users::people_max) throw Denied("the limit of 1,000 users is reached. Remove a user first");
+  if (users.users().size() >= Users::console_users_max) throw Denied("the limit of 1,000 users is reached. Remove a user first");
 }
 
 std::vector<Principal> logins_without_account(const UserDirectory& users, Time now) {

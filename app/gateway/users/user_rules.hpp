@@ -9,10 +9,10 @@ namespace tally {
 Role role_named(const std::string& text);
 const StoredUser& existing_user(const UserDirectory& users, std::string_view name);
 
-void refuse_unless_name(std::string_view name, const std::string& what);
+void validate_user_field_name(std::string_view name, const std::string& what);
 // Checks `of` (the investor or signal source that the user represents) and `account` against the role. Only investors and
 // providers may have them, and they must have `of`.
-void refuse_unless_scope(Role role, const std::string& of, const std::string& account);
+void validate_role_scope(Role role, const std::string& of, const std::string& account);
 void refuse_unless_new_user(const UserDirectory& users, const std::string& name);
 
 // An operator who held a second login with such a role could request a withdrawal and also approve it.

@@ -188,8 +188,8 @@ Time Users::expiry_of(const StoredSession& session) {
   return std::min(session.made + settings_.session_ns, last + settings_.idle_ns);
 }
 
-Users::LetIn Users::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
-                                  const std::optional<std::string>& checked_factor) {
+Users::LoginResult Users::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
+                                        const std::optional<std::string>& checked_factor) {
   const std::string cookie = fresh_secret(), hash = hash_of_secret(cookie);
   UserRecord login = new_record(AuditEvent::login, name, "User " + name + " logged in from " + address + ".");
   login.address = address;
@@ -198,8 +198,9 @@ Users::LetIn Users::begin_session(const std::string& name, const PasswordHash& p
   Principal who;
   commit(std::move(login), name, [&](const UserDirectory& users, UserRecord& record) {
     const StoredUser* user = users.find(name);
-    if (!user || user->password != proven) throw NotLetIn("the password was changed during login. Log in again");
-    if (!passes_second_factor(*user, record)) throw NotLetIn("the second factor was changed during login. Log in again");
+    if (!user || user->password != proven) throw AuthenticationFailed("the password was changed during login. Log in again");
+    if (!passes_second_factor(*user, record))
+      throw AuthenticationFailed("the second factor was changed during login. Log in again");
     record.version = user->version();
     who = session_principal(users, *user, hash, record.at + settings_.session_ns);
   });
@@ -231,7 +232,7 @@ std::optional<Principal> Users::by_token(std::string_view token) {
   return std::nullopt;
 }
 
-bool Users::still_in(const Principal& who) {
+bool Users::is_still_authorized(const Principal& who) {
   const Directory users = directory();
   if (!is_valid(*users, who)) return false;
   const StoredUser& user = existing_user(*users, who.name);
@@ -258,7 +259,7 @@ void Users::log_out(const Principal& who, const std::string& address) {
 
 // ---- Passwords
 
-void Users::refuse_in_pause(const std::string& name, const std::string& address) {
+void Users::refuse_if_throttled(const std::string& name, const std::string& address) {
   const std::scoped_lock lock(mutex_);
   const std::int64_t pause_s = pauses_.pause_s(name, address, now());
   if (pause_s > 0)
@@ -274,13 +275,13 @@ PasswordHash Users::hashed(std::string_view password) {
 
 // Returns the hash that the password matched. An unknown name takes as long as a known one.
 PasswordHash Users::verify_password(const std::string& name, std::string_view password, const std::string& address) {
-  refuse_in_pause(name, address);  // checked first, so that a throttled login is not queued
+  refuse_if_throttled(name, address);  // checked first, so that a throttled login is not queued
   const Directory users = directory();
   const StoredUser* person = users->find(name);
   const PasswordHash& password_hash = person && person->password ? *person->password : dummy_hash_;
   {
     const HashingLock hashing(*this);
-    refuse_in_pause(name, address);  // the logins that were ahead in the queue may have failed
+    refuse_if_throttled(name, address);  // the logins that were ahead in the queue may have failed
     const bool matches = is_password(password, password_hash);
     const std::scoped_lock lock(mutex_);
     if (matches) {
@@ -291,11 +292,11 @@ PasswordHash Users::verify_password(const std::string& name, std::string_view pa
     failures_.add(person ? std::optional(name) : std::nullopt, address, now());
   }
   record_failed_logins();
-  throw NotLetIn("incorrect username or password. If you forgot the password, ask an operator to reset it");
+  throw AuthenticationFailed("incorrect username or password. If you forgot the password, ask an operator to reset it");
 }
 
-Users::LetIn Users::log_in(const std::string& name, std::string_view password, const std::string& address,
-                           std::string_view code) {
+Users::LoginResult Users::log_in(const std::string& name, std::string_view password, const std::string& address,
+                                 std::string_view code) {
   const std::string bounded = name.substr(0, Symbol::length_max + 1);  // one extra byte keeps an overlong name invalid
   const PasswordHash proven = verify_password(bounded, password, address);
   return begin_session(bounded, proven, address, check_code(bounded, code, address));
@@ -308,13 +309,14 @@ void Users::change_password(const Principal& who, std::string_view old, std::str
   change.password = next;
   change.target = who.session;
   commit(std::move(change), {who, address}, [&](const UserDirectory& users, UserRecord&) {
-    if (users.find(who.name)->password != proven) throw NotLetIn("the password was changed by another request. Log in again");
+    if (users.find(who.name)->password != proven)
+      throw AuthenticationFailed("the password was changed by another request. Log in again");
   });
 }
 
 // ---- Creation of the first operator with a one-time setup token
 
-std::string Users::first_token() {
+std::string Users::create_setup_token() {
   if (directory()->operators() > 0) return {};
   std::string secret = fresh_secret();
   const std::scoped_lock lock(mutex_);
@@ -322,14 +324,14 @@ std::string Users::first_token() {
   return secret;
 }
 
-Users::LetIn Users::first(std::string_view token, const std::string& name, std::string_view password,
-                          const std::string& address) {
+Users::LoginResult Users::first(std::string_view token, const std::string& name, std::string_view password,
+                                const std::string& address) {
   if (!is_this_machine(address))
     throw Denied("the first operator cannot be created remotely. Open the setup link on the machine that runs the console");
   {
     const std::scoped_lock lock(mutex_);
     if (setup_token_hash_.empty() || setup_token_hash_ != hash_of_secret(token))
-      throw NotLetIn("this setup link was already used or is out of date. Restart the console to get a new link");
+      throw AuthenticationFailed("this setup link was already used or is out of date. Restart the console to get a new link");
   }
   const PasswordHash password_hash = hashed(password);
   UserRecord added = new_record(AuditEvent::user_added, name, "User " + name + " was added as the first operator.");

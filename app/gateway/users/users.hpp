@@ -28,11 +28,11 @@
 
 namespace tally {
 
-struct NotLetIn : Denied {  // authentication failed: a wrong name, password or setup token
+struct AuthenticationFailed : Denied {  // authentication failed: a wrong name, password or setup token
   using Denied::Denied;
 };
-struct CodeRequired : NotLetIn {  // the password is right, and the user has a second factor
-  using NotLetIn::NotLetIn;
+struct CodeRequired : AuthenticationFailed {  // the password is right, and the user has a second factor
+  using AuthenticationFailed::AuthenticationFailed;
 };
 struct TooManyLogins : TryAgain {
   TooManyLogins(const std::string& why, std::int64_t pause) : TryAgain(why), pause_s(pause) {}
@@ -71,10 +71,10 @@ struct Requester {
 
 class Users {
  public:
-  static constexpr std::size_t people_max = 1'000;
-  static constexpr std::size_t tokens_max = 32, sessions_max = UserDirectory::sessions_max;  // per user
-  static constexpr std::size_t password_min = 8, password_max = 1'024, what_max = 100;       // bytes
-  static constexpr std::size_t daily_changes_max = 200;                                      // per user; operators are exempt
+  static constexpr std::size_t console_users_max = 1'000;
+  static constexpr std::size_t tokens_max = 32, sessions_max = UserDirectory::sessions_max;          // per user
+  static constexpr std::size_t password_min = 8, password_max = 1'024, token_description_max = 100;  // bytes
+  static constexpr std::size_t daily_changes_max = 200;  // per user; operators are exempt
   // Total changes in the log. Beyond this limit, only changes that revoke access are accepted.
   static constexpr std::size_t changes_max = 200'000;
   static constexpr int waiting_max = 8;  // queued logins; passwords are hashed one at a time
@@ -96,21 +96,21 @@ class Users {
 
   // ---- Authentication (users.cpp). `address` is the client's, without its port.
 
-  struct LetIn {
+  struct LoginResult {
     Principal who;
     std::string cookie;  // the secret of the session
   };
   // `code` is a TOTP code or a recovery code.
-  LetIn log_in(const std::string& name, std::string_view password, const std::string& address, std::string_view code = {});
+  LoginResult log_in(const std::string& name, std::string_view password, const std::string& address, std::string_view code = {});
 
   // A single-use token that creates the first operator from this machine. Empty if there is an operator. Replaces the last one.
-  std::string first_token();
-  LetIn first(std::string_view token, const std::string& name, std::string_view password, const std::string& address);
+  std::string create_setup_token();
+  LoginResult first(std::string_view token, const std::string& name, std::string_view password, const std::string& address);
 
   std::optional<Principal> by_session(std::string_view cookie);
   std::optional<Principal> by_token(std::string_view token);
   // Whether the session or token is still valid. Streams call this, and it does not count as a use of the session.
-  bool still_in(const Principal& who);
+  bool is_still_authorized(const Principal& who);
 
   void log_out(const Principal& who, const std::string& address = {});
   void confirm_password(const Principal& who, std::string_view password, const std::string& address) {
@@ -232,8 +232,8 @@ class Users {
   void add_user(UserRecord record, const Requester& by, bool first_operator);
 
   Time expiry_of(const StoredSession& session);
-  LetIn begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
-                      const std::optional<std::string>& checked_factor = {});
+  LoginResult begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
+                            const std::optional<std::string>& checked_factor = {});
   void record_session_use(std::int64_t unrecorded_ns);
   void record_failed_logins();
   void queue_alert(Code rule, const std::string& subject, std::string text);
@@ -248,7 +248,7 @@ class Users {
   std::optional<std::string> check_code(const std::string& name, std::string_view code, const std::string& address);
   void change_second_factor(UserRecord change, const Principal& who, const Reauthentication& proof);
 
-  void refuse_in_pause(const std::string& name, const std::string& address);
+  void refuse_if_throttled(const std::string& name, const std::string& address);
   PasswordHash hashed(std::string_view password);
   PasswordHash verify_password(const std::string& name, std::string_view password, const std::string& address);
 

@@ -33,7 +33,7 @@ Problem problem_of(const std::exception& error) {
   if (const auto* pause = dynamic_cast<const TooManyLogins*>(&error))
     return {429, "Too many login attempts", why, {}, "again", static_cast<int>(pause->pause_s)};
   if (is_error_of_type<CodeRequired>(error)) return {401, "Code required", why, std::string(text_of(Code::CODE_REQUIRED))};
-  if (is_error_of_type<NotLetIn>(error)) return {401, "Unauthorized", why};
+  if (is_error_of_type<AuthenticationFailed>(error)) return {401, "Unauthorized", why};
   if (is_error_of_type<BadRequest, JsonError, NameError, TimeError>(error)) return {400, "Bad request", why};
   if (is_error_of_type<NotFound>(error)) return {404, "Not found", why};
   if (is_error_of_type<Denied>(error)) return {422, "Denied", why, rule_in(why)};

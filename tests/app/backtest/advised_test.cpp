@@ -28,7 +28,7 @@ class ModelBacktestFolder : public Place {
  public:
   ModelBacktestFolder() { write("side.yaml", rules); }
   Ended run(const SmallModel& model, const std::string& more = "") const {
-    const ModelHash hash = model.kept_in(path("models"));
+    const ModelHash hash = model.store_in_directory(path("models"));
     return run_named("calm=" + std::string(hash.text().substr(0, 12)), more);
   }
   Ended run_named(const std::string& model, const std::string& more = "") const {
@@ -95,7 +95,7 @@ TEST_CASE("A model that does not exist, or that applies to no strategy, is refus
   const ModelBacktestFolder folder;
   CHECK(folder.run_named("calm").code == 2);
   CHECK(folder.run_named("calm=0123").code == 5);
-  const ModelHash hash = SmallModel{}.kept_in(folder.path("models"));
+  const ModelHash hash = SmallModel{}.store_in_directory(folder.path("models"));
   const Ended other = folder.run_named("storm=" + std::string(hash.text()));
   CHECK(other.code == 2);
   CHECK(other.err.find("no strategy uses model 'storm'") != std::string::npos);

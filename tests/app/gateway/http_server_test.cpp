@@ -42,7 +42,7 @@ std::string raw_response_to(const LineSocket& socket, const std::string& text) {
 TEST_CASE("A WebSocket client that stops reading is disconnected, and blocks no other client") {
   std::atomic<int> open = 0;
   HttpServer::Bounds bounds;
-  bounds.deaf_seconds = 3;
+  bounds.write_timeout_seconds = 3;
   const HttpServer server(
       "127.0.0.1:0", std::nullopt, bounds,
       [](const HttpRequest&, const HttpServer::Respond& respond) {

@@ -74,7 +74,7 @@ TEST_CASE("A client that was away for longer than deletions are retained starts 
   watched.take({{"a", 1}});
   const WatchedRows::Place early = watched.place();
   CHECK(watched.knows(early));
-  for (std::size_t i = 0; i < WatchedRows::gone_max + 2; ++i) watched.take({{std::to_string(i), 1}});
+  for (std::size_t i = 0; i < WatchedRows::deleted_keys_max + 2; ++i) watched.take({{std::to_string(i), 1}});
   CHECK_FALSE(watched.knows(early));
   CHECK(watched.knows(watched.place()));
   CHECK_FALSE(watched.knows({8, watched.place().version}));

@@ -24,11 +24,14 @@ NodeHealth status_at(const std::string& node) {
   return {node, "cluster", {}, {account}};
 }
 
-boost::json::object notifier_report(const std::string& destination, const std::string& failure, bool tells_operator = true) {
+boost::json::object notifier_report(const std::string& destination, const std::string& failure, bool notifies_operator = true) {
   boost::json::object failures;
   failures[destination] = failure;
-  return {
-      {"account", "demo"}, {"cursor", ""}, {"failures", failures}, {"tells_operator", tells_operator}, {"has_announced", false}};
+  return {{"account", "demo"},
+          {"cursor", ""},
+          {"failures", failures},
+          {"tells_operator", notifies_operator},
+          {"has_announced", false}};
 }
 
 }  // namespace
@@ -101,7 +104,7 @@ TEST_CASE("If the leader cannot deliver notifications, the first standby that ca
     for (const char* node : {"a", "c"}) {
       NodeHealth health = status_at(node);
       health.deliveries = rows;
-      if (must_stand_in(health, "demo", "phone")) names += node;
+      if (must_take_over_delivery(health, "demo", "phone")) names += node;
     }
     return names;
   };

@@ -36,7 +36,8 @@ std::vector<Known> scaled_at_once(std::span<const AnchorBar> bars) {
   return stamped_values;
 }
 
-std::optional<training::SeesAhead> find_column_look_ahead(const training::ColumnMaker& make, std::span<const AnchorBar> bars) {
+std::optional<training::LookAheadFinding> find_column_look_ahead(const training::ColumnMaker& make,
+                                                                 std::span<const AnchorBar> bars) {
   return training::column_sees_ahead("column", make(bars), make, bars);
 }
 
@@ -66,5 +67,5 @@ TEST_CASE("A trailing mean has no look-ahead, nor does a centred mean with the c
 }
 
 TEST_CASE("Features written in the rule language have no look-ahead") {
-  CHECK_FALSE(training::features_see_ahead(test::usual_features(), test::planted_bars(1, 3'000, 0), {}));
+  CHECK_FALSE(training::find_feature_look_ahead(test::usual_features(), test::planted_bars(1, 3'000, 0), {}));
 }

@@ -80,33 +80,33 @@ TEST_CASE("TOTP codes match the SHA-1 vectors of RFC 6238") {
 TEST_CASE_METHOD(Identities, "A login with a second factor needs a current code, and each code works once") {
   const Principal other = log_in("ann"), own = log_in("ann");
   CHECK_THROWS_AS(users.enable_second_factor(own, {old_password, "", peer}, rfc_key, code(2)), Denied);
-  CHECK_THROWS_AS(users.enable_second_factor(own, {new_password, "", peer}, rfc_key, code()), NotLetIn);
+  CHECK_THROWS_AS(users.enable_second_factor(own, {new_password, "", peer}, rfc_key, code()), AuthenticationFailed);
   const std::vector<std::string> recovery = enrol(own);
-  CHECK(users.still_in(own));
-  CHECK_FALSE(users.still_in(other));
+  CHECK(users.is_still_authorized(own));
+  CHECK_FALSE(users.is_still_authorized(other));
   CHECK_THROWS_AS(log_in("ann"), CodeRequired);
-  CHECK_THROWS_AS(log_in("ann", code()), NotLetIn);
+  CHECK_THROWS_AS(log_in("ann", code()), AuthenticationFailed);
   wait(300);
-  for (const int steps : {-2, 2}) CHECK_THROWS_AS(log_in("ann", code(steps)), NotLetIn);
+  for (const int steps : {-2, 2}) CHECK_THROWS_AS(log_in("ann", code(steps)), AuthenticationFailed);
   for (const std::string& valid : {code(-1), code(), code(1), recovery.at(0), recovery.at(9)}) {
-    CHECK(users.still_in(log_in("ann", valid)));
-    CHECK_THROWS_AS(log_in("ann", valid), NotLetIn);
+    CHECK(users.is_still_authorized(log_in("ann", valid)));
+    CHECK_THROWS_AS(log_in("ann", valid), AuthenticationFailed);
   }
   CHECK_THROWS_AS(enrol(own), CodeRequired);
   const auto replaced = users.enable_second_factor(own, {old_password, recovery.at(1), peer}, rfc_key, code());
-  CHECK_THROWS_AS(users.disable_second_factor(own, {old_password, recovery.at(2), peer}), NotLetIn);
+  CHECK_THROWS_AS(users.disable_second_factor(own, {old_password, recovery.at(2), peer}), AuthenticationFailed);
   users.disable_second_factor(own, {old_password, replaced.at(0), peer});
   CHECK_NOTHROW(log_in("ann"));
 }
 
 TEST_CASE_METHOD(Identities, "Five incorrect codes pause the login, also after a restart and from another address") {
   enrol(log_in("ann"));
-  for (int attempt = 0; attempt < 5; ++attempt) CHECK_THROWS_AS(log_in("ann", "000000"), NotLetIn);
+  for (int attempt = 0; attempt < 5; ++attempt) CHECK_THROWS_AS(log_in("ann", "000000"), AuthenticationFailed);
   for (const int minutes : {1, 2, 4, 8, 16, 32, 60, 60}) {
     wait(minutes * 60 - 1);
     CHECK_THROWS_AS(Users(data, settings()).log_in("ann", old_password, "10.9.9.9", code()), TooManyLogins);
     wait(1);
-    CHECK_THROWS_AS(log_in("ann", "000000"), NotLetIn);
+    CHECK_THROWS_AS(log_in("ann", "000000"), AuthenticationFailed);
   }
   wait(3'600);
   CHECK_NOTHROW(log_in("ann", code()));
@@ -116,13 +116,13 @@ TEST_CASE_METHOD(Identities, "An account requires a second factor of its own use
   users.add("bob", Role::investor, "bob", old_password, "test", "other");
   const Principal session = log_in("ann"), token = *users.by_token(users.make_token("ann", {"script"}, "test").secret);
   users.submit({.kind = Change::require_second_factor, .account = "main"}, "test");
-  CHECK_FALSE(users.still_in(session));
-  CHECK(users.still_in(token));
+  CHECK_FALSE(users.is_still_authorized(session));
+  CHECK(users.is_still_authorized(token));
   CHECK(log_in("ada").needs_second_factor);
   CHECK_FALSE(log_in("bob").needs_second_factor);
   CHECK_THROWS_WITH(enrol(token), ContainsSubstring("API token"));
   enrol(session);
-  CHECK(users.still_in(session));
+  CHECK(users.is_still_authorized(session));
   CHECK_THROWS_WITH(users.disable_second_factor(session, {old_password, code(1), peer}), ContainsSubstring("requires"));
 }
 
@@ -140,14 +140,14 @@ TEST_CASE_METHOD(Identities, "A link sets a password once, and becomes invalid i
   SECTION("new role") { users.change_role("cy", Role::investor, "ann", "test"); }
   SECTION("new password") { users.set_password("cy", old_password, "test"); }
   SECTION("issuer demoted") { users.change_role("ada", Role::auditor, "", "test"); }
-  CHECK_THROWS_AS(use(link), NotLetIn);
+  CHECK_THROWS_AS(use(link), AuthenticationFailed);
 }
 
 TEST_CASE_METHOD(Identities, "A reset ends the sessions, and removes the second factor only on request") {
   const Principal session = log_in("ann");
   enrol(session);
   use(users.submit({Change::reset_password, "ann"}, "test").link);
-  CHECK_FALSE(users.still_in(session));
+  CHECK_FALSE(users.is_still_authorized(session));
   CHECK_THROWS_AS(users.log_in("ann", new_password, peer), CodeRequired);
   use(users.submit({Change::reset_password_and_second_factor, "ann"}, "test").link);
   CHECK(users.log_in("ann", new_password, peer).who.account == "main");
@@ -174,7 +174,7 @@ TEST_CASE_METHOD(Identities, "If a second approval is required, neither operator
     CHECK((requested.code + approved.link).empty());
     CHECK_THROWS_AS(users.approve(requested.request, ben), NotFound);
     CHECK_THROWS_WITH(use(requested.link), ContainsSubstring("confirmation code"));
-    if (change.kind == Change::change_role) CHECK_THROWS_AS(log_in("aud"), NotLetIn);
+    if (change.kind == Change::change_role) CHECK_THROWS_AS(log_in("aud"), AuthenticationFailed);
     use(requested.link, approved.code);
     CHECK_NOTHROW(users.log_in(change.user, new_password, peer));
   }
@@ -225,7 +225,7 @@ TEST_CASE_METHOD(Identities, "A login without an account gets the only candidate
     CHECK_FALSE(may_access(before, "main"));
     candidates = {"main"};
     CHECK(users.by_token(token)->account == "main");
-    CHECK_FALSE(users.still_in(before));
+    CHECK_FALSE(users.is_still_authorized(before));
     candidates = {"other"};
     CHECK(users.by_token(token)->account == "main");
   }
@@ -244,7 +244,7 @@ TEST_CASE_METHOD(Identities, "After a partition, a link has worked once and a lo
   remote_users.use_link(link, "", old_password, peer);
   const Principal session = remote_users.log_in("ann", old_password, peer).who;
   replicate(data, remote_data);
-  CHECK_FALSE(remote_users.still_in(session));
+  CHECK_FALSE(remote_users.is_still_authorized(session));
   CHECK_NOTHROW(remote_users.log_in("cy", new_password, peer));
 }
 
@@ -291,7 +291,8 @@ TEST_CASE_METHOD(Identities, "Incorrect codes and a login that fits several acco
   const std::future<void> migrated = looked_up.get_future();
   {
     Users console(data, watched);
-    for (int attempt = 0; attempt < 5; ++attempt) CHECK_THROWS_AS(console.log_in("ann", old_password, peer, "000000"), NotLetIn);
+    for (int attempt = 0; attempt < 5; ++attempt)
+      CHECK_THROWS_AS(console.log_in("ann", old_password, peer, "000000"), AuthenticationFailed);
     migrated.wait_for(std::chrono::seconds(60));
   }
   CHECK_THAT(alerts["CODE_FAILED"], ContainsSubstring("revoke"));

@@ -56,9 +56,9 @@ TEST_CASE("Failed logins from other addresses do not lock a user out of a known 
 }
 
 TEST_CASE("IPv6 addresses in one /64 prefix count as one address") {
-  CHECK(household_of("2001:db8:1:2:3::4") == household_of("2001:db8:1:2:ffff::"));
-  CHECK(household_of("2001:db8:1:2::1") != household_of("2001:db8:1:3::1"));
-  CHECK(household_of("10.0.0.1") != household_of("10.0.0.2"));
+  CHECK(client_network_of("2001:db8:1:2:3::4") == client_network_of("2001:db8:1:2:ffff::"));
+  CHECK(client_network_of("2001:db8:1:2::1") != client_network_of("2001:db8:1:3::1"));
+  CHECK(client_network_of("10.0.0.1") != client_network_of("10.0.0.2"));
   CHECK(is_this_machine("127.0.0.1"));
   CHECK(is_this_machine("127.8.0.1"));
   CHECK(is_this_machine("::1"));
@@ -118,7 +118,7 @@ TEST_CASE("Known and unknown names are throttled alike, and no password is check
   std::optional<Users> people(std::in_place, DataDirectory{directory.path()}, settings);
   people->add("ada", Role::operator_, "", "correct horse", "test");
   for (const std::string name : {"ada", "zoe"}) {
-    for (int i = 0; i < 3; ++i) CHECK_THROWS_AS(people->log_in(name, "wrong horse", "10.0.0.7"), NotLetIn);
+    for (int i = 0; i < 3; ++i) CHECK_THROWS_AS(people->log_in(name, "wrong horse", "10.0.0.7"), AuthenticationFailed);
     try {
       people->log_in(name, "correct horse", "10.0.0.7");
       FAIL("let in");
@@ -150,7 +150,7 @@ TEST_CASE("Concurrent logins share one attempt limit") {
     guesses.emplace_back([&] {
       try {
         people.log_in("ada", "wrong horse", "10.0.0.7");
-      } catch (const NotLetIn&) {
+      } catch (const AuthenticationFailed&) {
         ++wrong;
       } catch (const TooManyLogins&) {
         ++paused;

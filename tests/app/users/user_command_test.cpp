@@ -66,7 +66,7 @@ TEST_CASE("Users are added and removed by command, and a console sees the change
   CHECK(user("add ada --role operator" + user.with_password()).out ==
         "User ada has the role operator and logs in with a password.\n");
   Users console(user.data());
-  const Users::LetIn in = console.log_in("ada", "correct horse", "127.0.0.1");
+  const Users::LoginResult in = console.log_in("ada", "correct horse", "127.0.0.1");
   CHECK(user("remove ada").code == exit_denied);
   CHECK(user("add eve --role operator" + user.with_password()).code == exit_done);
   CHECK(user("remove ada").code == exit_done);

@@ -68,7 +68,7 @@ std::string state_of(Users& people) {
 TEST_CASE("A user who was removed gains nothing at a node that did not know it yet") {
   Replicas nodes;
   nodes[0].remove("eve", "test");
-  const Users::LetIn eve = nodes[2].log_in("eve", password, client);
+  const Users::LoginResult eve = nodes[2].log_in("eve", password, client);
   nodes[2].add("spare", Role::operator_, "", password, {eve.who, client});
   const auto token = nodes[2].make_token("ada", {"for later", 30}, {eve.who, client});
   const auto spare = nodes[2].make_token("spare", {"too", 30}, {nodes[2].log_in("spare", password, client).who, client});
@@ -89,7 +89,7 @@ TEST_CASE("A revocation reaches tokens and sessions of another partition, whatev
   nodes[0].revoke_token("eve", parent.token.id, "test");
   nodes[0].set_password("ada", "battery staple", "test");
   const auto child = nodes[2].make_token("eve", {"child", 30}, {*nodes[2].by_token(parent.secret), client});
-  const Users::LetIn ada = nodes[2].log_in("ada", password, client);
+  const Users::LoginResult ada = nodes[2].log_in("ada", password, client);
   nodes[2].change_password(ada.who, password, "chosen by a thief", client);
   nodes.heal();
   CHECK_FALSE(nodes[2].by_token(child.secret));
@@ -105,7 +105,7 @@ TEST_CASE("If two nodes add one name with different roles, the lesser role appli
   nodes[1].add("bob", Role::investor, "bob", "battery staple", "test");
   nodes.heal();
   CHECK_FALSE(nodes[0].by_token(token.secret));
-  CHECK_THROWS_AS(nodes[0].log_in("bob", password, client), NotLetIn);
+  CHECK_THROWS_AS(nodes[0].log_in("bob", password, client), AuthenticationFailed);
   CHECK(nodes[0].log_in("bob", "battery staple", client).who.role == Role::investor);
 }
 
@@ -156,7 +156,7 @@ TEST_CASE("A write that a crash cut short is ignored, and the next write replace
 
 TEST_CASE("Old logins move to the archive, do not return from another node, and reopen no session") {
   Replicas nodes;
-  const Users::LetIn eve = nodes[0].log_in("eve", password, client);
+  const Users::LoginResult eve = nodes[0].log_in("eve", password, client);
   nodes[0].log_out(eve.who);
   for (int i = 0; i < 12; ++i) nodes[0].log_in("ada", password, client);
   const UserLog::Contents complete = nodes[0].directory()->log();

@@ -60,21 +60,21 @@ unsigned mode_of(const std::filesystem::path& file) {
 
 TEST_CASE("A login with name and password returns the user's identity and role") {
   UsersFixture fixture;
-  const Users::LetIn in = fixture.people->log_in("bea", valid_password, remote_client_address);
+  const Users::LoginResult in = fixture.people->log_in("bea", valid_password, remote_client_address);
   CHECK(in.who.role == Role::investor);
   CHECK(in.who.of == "bea");
   const auto who = fixture.people->by_session(in.cookie);
   REQUIRE(who);
   CHECK(who->name == "bea");
   CHECK(who->session == in.who.session);
-  CHECK(fixture.people->still_in(*who));
+  CHECK(fixture.people->is_still_authorized(*who));
   CHECK_FALSE(fixture.people->by_session(in.cookie + "0"));
   CHECK_FALSE(fixture.people->by_session(in.who.session));
   CHECK_FALSE(fixture.people->by_session(""));
   CHECK_FALSE(fixture.people->by_token(in.cookie));
   fixture.people->log_out(*who);
   CHECK_FALSE(fixture.people->by_session(in.cookie));
-  CHECK_FALSE(fixture.people->still_in(*who));
+  CHECK_FALSE(fixture.people->is_still_authorized(*who));
 }
 
 TEST_CASE("A wrong name and a wrong password get the same refusal") {
@@ -83,7 +83,7 @@ TEST_CASE("A wrong name and a wrong password get the same refusal") {
   const auto refusal = [&](const char* name, std::string_view password) {
     try {
       fixture.people->log_in(name, password, remote_client_address);
-    } catch (const NotLetIn& error) {
+    } catch (const AuthenticationFailed& error) {
       return std::string(error.what());
     }
     return std::string("let in");
@@ -113,7 +113,7 @@ TEST_CASE("Neither the user file nor the audit log contains a secret, and only t
   const std::string cookie = fixture.people->log_in("bea", valid_password, remote_client_address).cookie;
   const std::string token = fixture.people->make_token("ada", {"backups", 30}, "ada").secret;
   CHECK_THROWS_AS(fixture.people->log_in("hunter2hunter2", "x", remote_client_address),
-                  NotLetIn);  // a password where the name belongs
+                  AuthenticationFailed);  // a password where the name belongs
   const std::string text = read_file(fixture.file());
   REQUIRE(fixture.audited("login_failed").size() == 1);
   for (const std::string& secret : {std::string(valid_password), cookie, token, token.substr(6), std::string("hunter2hunter2")})
@@ -139,9 +139,9 @@ TEST_CASE("A session has an idle timeout and a maximum lifetime") {
   const auto who = fixture.people->by_session(other);
   REQUIRE(who);
   fixture.now = fixture.now + 11 * hour;
-  CHECK(fixture.people->still_in(*who));  // this check does not reset the idle timeout
+  CHECK(fixture.people->is_still_authorized(*who));  // this check does not reset the idle timeout
   fixture.now = fixture.now + hour;
-  CHECK_FALSE(fixture.people->still_in(*who));
+  CHECK_FALSE(fixture.people->is_still_authorized(*who));
   CHECK_FALSE(fixture.people->by_session(other));
 }
 
@@ -179,9 +179,9 @@ TEST_CASE("Changes by another process take effect at once") {
   SECTION("a removal ends sessions and tokens") {
     other->remove("bea", "root");
     CHECK_FALSE(fixture.people->by_session(bea.cookie));
-    CHECK_FALSE(fixture.people->still_in(bea.who));
+    CHECK_FALSE(fixture.people->is_still_authorized(bea.who));
     CHECK_FALSE(fixture.people->by_token(token));
-    CHECK_THROWS_AS(fixture.people->log_in("bea", valid_password, remote_client_address), NotLetIn);
+    CHECK_THROWS_AS(fixture.people->log_in("bea", valid_password, remote_client_address), AuthenticationFailed);
   }
   SECTION("a role change ends sessions and tokens") {
     other->change_role("bea", Role::auditor, "", "root");
@@ -193,7 +193,7 @@ TEST_CASE("Changes by another process take effect at once") {
     other->set_password("bea", "battery staple", "root");
     CHECK_FALSE(fixture.people->by_session(bea.cookie));
     CHECK(fixture.people->by_token(token));
-    CHECK_THROWS_AS(fixture.people->log_in("bea", valid_password, remote_client_address), NotLetIn);
+    CHECK_THROWS_AS(fixture.people->log_in("bea", valid_password, remote_client_address), AuthenticationFailed);
     CHECK_NOTHROW(fixture.people->log_in("bea", "battery staple", remote_client_address));
   }
   SECTION("the change is in the audit log") {
@@ -244,7 +244,7 @@ TEST_CASE("A token has at most its owner's rights, until it expires or is revoke
 
   fixture.now = fixture.now + 2 * ns_per_day;
   CHECK_FALSE(people.by_token(hook.secret));
-  CHECK_FALSE(people.still_in(*who));
+  CHECK_FALSE(people.is_still_authorized(*who));
   CHECK_THROWS_AS(people.revoke_token("ada", own.token.id, "ada"), NotFound);  // it is bea's
   people.revoke_token("bea", own.token.id, "ada");
   CHECK_FALSE(people.by_token(own.secret));
@@ -254,25 +254,25 @@ TEST_CASE("A token has at most its owner's rights, until it expires or is revoke
 
 TEST_CASE("The setup link for the first operator works once, only locally, and only while there is no operator") {
   UsersFixture fixture;
-  CHECK(fixture.people->first_token().empty());
+  CHECK(fixture.people->create_setup_token().empty());
   TemporaryDirectory fresh;
   Users people({fresh.path()}, {{4, 1, 1}});
-  const std::string old = people.first_token(), token = people.first_token();
+  const std::string old = people.create_setup_token(), token = people.create_setup_token();
   REQUIRE(token.size() == 64);
   CHECK_THROWS_AS(people.first(token, "ada", valid_password, remote_client_address), Denied);
-  CHECK_THROWS_AS(people.first(old, "ada", valid_password, local_client_address), NotLetIn);
-  CHECK_THROWS_AS(people.first("", "ada", valid_password, local_client_address), NotLetIn);
+  CHECK_THROWS_AS(people.first(old, "ada", valid_password, local_client_address), AuthenticationFailed);
+  CHECK_THROWS_AS(people.first("", "ada", valid_password, local_client_address), AuthenticationFailed);
   CHECK_THROWS_AS(people.first(token, "ada", "short", local_client_address), BadRequest);  // the link stays valid
   const auto in = people.first(token, "ada", valid_password, "::1");
   CHECK(people.by_session(in.cookie)->role == Role::operator_);
-  CHECK_THROWS_AS(people.first(token, "eve", valid_password, local_client_address), NotLetIn);
-  CHECK(people.first_token().empty());
+  CHECK_THROWS_AS(people.first(token, "eve", valid_password, local_client_address), AuthenticationFailed);
+  CHECK(people.create_setup_token().empty());
 }
 
 TEST_CASE("The setup link becomes invalid when an operator is created another way") {
   TemporaryDirectory fresh;
   Users people({fresh.path()}, {{4, 1, 1}});
-  const std::string token = people.first_token();
+  const std::string token = people.create_setup_token();
   Users({fresh.path()}, {{4, 1, 1}}).add("ada", Role::operator_, "", valid_password, "root");
   CHECK_THROWS_AS(people.first(token, "eve", valid_password, local_client_address), Denied);
   CHECK(people.list().size() == 1);
@@ -282,7 +282,8 @@ TEST_CASE("Changing your own password needs the old one, and ends your other ses
   UsersFixture fixture;
   const auto desk = fixture.people->log_in("bea", valid_password, remote_client_address),
              phone = fixture.people->log_in("bea", valid_password, remote_client_address);
-  CHECK_THROWS_AS(fixture.people->change_password(desk.who, "wrong horse", "battery staple", remote_client_address), NotLetIn);
+  CHECK_THROWS_AS(fixture.people->change_password(desk.who, "wrong horse", "battery staple", remote_client_address),
+                  AuthenticationFailed);
   CHECK_THROWS_AS(fixture.people->change_password(desk.who, valid_password, "short", remote_client_address), BadRequest);
   fixture.people->change_password(desk.who, valid_password, "battery staple", remote_client_address);
   CHECK(fixture.people->by_session(desk.cookie));
@@ -343,7 +344,7 @@ TEST_CASE("Revoking a token revokes the tokens that were created with it, for an
   CHECK_FALSE(people.by_token(child.secret));
   CHECK_FALSE(people.by_token(grandchild.secret));
   CHECK(people.by_token(other.secret));
-  CHECK_THROWS_AS(people.make_token("bea", {"late", 1}, authenticated_earlier), NotLetIn);
+  CHECK_THROWS_AS(people.make_token("bea", {"late", 1}, authenticated_earlier), AuthenticationFailed);
 }
 
 TEST_CASE("An investor cannot fill the user log, and can always revoke") {
@@ -370,7 +371,8 @@ TEST_CASE("Only many failed logins raise an alert") {
     people.log_in("ada", valid_password, local_client_address);
     for (int i = 0; i < 12; ++i) {
       if (i == 11) seconds += 600;
-      CHECK_THROWS_AS(people.log_in("user" + std::to_string(i), valid_password, "10.0.0." + std::to_string(i)), NotLetIn);
+      CHECK_THROWS_AS(people.log_in("user" + std::to_string(i), valid_password, "10.0.0." + std::to_string(i)),
+                      AuthenticationFailed);
     }
   }
   REQUIRE(alerts.size() == 1);
@@ -390,7 +392,7 @@ TEST_CASE("A damaged user file blocks all logins, gives a remedy, and is left un
     CHECK_THROWS_AS(fixture.people->by_session(cookie), Damaged);
     CHECK_THROWS_AS(fixture.people->log_in("ada", valid_password, local_client_address), Damaged);
     CHECK_THROWS_AS(fixture.people->add("eve", Role::auditor, "", valid_password, "ada"), Damaged);
-    CHECK_THROWS_WITH(fixture.people->first_token(), ContainsSubstring("users.log") && ContainsSubstring("from a backup"));
+    CHECK_THROWS_WITH(fixture.people->create_setup_token(), ContainsSubstring("users.log") && ContainsSubstring("from a backup"));
     CHECK(read_file(fixture.file()) == damaged);
   }
   write_private_file_atomically(fixture.file(), intact);
@@ -406,10 +408,10 @@ TEST_CASE("Concurrent logins, logouts, queries and changes each see their own ef
     threads.emplace_back([&, name = "p" + std::to_string(i)] {
       busy->add(name, Role::investor, name, valid_password, "test");
       for (int round = 0; round < 5; ++round) {
-        const Users::LetIn in = busy->log_in(name, valid_password, local_client_address);
+        const Users::LoginResult in = busy->log_in(name, valid_password, local_client_address);
         const auto token = busy->make_token(name, {"export", 1}, name);
         const auto who = busy->by_session(in.cookie);
-        if (!who || who->of != name || !busy->still_in(*who) || !busy->by_token(token.secret)) ++wrong;
+        if (!who || who->of != name || !busy->is_still_authorized(*who) || !busy->by_token(token.secret)) ++wrong;
         busy->revoke_token(name, token.token.id, name);
         busy->log_out(in.who);
         if (busy->by_session(in.cookie) || busy->by_token(token.secret)) ++wrong;

@@ -41,7 +41,7 @@ struct SmallModel {
     return advice::Model::write(facts, definition, 0, {tree}, steps, deciles);
   }
   // Stores the model file in `directory` and returns its hash.
-  ModelHash kept_in(const std::filesystem::path& directory) const { return keep_model(directory, bytes()); }
+  ModelHash store_in_directory(const std::filesystem::path& directory) const { return keep_model(directory, bytes()); }
   advice::ModelPtr model() const { return advice::Model::read(bytes(), ModelHash(std::string(64, 'a'))); }
 };
 

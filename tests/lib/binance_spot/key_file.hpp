@@ -29,7 +29,7 @@ class KeyFile {
 
   const std::string& file() const { return file_; }
 
-  bool signed_it(const std::string& payload, const std::string& base64) const {
+  bool is_valid_signature(const std::string& payload, const std::string& base64) const {
     std::array<unsigned char, 96> signature{};
     if (base64.size() != 88) return false;
     EVP_DecodeBlock(signature.data(), reinterpret_cast<const unsigned char*>(base64.data()), 88);

@@ -35,7 +35,7 @@ class LoopbackRig : public Rig {
         server_(authority_.host("localhost"), venue),
         desk_(wall_now) {
     venue.verify = [this](const std::string& payload, const std::string& signature) {
-      return key_.signed_it(payload, signature);
+      return key_.is_valid_signature(payload, signature);
     };
     const auto ca_file = directory_.path() / "ca.pem";
     std::ofstream(ca_file) << authority_.certificate();

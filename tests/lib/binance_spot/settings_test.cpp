@@ -60,8 +60,8 @@ TEST_CASE("A key file is refused if others can read it, and its content is never
   const test::KeyFile key(directory.path());
   const auto read = read_binance_key(key.file());
   CHECK(read.name == "testkey1");
-  CHECK(key.signed_it("some text", read.sign("some text")));
-  CHECK_FALSE(key.signed_it("another text", read.sign("some text")));
+  CHECK(key.is_valid_signature("some text", read.sign("some text")));
+  CHECK_FALSE(key.is_valid_signature("another text", read.sign("some text")));
   std::filesystem::permissions(key.file(), std::filesystem::perms::group_read, std::filesystem::perm_options::add);
   CHECK_THAT(refusal_of(key.file()), ContainsSubstring("chmod 600"));
   CHECK_THAT(refusal_of(directory.path() / "none"), ContainsSubstring("No such file"));
@@ -78,7 +78,9 @@ TEST_CASE("The check reports what is missing and how to fix it, and leaves no or
   const std::string ca_file = (directory.path() / "ca.pem").string();
   std::ofstream(ca_file) << authority.certificate();
   test::SpotVenue venue;
-  venue.verify = [&](const std::string& payload, const std::string& signature) { return key.signed_it(payload, signature); };
+  venue.verify = [&](const std::string& payload, const std::string& signature) {
+    return key.is_valid_signature(payload, signature);
+  };
   venue.misbehave([](test::Misbehaviour& bad) {
     bad.clock_ahead_ms = 90'000;
     bad.fees_in_bnb = true;

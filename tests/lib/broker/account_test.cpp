@@ -3,8 +3,8 @@
 #include "examples/own_broker/line_adapter.hpp"
 #include "examples/own_broker/line_exchange.hpp"
 #include "node/broker/broker_process.hpp"
-#include "tests/lib/broker/account_of_broker.hpp"
-#include "tests/lib/broker/desk_with_door.hpp"
+#include "tests/lib/broker/broker_connected_account.hpp"
+#include "tests/lib/broker/listening_desk.hpp"
 
 using namespace tally;
 
@@ -34,36 +34,36 @@ struct LineBroker {
 
 TEST_CASE("Positions match the broker's through a purchase, a sale and a bust, with fees in kind") {
   LineBroker broker;
-  AccountOfBroker account(broker.process->address());
+  BrokerConnectedAccount account(broker.process->address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
-  AccountOfBroker::show_price(broker.process->address(), btc, "42000");
+  BrokerConnectedAccount::show_price(broker.process->address(), btc, "42000");
   REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
   account.fund(btc);
   const auto same = [&] { return account.held(btc) == broker.exchange.position("BTC"); };
   account.wish(btc, 1);
   REQUIRE(eventually([&] { return broker.exchange.position("BTC") > Quantity{} && same(); }));
   CHECK(account.held(btc).units() % Quantity::parse("0.001").units() != 0);  // the fee in kind left a fractional lot
-  CHECK(account.compares_clean());
+  CHECK(account.reconciles_cleanly());
   const Quantity bought = account.held(btc);
   account.wish(btc, 0);
   REQUIRE(eventually([&] { return broker.exchange.position("BTC") < bought && same(); }));
-  CHECK(account.compares_clean());
+  CHECK(account.reconciles_cleanly());
   broker.exchange.bust_last();
   REQUIRE(eventually([&] { return !account.all<FillCorrected>().empty() && same(); }));
   CHECK(account.all<FillCorrected>().size() == 1);
   CHECK(account.all<FillCorrected>().front().by.text() == "venue");
-  CHECK(account.compares_clean());
+  CHECK(account.reconciles_cleanly());
   CHECK_FALSE(account.node().venue_is_simulated());
 }
 
 TEST_CASE("Fills during the node's downtime are booked after its restart, including the fee in kind") {
-  DeskWithDoor broker;
+  ListeningDesk broker;
   const auto journal = std::make_shared<MemoryJournal>();
   ClientOrderId order;
   {
-    AccountOfBroker account(broker.server.address(), journal);
+    BrokerConnectedAccount account(broker.server.address(), journal);
     REQUIRE(eventually([&] { return account.compared() > 0; }));
-    AccountOfBroker::show_price(broker.server.address(), btc, "42000");
+    BrokerConnectedAccount::show_price(broker.server.address(), btc, "42000");
     REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
     account.fund(btc);
     account.wish(btc, 1);
@@ -75,16 +75,16 @@ TEST_CASE("Fills during the node's downtime are booked after its restart, includ
       {}, trade_of(std::string(order.text()).c_str(), "t-1", quantity.text().c_str()), Quantity::parse("0.0001"), {}, {}};
   trade.trade.last_price = Price::whole(42'000);
   broker.desk->node.say({trade});
-  AccountOfBroker account(broker.server.address(), journal);
+  BrokerConnectedAccount account(broker.server.address(), journal);
   REQUIRE(eventually([&] { return account.held(btc) == quantity - Quantity::parse("0.0001"); }));
-  CHECK(account.compares_clean());
+  CHECK(account.reconciles_cleanly());
   CHECK(account.all<DriftDetected>().empty());
 }
 
 TEST_CASE("When the broker reconnects, the account reconciles on its existing session") {
-  DeskWithDoor broker(std::make_unique<DeskAtHome>());
+  ListeningDesk broker(std::make_unique<InProcessDesk>());
   broker.desk->node.go_live("ada", "a test");
-  AccountOfBroker account(broker.server.address());
+  BrokerConnectedAccount account(broker.server.address());
   REQUIRE(eventually([&] { return !account.all<VenueStateReported>().empty(); }));  // the broker is not connected yet
   CHECK_FALSE(account.all<VenueStateReported>().front().complete);
   CHECK(account.compared() == 0);
@@ -101,10 +101,10 @@ TEST_CASE("When the broker reconnects, the account reconciles on its existing se
 }
 
 TEST_CASE("An order is rejected with the reason if the broker is disconnected or in dry-run mode") {
-  DeskWithDoor broker;
-  AccountOfBroker account(broker.server.address());
+  ListeningDesk broker;
+  BrokerConnectedAccount account(broker.server.address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
-  AccountOfBroker::show_price(broker.server.address(), spy, "475");
+  BrokerConnectedAccount::show_price(broker.server.address(), spy, "475");
   REQUIRE(eventually([&] { return account.node().market().mark(spy).has_value(); }));
   account.fund(spy);
   broker.desk->node.connected(false, "the line is cut");
@@ -115,7 +115,7 @@ TEST_CASE("An order is rejected with the reason if the broker is disconnected or
 }
 
 TEST_CASE("The broker's instrument data reaches an account that logs in later") {
-  DeskWithDoor broker;
+  ListeningDesk broker;
   InstrumentReported bounds;
   bounds.product = spy;
   bounds.lot = Quantity::whole(1);
@@ -123,13 +123,13 @@ TEST_CASE("The broker's instrument data reaches an account that logs in later") 
   broker.desk->node.say({bounds});
   broker.desk->node.say({bounds});  // the daily repeat of an unchanged report
   CHECK(broker.desk->all<InstrumentReported>().size() == 1);
-  AccountOfBroker account(broker.server.address());
+  BrokerConnectedAccount account(broker.server.address());
   REQUIRE(eventually([&] { return account.all<InstrumentReported>().size() == 1; }));
 }
 
 TEST_CASE("A revision of an unknown trade raises an alert") {
-  DeskWithDoor broker;
-  AccountOfBroker account(broker.server.address());
+  ListeningDesk broker;
+  BrokerConnectedAccount account(broker.server.address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
   TradeRevisionReported bust;
   bust.order = ClientOrderId("somebody's");
@@ -144,10 +144,10 @@ TEST_CASE("A revision of an unknown trade raises an alert") {
 }
 
 TEST_CASE("A trade's fractional lot is reported when the trade is corrected, and removed when it is busted") {
-  DeskWithDoor broker;
-  AccountOfBroker account(broker.server.address());
+  ListeningDesk broker;
+  BrokerConnectedAccount account(broker.server.address());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
-  AccountOfBroker::show_price(broker.server.address(), btc, "42000");
+  BrokerConnectedAccount::show_price(broker.server.address(), btc, "42000");
   REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
   account.fund(btc);
   account.wish(btc, 1);
@@ -169,7 +169,7 @@ TEST_CASE("A trade's fractional lot is reported when the trade is corrected, and
     return std::ranges::count(account.all<AlertTriggered>(), RuleId("CORRECTED_IN_PART"), &AlertTriggered::rule);
   };
   CHECK(report_count() == 1);
-  CHECK_FALSE(account.compares_clean());  // the broker process resends its reports
+  CHECK_FALSE(account.reconciles_cleanly());  // the broker process resends its reports
   CHECK(report_count() == 1);
 
   revision.revision = ExecutionId("r-2");
@@ -181,7 +181,7 @@ TEST_CASE("A trade's fractional lot is reported when the trade is corrected, and
 }
 
 TEST_CASE("A broker process refuses the login of another account") {
-  DeskWithDoor broker;
+  ListeningDesk broker;
   RawClient other(broker.server.address());
   venue_protocol::Login login = login_of("x");
   login.account = AccountId("third");

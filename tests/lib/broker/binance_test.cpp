@@ -13,7 +13,7 @@
 #include "persistence/atomic_file.hpp"
 #include "tests/lib/binance_spot/key_file.hpp"
 #include "tests/lib/binance_spot/server.hpp"
-#include "tests/lib/broker/account_of_broker.hpp"
+#include "tests/lib/broker/broker_connected_account.hpp"
 
 using namespace tally;
 
@@ -32,7 +32,9 @@ binance: {}
 
 struct SpotBroker {
   SpotBroker() {
-    venue.verify = [this](const std::string& payload, const std::string& signature) { return key.signed_it(payload, signature); };
+    venue.verify = [this](const std::string& payload, const std::string& signature) {
+      return key.is_valid_signature(payload, signature);
+    };
     venue.move_money("BTC", "-2");  // the initial coins would cause a reconciliation break
     const std::string ca_file = (directory.path() / "ca.pem").string();
     std::ofstream(ca_file) << authority.certificate();
@@ -136,19 +138,19 @@ struct SpotCluster {
 
 TEST_CASE("An account trades at Binance spot with fees in kind, and coins and cash match exactly") {
   SpotBroker broker;
-  Profile profile = AccountOfBroker::profile(broker.process->address());
+  Profile profile = BrokerConnectedAccount::profile(broker.process->address());
   profile.products.front().product = btc;
-  AccountOfBroker account(std::move(profile), std::make_shared<MemoryJournal>());
+  BrokerConnectedAccount account(std::move(profile), std::make_shared<MemoryJournal>());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
-  AccountOfBroker::show_price(broker.process->address(), btc, "50000");
+  BrokerConnectedAccount::show_price(broker.process->address(), btc, "50000");
   REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
   account.fund(btc);  // the venue's 100,000 USDT
-  REQUIRE(eventually([&] { return account.compares_clean(); }));
+  REQUIRE(eventually([&] { return account.reconciles_cleanly(); }));
   for (const int direction : {1, 0, 1}) {
     const std::string before = broker.balance("BTC");
     account.wish(btc, direction);
     REQUIRE(eventually([&] { return broker.balance("BTC") != before && account.held(btc).text() == broker.balance("BTC"); }));
-    CHECK(account.compares_clean());
+    CHECK(account.reconciles_cleanly());
     CHECK(account_books(account.node().journal(), Symbol("demo"), {}).cash.text() == broker.balance("USDT"));
   }
   CHECK(broker.venue.placed_more_than_once() == 0);
@@ -158,21 +160,21 @@ TEST_CASE("An account trades at Binance spot with fees in kind, and coins and ca
 TEST_CASE("At Binance, the journal names a replacement, and a new directory finds an order that filled meanwhile") {
   const bool replaced = GENERATE(true, false);
   SpotBroker broker;
-  Profile profile = AccountOfBroker::profile(broker.address);
+  Profile profile = BrokerConnectedAccount::profile(broker.address);
   profile.products.front().product = btc;
-  AccountOfBroker account(std::move(profile), std::make_shared<MemoryJournal>());
+  BrokerConnectedAccount account(std::move(profile), std::make_shared<MemoryJournal>());
   REQUIRE(eventually([&] { return account.compared() > 0; }));
-  AccountOfBroker::show_price(broker.address, btc, "49000");  // below the venue's price, so a limit order rests
+  BrokerConnectedAccount::show_price(broker.address, btc, "49000");  // below the venue's price, so a limit order rests
   REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
   account.fund(btc, EntryTerms{OrderType::limit, 1, 0, replaced ? 100 : 3'600'000});
-  REQUIRE(eventually([&] { return account.compares_clean(); }));
+  REQUIRE(eventually([&] { return account.reconciles_cleanly(); }));
   account.wish(btc, 1);
   REQUIRE(eventually([&] { return replaced ? !account.all<OrderFilled>().empty() : !account.all<OrderAccepted>().empty(); }));
 
   broker.process.reset();
   broker.venue.set_price("48000");
   broker.start("new");
-  REQUIRE(eventually([&] { return account.held(btc) > Quantity{} && account.compares_clean(); }));
+  REQUIRE(eventually([&] { return account.held(btc) > Quantity{} && account.reconciles_cleanly(); }));
   CHECK(account.held(btc).text() == broker.balance("BTC"));
   CHECK(account.all<ReportMismatched>().empty());
   CHECK(broker.venue.orders() == (replaced ? 2U : 1U));
@@ -198,7 +200,7 @@ TEST_CASE("The Binance connection follows the leader in a cluster of two nodes a
   cluster.run("a", "investor deposit ann 100000");
   cluster.run("a", "subscription add ann --investor ann --source s --product BTC-USDT --capital 50000 --risk 0.02 --leverage 1");
   cluster.reconcile("a");
-  AccountOfBroker::show_price(read_file(cluster.root / "a/service/demo/address"), btc, "50000");
+  BrokerConnectedAccount::show_price(read_file(cluster.root / "a/service/demo/address"), btc, "50000");
   REQUIRE(eventually([&] { return !cluster.ask("a", "prices").at("prices").as_array().empty(); }));
   cluster.run("a", "signal send --source s --product BTC-USDT --direction long --stop 0.1");
   REQUIRE(eventually([&] { return venue.balance("BTC") > Money::parse("0.1"); }));

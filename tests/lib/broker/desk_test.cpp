@@ -2,16 +2,16 @@
 // must hold whatever those two do. ask() submits a request from the account, and node.say() a report from the adapter.
 #include "files/yaml_section.hpp"
 #include "node/core/failure.hpp"
-#include "tests/lib/broker/desk_at_home.hpp"
+#include "tests/lib/broker/in_process_desk.hpp"
 
 using namespace tally;
 
 TEST_CASE("An order is placed once, and a duplicate gets the order's status") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->adapter.on_place = [&](const OrderCommanded& order) {
     const std::string id(order.order.text());
     desk->node.say({trade_of(id.c_str(), "t-1", "1")});  // the fill arrives before the acknowledgement
-    desk->node.say({said_of(id.c_str(), ExecutionType::accepted)});
+    desk->node.say({execution_report_for(id.c_str(), ExecutionType::accepted)});
     return std::nullopt;
   };
   REQUIRE(desk->ask(order_of("o-1", "3")).accepted);
@@ -26,7 +26,7 @@ TEST_CASE("An order is placed once, and a duplicate gets the order's status") {
 }
 
 TEST_CASE("A trade counts once, however often it comes, and quantities that the adapter leaves out are filled in") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->ask(order_of("o-1", "3"));
   for (int times = 0; times < 3; ++times) desk->node.say({trade_of("o-1", "t-1", "1")});
   desk->node.say({trade_of("o-1", "t-2", "2"), trade_of("o-1", "t-2", "2")});
@@ -43,11 +43,11 @@ TEST_CASE("A trade counts once, however often it comes, and quantities that the 
 }
 
 TEST_CASE("A fill after the cancel is booked, and the cancel of a closed order does not reach the broker") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->ask(order_of("o-1", "3"));
   desk->ask(cancel_of("o-1"));
   REQUIRE(desk->adapter.cancelled.size() == 1);
-  desk->node.say({said_of("o-1", ExecutionType::canceled)});
+  desk->node.say({execution_report_for("o-1", ExecutionType::canceled)});
   desk->node.say({trade_of("o-1", "t-1", "1")});
   CHECK(desk->node.find("o-1")->filled.text() == "1");
   CHECK(desk->node.open_orders().empty());
@@ -59,7 +59,7 @@ TEST_CASE("A fill after the cancel is booked, and the cancel of a closed order d
 }
 
 TEST_CASE("An order that the adapter definitely did not send is rejected with the adapter's message") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->adapter.on_place = [](const OrderCommanded&) { return std::optional<std::string>("the price has too many digits"); };
   REQUIRE(desk->ask(order_of("o-1")).accepted);
   CHECK(desk->all<ExecutionReported>().back().type == ExecutionType::rejected);
@@ -71,7 +71,7 @@ TEST_CASE("An order is refused after its deadline, or if it was created for anot
   const std::pair<Placement, const char*> cases[] = {{Placement{"o-1", Time{1}, ""}, "DEADLINE_PASSED"},
                                                      {Placement{"o-1", Time{INT64_MAX}, "other"}, "OTHER_SENDER"}};
   for (const auto& [placement, code] : cases) {
-    const auto desk = DeskAtHome::open();
+    const auto desk = InProcessDesk::open();
     REQUIRE(desk->ask(PlacementDecided{ClientOrderId("o-1"), 1, placement, AccountId("demo")}).accepted);
     const Outcome refused = desk->ask(order_of("o-1"));
     CHECK_FALSE(refused.accepted);
@@ -81,7 +81,7 @@ TEST_CASE("An order is refused after its deadline, or if it was created for anot
 }
 
 TEST_CASE("An adapter exception affects only its order, and raises an alert") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->adapter.on_place = [](const OrderCommanded& order) -> std::optional<std::string> {
     if (order.order.text() == "o-1") throw std::runtime_error("a defect");
     return std::nullopt;
@@ -93,7 +93,7 @@ TEST_CASE("An adapter exception affects only its order, and raises an alert") {
 }
 
 TEST_CASE("While the broker is disconnected, orders are refused as definitely not sent") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->ask(order_of("o-1"));
   desk->node.connected(false, "the line is cut");
   const Outcome refused = desk->ask(order_of("o-2"));
@@ -110,8 +110,8 @@ TEST_CASE("While the broker is disconnected, orders are refused as definitely no
 
 TEST_CASE("A dry run refuses and reports every new order, but still cancels earlier ones") {
   const auto journal = std::make_shared<MemoryJournal>();
-  DeskAtHome::open(journal)->ask(order_of("o-1"));
-  DeskAtHome desk(journal);
+  InProcessDesk::open(journal)->ask(order_of("o-1"));
+  InProcessDesk desk(journal);
   desk.node.connected(true, "");
   const Outcome refused = desk.ask(order_of("o-2"));
   CHECK_FALSE(refused.accepted);
@@ -127,7 +127,7 @@ TEST_CASE("A dry run refuses and reports every new order, but still cancels earl
 TEST_CASE("Going live needs a named operator, is journaled, and survives a restart") {
   const auto journal = std::make_shared<MemoryJournal>();
   {
-    DeskAtHome desk(journal);
+    InProcessDesk desk(journal);
     CHECK_THROWS_AS(desk.node.go_live("", ""), Denied);
     CHECK_THROWS_AS(desk.node.go_live("ada", ""), BadRequest);
     desk.node.connected(true, "");
@@ -135,7 +135,7 @@ TEST_CASE("Going live needs a named operator, is journaled, and survives a resta
     desk.node.go_live("ada", "all was checked");
     CHECK(desk.ask(order_of("o-2")).accepted);
   }
-  DeskAtHome again(journal);
+  InProcessDesk again(journal);
   again.node.go_live("", "");
   again.node.connected(true, "");
   CHECK(again.ask(order_of("o-3")).accepted);
@@ -144,12 +144,12 @@ TEST_CASE("Going live needs a named operator, is journaled, and survives a resta
 TEST_CASE("After a restart, the desk knows its orders, client ids, trades and positions, and resends nothing") {
   const auto journal = std::make_shared<MemoryJournal>();
   {
-    const auto desk = DeskAtHome::open(journal);
+    const auto desk = InProcessDesk::open(journal);
     desk->ask(order_of("o-1", "3"));
     desk->node.name(ClientOrderId("o-1"), "o-1/replaced once");
     desk->node.say({TradeReported{{}, trade_of("o-1", "t-1", "1"), Quantity::parse("0.001"), {}, {}}});
   }
-  const auto desk = DeskAtHome::open(journal);
+  const auto desk = InProcessDesk::open(journal);
   const auto order = desk->node.find("o-1/replaced once");
   REQUIRE(order);
   CHECK(order->command.order.text() == "o-1");
@@ -165,18 +165,18 @@ TEST_CASE("After a restart, the desk knows its orders, client ids, trades and po
 
 TEST_CASE("An order that a crash removed from the journal is recovered from the request log, and not resent") {
   const auto journal = std::make_shared<MemoryJournal>();
-  DeskAtHome::open(journal)->ask(order_of("o-1"));
+  InProcessDesk::open(journal)->ask(order_of("o-1"));
   OrderCommanded lost = order_of("o-2"), old = order_of("o-0"), known = order_of("o-1");
   lost.commanded_at = known.commanded_at = wall_clock();
   old.commanded_at = wall_clock() + -3'600 * ns_per_s;  // refused long before the crash
-  DeskAtHome desk(journal, {old, known, lost});
+  InProcessDesk desk(journal, {old, known, lost});
   REQUIRE(desk.node.open_orders().size() == 2);
   CHECK(desk.node.find("o-2"));
   CHECK(desk.adapter.placed.empty());
 }
 
 TEST_CASE("A retried amendment gets its response again, and amending a closed order changes nothing") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   OrderCommanded order = order_of("o-1", "3");
   order.type = OrderType::limit;
   order.limit = Price::whole(470);
@@ -197,7 +197,7 @@ TEST_CASE("A retried amendment gets its response again, and amending a closed or
   desk->ask(change);
   CHECK(desk->adapter.changed.size() == 1);
   CHECK(desk->all<OrderChangeReported>().back().changed);
-  desk->node.say({said_of("o-1", ExecutionType::expired)});
+  desk->node.say({execution_report_for("o-1", ExecutionType::expired)});
   change.number = 2;
   desk->ask(change);
   CHECK(desk->adapter.changed.size() == 1);
@@ -205,7 +205,7 @@ TEST_CASE("A retried amendment gets its response again, and amending a closed or
 }
 
 TEST_CASE("A bust restores the position once, and a duplicate of the busted trade is ignored") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->ask(order_of("o-1", "3"));
   desk->node.say({trade_of("o-1", "t-1", "1"), trade_of("o-1", "t-2", "2")});
   TradeRevisionReported bust;
@@ -221,13 +221,13 @@ TEST_CASE("A bust restores the position once, and a duplicate of the busted trad
 }
 
 TEST_CASE("An open order that is missing from a complete broker report is closed, unless it may still be in flight") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   OrderCommanded old = order_of("old"), fresh = order_of("fresh"), there = order_of("there");
   old.commanded_at = there.commanded_at = wall_clock() + -60 * ns_per_s;
   fresh.commanded_at = wall_clock();
   for (const OrderCommanded& order : {old, fresh, there}) desk->ask(order);
   VenueStateReported state;
-  state.open_orders = {said_of("there", ExecutionType::status)};
+  state.open_orders = {execution_report_for("there", ExecutionType::status)};
   desk->node.say({state});
   CHECK(desk->node.open_orders().size() == 3);  // the report was incomplete
   state.complete = true;
@@ -238,14 +238,14 @@ TEST_CASE("An open order that is missing from a complete broker report is closed
 
 TEST_CASE("A desk's journal belongs to one account and one venue") {
   const auto journal = std::make_shared<MemoryJournal>();
-  { const DeskAtHome first{journal}; }
-  PlayedAdapter adapter;
+  { const InProcessDesk first{journal}; }
+  ScriptedBrokerAdapter adapter;
   CHECK_THROWS_AS(BrokerNode({VenueId("paper"), AccountId("other"), {}, {}, {}, {}}, journal, adapter), ProfileError);
   CHECK_THROWS_AS(BrokerNode({VenueId("other"), AccountId("demo"), {}, {}, {}, {}}, journal, adapter), ProfileError);
 }
 
 TEST_CASE("An adapter can submit only broker reports") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   DepositFunds gift;
   gift.amount = Money::whole(1);
   desk->node.say({gift});
@@ -254,7 +254,7 @@ TEST_CASE("An adapter can submit only broker reports") {
 }
 
 TEST_CASE("On a full disk, exits and cancels are sent, but entries are refused") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   const auto ask = [&](const char* id, const char* quantity, Side side) {
     OrderCommanded order = order_of(id, quantity);
     order.side = side;
@@ -280,7 +280,7 @@ TEST_CASE("On a full disk, exits and cancels are sent, but entries are refused")
 }
 
 TEST_CASE("A duplicate trade with another quantity or price is forwarded once, and changes no position") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   desk->ask(order_of("o-1", "3"));
   const ExecutionReported first = trade_of("o-1", "t-1", "1");
   ExecutionReported again = first;
@@ -291,12 +291,12 @@ TEST_CASE("A duplicate trade with another quantity or price is forwarded once, a
   CHECK(desk->all<ExecutionReported>().size() == 2);
   CHECK(desk->node.positions().front().quantity.text() == "1");
   CHECK(desk->node.executions({}).size() == 1);
-  const DeskAtHome later(desk->journal);
+  const InProcessDesk later(desk->journal);
   CHECK(later.node.find("o-1")->filled.text() == "1");
 }
 
 TEST_CASE("Reports without an id are deduplicated by their timestamps") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   ExecutionReported trade = trade_of("by-hand", "", "1");
   trade.product = ProductId("SPY");
   VenueFactReported fact;
@@ -326,18 +326,18 @@ TEST_CASE("A desk resends only reports that accounts can still deduplicate, and 
   known_trade.at = new_trade.at = start;
   record.take(Message(known_trade), start);
   const Time later = start + 30 * ns_per_day;
-  record.take(Message(said_of("o-1", ExecutionType::status)), later);
+  record.take(Message(execution_report_for("o-1", ExecutionType::status)), later);
   CHECK_FALSE(record.is_news(Message(known_trade)));
   CHECK(record.is_news(Message(new_trade)));
-  record.take(Message(said_of("o-1", ExecutionType::canceled)), later);
-  record.take(Message(said_of("o-2", ExecutionType::status)), later + 9 * ns_per_day);
+  record.take(Message(execution_report_for("o-1", ExecutionType::canceled)), later);
+  record.take(Message(execution_report_for("o-2", ExecutionType::status)), later + 9 * ns_per_day);
   CHECK(record.find("o-1") == nullptr);
   CHECK_FALSE(record.is_news(Message(known_trade)));
   CHECK_FALSE(record.is_news(Message(new_trade)));
 }
 
 TEST_CASE("A protective stop does not reach an adapter without the capability") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   OrderCommanded stop = order_of("stop", "3");
   stop.batch.kind = BatchKind::stop;
   CHECK(desk->ask(stop).refusal.starts_with("STOPS_UNSUPPORTED"));
@@ -347,7 +347,7 @@ TEST_CASE("A protective stop does not reach an adapter without the capability") 
 
 TEST_CASE("A dry run leaves a resting stop at the broker") {
   constexpr const char* id = "T9AAAAAAAAAAAAAAAAAAAAAAA";
-  DeskAtHome desk;
+  InProcessDesk desk;
   desk.ask(JournalExtracted{.orders = {{.order = ClientOrderId(id), .quantity = Quantity::whole(1)}}});
   desk.ask(cancel_of(id));
   CHECK(desk.all<ExecutionReported>().at(0).text.starts_with("DRY_RUN"));
@@ -355,7 +355,7 @@ TEST_CASE("A dry run leaves a resting stop at the broker") {
 }
 
 TEST_CASE("A broker process records its connection, and the account of its first order") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   CHECK(desk->all<AlertTriggered>().back().rule.text() == "BROKER_CONNECTED");
   desk->node.log_in(AccountId("demo"), Time{ns_per_day});
   desk->ask(order_of("o-1", "3"));
@@ -363,8 +363,8 @@ TEST_CASE("A broker process records its connection, and the account of its first
 }
 
 TEST_CASE("A broker process refuses a report as a request, and an extract without an end") {
-  const auto desk = DeskAtHome::open();
-  CHECK(desk->ask(said_of("o-1", ExecutionType::accepted)).refusal == "NOT_A_COMMAND");
+  const auto desk = InProcessDesk::open();
+  CHECK(desk->ask(execution_report_for("o-1", ExecutionType::accepted)).refusal == "NOT_A_COMMAND");
   JournalExtracted page{.orders = std::vector<ExtractedOrder>(10'000), .last = false};
   for (std::size_t i = 0; i < page.orders.size(); ++i) page.orders[i].order = ClientOrderId(std::to_string(i));
   for (int pages = 0; pages <= 100; ++pages) REQUIRE(desk->ask(page).accepted);

@@ -5,7 +5,7 @@
 #include "node/broker/external/cancel_schedule.hpp"
 #include "node/broker/external/report_translation.hpp"
 #include "node/broker/external/state_schedule.hpp"
-#include "tests/lib/broker/desk_at_home.hpp"
+#include "tests/lib/broker/in_process_desk.hpp"
 
 using namespace tally;
 using namespace tally::adapter_wire;
@@ -54,7 +54,7 @@ std::vector<int> cancel_times(const std::optional<AdapterError>& error, const st
 }  // namespace
 
 TEST_CASE("An order is reduce-only if it closes no more than the other open orders leave") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   REQUIRE(desk->ask(order_of("buy", "10")).accepted);
   desk->node.say({trade_of("buy", "t-1", "10")});
   const auto sale = [](const char* id, const char* quantity) {

@@ -2,8 +2,8 @@
 #include "app/free_address.hpp"
 #include "node/account/venue_guard.hpp"
 #include "node/storage/own_journal.hpp"
-#include "tests/lib/broker/account_of_broker.hpp"
-#include "tests/lib/broker/desk_with_door.hpp"
+#include "tests/lib/broker/broker_connected_account.hpp"
+#include "tests/lib/broker/listening_desk.hpp"
 #include "tests/support/catch.hpp"
 #include "venues/binance_spot/networks.hpp"
 
@@ -15,18 +15,18 @@ const ProductId spy("SPY");
 constexpr VenueTraits paper_traits{true};
 constexpr VenueTraits real_traits{};
 
-std::unique_ptr<DeskAtHome> desk_with(const VenueTraits& traits) {
-  auto desk = std::make_unique<DeskAtHome>(std::make_shared<MemoryJournal>(), std::vector<OrderCommanded>(), traits);
+std::unique_ptr<InProcessDesk> desk_with(const VenueTraits& traits) {
+  auto desk = std::make_unique<InProcessDesk>(std::make_shared<MemoryJournal>(), std::vector<OrderCommanded>(), traits);
   desk->node.go_live("ada", "a test");
   desk->node.connected(true, "");
   return desk;
 }
 
 // Runs an account on `journal` until it has bought once. Returns the order's id.
-ClientOrderId buy_at(DeskWithDoor& broker, const std::shared_ptr<Journal>& journal) {
-  AccountOfBroker account(broker.server.address(), journal);
+ClientOrderId buy_at(ListeningDesk& broker, const std::shared_ptr<Journal>& journal) {
+  BrokerConnectedAccount account(broker.server.address(), journal);
   REQUIRE(eventually([&] { return account.compared() > 0; }));
-  AccountOfBroker::show_price(broker.server.address(), spy, "475");
+  BrokerConnectedAccount::show_price(broker.server.address(), spy, "475");
   REQUIRE(eventually([&] { return account.node().market().mark(spy).has_value(); }));
   account.fund(spy);
   account.wish(spy, 1);
@@ -48,7 +48,7 @@ std::string start_error(const Profile& profile, const std::shared_ptr<Journal>& 
   return "started";
 }
 
-bool has_alert(const AccountOfBroker& account, std::string_view rule) {
+bool has_alert(const BrokerConnectedAccount& account, std::string_view rule) {
   return std::ranges::any_of(account.all<AlertTriggered>(),
                              [&](const AlertTriggered& alert) { return alert.rule.text() == rule; });
 }
@@ -62,40 +62,40 @@ VenueGuard guard_after_upgrade(std::initializer_list<const char*> executions, co
     fill.execution = ExecutionId(execution);
     origins.fold(fill);
   }
-  return {origins, MemoryJournal(), AccountOfBroker::profile(address)};
+  return {origins, MemoryJournal(), BrokerConnectedAccount::profile(address)};
 }
 
 }  // namespace
 
 TEST_CASE("An account that traded at a broker's paper account does not start at a real broker") {
   const auto journal = std::make_shared<MemoryJournal>();
-  DeskWithDoor paper(desk_with(paper_traits)), real(desk_with(real_traits));
+  ListeningDesk paper(desk_with(paper_traits)), real(desk_with(real_traits));
   buy_at(paper, journal);
-  CHECK(start_error(AccountOfBroker::profile(real.server.address()), journal).find("go-live") != std::string::npos);
+  CHECK(start_error(BrokerConnectedAccount::profile(real.server.address()), journal).find("go-live") != std::string::npos);
   CHECK(real.desk->all<VenueStateRequested>().empty());
-  AccountOfBroker again(paper.server.address(), journal);
+  BrokerConnectedAccount again(paper.server.address(), journal);
   CHECK(has_alert(again, "VENUE_REFUSED"));
-  CHECK(again.compares_clean());
+  CHECK(again.reconciles_cleanly());
 }
 
 TEST_CASE("An account with simulated trades pays nothing while its new venue is unreachable") {
   const auto journal = std::make_shared<MemoryJournal>();
-  DeskWithDoor paper(desk_with(paper_traits));
+  ListeningDesk paper(desk_with(paper_traits));
   buy_at(paper, journal);
   const std::string closed_port = free_address();
-  AccountOfBroker account(closed_port, journal);
+  BrokerConnectedAccount account(closed_port, journal);
   const Outcome outcome = account.node().command(WithdrawFunds{fresh_key(), InvestorId("ada"), Money::whole(1)}, "test");
   CHECK(outcome.refusal.starts_with("SIMULATED_ACCOUNT"));
 }
 
 TEST_CASE("An account with real trades keeps its broker") {
   const auto journal = std::make_shared<MemoryJournal>();
-  DeskWithDoor paper(desk_with(paper_traits)), real(desk_with(real_traits));
+  ListeningDesk paper(desk_with(paper_traits)), real(desk_with(real_traits));
   buy_at(real, journal);
-  CHECK(start_error(AccountOfBroker::profile(paper.server.address()), journal).find("has traded at a broker") !=
+  CHECK(start_error(BrokerConnectedAccount::profile(paper.server.address()), journal).find("has traded at a broker") !=
         std::string::npos);
-  CHECK(start_error(AccountOfBroker::profile(""), journal).find("has traded at a broker") != std::string::npos);
-  CHECK(start_error(AccountOfBroker::profile(real.server.address()), journal) == "started");
+  CHECK(start_error(BrokerConnectedAccount::profile(""), journal).find("has traded at a broker") != std::string::npos);
+  CHECK(start_error(BrokerConnectedAccount::profile(real.server.address()), journal) == "started");
 }
 
 TEST_CASE("The fills of an earlier version are classified by their execution ids") {
@@ -116,18 +116,18 @@ TEST_CASE("The fills of an earlier version are classified by their execution ids
 
 TEST_CASE("An adapter's directory refuses a second account of the same name, and still serves the first") {
   const auto first = std::make_shared<MemoryJournal>();
-  DeskWithDoor broker;
+  ListeningDesk broker;
   buy_at(broker, first);
   {
-    const AccountOfBroker second(broker.server.address());
+    const BrokerConnectedAccount second(broker.server.address());
     REQUIRE(eventually([&] { return has_alert(second, "VENUE_REFUSED"); }));
     CHECK(second.compared() == 0);
   }
-  CHECK(AccountOfBroker(broker.server.address(), first).compares_clean());
+  CHECK(BrokerConnectedAccount(broker.server.address(), first).reconciles_cleanly());
 }
 
 TEST_CASE("An adapter's directory of an earlier version refuses only accounts that are younger than its orders") {
-  const auto desk = DeskAtHome::open();
+  const auto desk = InProcessDesk::open();
   const Time before = wall_clock();
   OrderCommanded order;
   order.order = ClientOrderId("T1");
@@ -144,7 +144,7 @@ TEST_CASE("Two accounts of one name send their first orders under different ids"
   const auto first_order = [&](const char* name) {
     const DataDirectory data{directory.path() / name};
     make_directory(data);
-    DeskWithDoor broker;
+    ListeningDesk broker;
     return buy_at(broker, open_own_journal(data, 0));
   };
   CHECK(first_order("one") != first_order("two"));
@@ -152,9 +152,9 @@ TEST_CASE("Two accounts of one name send their first orders under different ids"
 
 TEST_CASE("A spot venue's restrictions are recorded, and lifted at a venue that declares nothing") {
   const auto journal = std::make_shared<MemoryJournal>();
-  DeskWithDoor spot(desk_with({false, false, false})), margin;
-  for (const DeskWithDoor* broker : {&spot, &margin}) {
-    const AccountOfBroker account(broker->server.address(), journal);
+  ListeningDesk spot(desk_with({false, false, false})), margin;
+  for (const ListeningDesk* broker : {&spot, &margin}) {
+    const BrokerConnectedAccount account(broker->server.address(), journal);
     const std::size_t reports = broker == &spot ? 1 : 2;
     REQUIRE(eventually([&] { return account.all<VenuePermissionsReported>().size() == reports; }));
     CHECK(account.all<VenuePermissionsReported>().back().allows_short == (broker == &margin));

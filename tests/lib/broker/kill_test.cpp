@@ -18,7 +18,7 @@
 #include "node/venue/venue_process.hpp"
 #include "node/views/account_books.hpp"
 #include "persistence/atomic_file.hpp"
-#include "tests/lib/broker/account_of_broker.hpp"
+#include "tests/lib/broker/broker_connected_account.hpp"
 
 using namespace tally;
 
@@ -82,7 +82,7 @@ struct World {
   void show_prices() {
     for (const std::string& product : products) {
       try {
-        AccountOfBroker::show_price(address, ProductId(product), price.c_str());
+        BrokerConnectedAccount::show_price(address, ProductId(product), price.c_str());
       } catch (const std::exception&) {  // a lost price is harmless, because more follow
       }
     }

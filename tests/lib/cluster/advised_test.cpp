@@ -146,7 +146,7 @@ class Cluster {
 TEST_CASE("After the leader is killed, the new leader continues the model's advice unchanged, and the journal replays") {
   const std::vector<BarObserved> bars = job::generate_bars(job::product_of("BTC-USD"), 7, 600).bars;
   Cluster cluster;
-  const ModelHash hash = test::SmallModel{}.kept_in(cluster.models());
+  const ModelHash hash = test::SmallModel{}.store_in_directory(cluster.models());
   const std::string adopt = "model adopt calm=" + std::string(hash.text().substr(0, 8)) + " --live --key once --data b";
   REQUIRE(eventually([&] { return cluster.ask(adopt).code == 0; }));
   cluster.show(std::span(bars).first(300));

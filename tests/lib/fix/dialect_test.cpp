@@ -173,7 +173,7 @@ TEST_CASE("An order that the broker does not know ends only after the grace time
   fixture.begin();
   const OrderCommanded order = fixture.place("T1");
   const bool moves = GENERATE(false, true);
-  if (moves) fixture.broker.trade_of_somebody_else("1", 10, false);
+  if (moves) fixture.broker.book_external_trade("1", 10, false);
   const VenueStateReported state = fixture.ask();
   CHECK(state.complete);
   CHECK(state.since > order.commanded_at);

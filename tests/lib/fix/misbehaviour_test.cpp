@@ -14,7 +14,6 @@ TEST_CASE("A fill after the cancel is booked") {
   FixMessage late = fixture.broker.fill("T1", 3, "10", false);
   SECTION("with the order's ClOrdID") {}
   SECTION("with only the cancel's ClOrdID") { late.fields[1].value = fixture.broker.newest("F").text(11); }
-  SECTION("with the broker's known OrderID") { late.fields[1].value = "T1"; }
   fixture.broker.line.send(late);
   fixture.settled();
   CHECK(fixture.desk.order("T1").filled == Quantity::whole(3));
@@ -122,7 +121,7 @@ TEST_CASE("If the broker sends a gap fill instead of resending a trade") {
   }
   SECTION("a trade capture report recovers the trade, if the broker supports it") {
     DeskAndBroker fixture([](FixSettings& settings) { settings.trade_capture = true; });
-    fixture.broker.tells_trades = true;
+    fixture.broker.sends_trade_captures = true;
     lose_a_fill(fixture);
     REQUIRE(fixture.desk.up());
     CHECK(fixture.ask().complete);

@@ -54,7 +54,7 @@ TEST_CASE("The reason for a FIX broker's logout is noted") {
 TEST_CASE("An external FIX trade in an unknown symbol is noted and not booked") {
   DeskAndBroker fixture;
   fixture.begin();
-  fixture.broker.trade_of_somebody_else("1", 3, false);
+  fixture.broker.book_external_trade("1", 3, false);
   FixMessage trade = fixture.broker.fill("BYHAND1", 1, "10", false);
   for (auto& [tag, value] : trade.fields)
     if (tag == 55) value = "QQQ US";

@@ -162,7 +162,7 @@ TEST_CASE("Fees are reported in their own currency") {
 TEST_CASE("An external order is noted but not cancelled, and its trades count for the account") {
   DeskAndBroker fixture;
   fixture.begin();
-  fixture.broker.trade_of_somebody_else("2", 3);
+  fixture.broker.book_external_trade("2", 3);
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.noted("ORDER_OF_OTHERS") == 1; }));
   const auto facts = fixture.desk.said<VenueFactReported>();
   REQUIRE(facts.size() == 1);

@@ -39,7 +39,7 @@ void TestBroker::on_message(const FixMessage& message) {
   if (message.type == "AF") return send_mass_status(message);
   if (message.type == "H") return send_order_status(message);
   if (message.type == "AN" && reports_positions) return report_positions(message);
-  if (message.type == "AD" && tells_trades) return send_trade_reports(message);
+  if (message.type == "AD" && sends_trade_captures) return send_trade_reports(message);
   if (message.type != "D" || !takes_orders) return;
   const std::string id = message.text(11);
   orders_[id] = {id, "V-" + id, message.text(54), message.text(55), read_fix_decimal<Quantity>(message.text(38)), {}, '0'};

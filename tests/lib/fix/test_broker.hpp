@@ -54,7 +54,7 @@ class TestBroker {
     const std::lock_guard lock(mutex_);
     orders_.erase(id);
   }
-  void trade_of_somebody_else(const char* side, std::int64_t quantity, bool reported = true) {
+  void book_external_trade(const char* side, std::int64_t quantity, bool reported = true) {
     const std::lock_guard lock(mutex_);
     Order order{"BYHAND1", "V-HAND", side, "SPY US", Quantity::whole(quantity), Quantity::whole(quantity), '2'};
     orders_["BYHAND1"] = order;
@@ -95,8 +95,8 @@ class TestBroker {
   std::atomic<bool> answers_cancels{true};
   std::atomic<bool> answers_statuses{true};
   std::atomic<bool> reports_positions{true};
-  std::atomic<bool> tells_trades{false};  // responds to a TradeCaptureReportRequest (AD)
-  std::atomic<bool> takes_orders{true};   // if false, orders are received but ignored
+  std::atomic<bool> sends_trade_captures{false};  // responds to a TradeCaptureReportRequest (AD)
+  std::atomic<bool> takes_orders{true};           // if false, orders are received but ignored
 
  private:
   void on_message(const FixMessage& message);

@@ -3,7 +3,7 @@
 #include "node/core/failure.hpp"
 #include "node/core/command_intake.hpp"
 #include "tests/support/catch.hpp"
-#include "tests/lib/node/of_story.hpp"
+#include "tests/lib/node/story_node_access.hpp"
 
 using namespace tally;
 
@@ -14,7 +14,7 @@ const InvestorId ada("ada");
 // Ada has 10,000, all in one subscription with an open position.
 struct Invested {
   AccountStory story{std::make_shared<MemoryJournal>(), at_once()};
-  OfStory node{story};
+  StoryNodeAccess node{story};
 
   Invested() {
     story.minute("42000.01", "475.31");

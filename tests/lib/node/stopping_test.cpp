@@ -5,7 +5,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "tests/support/catch.hpp"
-#include "tests/lib/node/of_story.hpp"
+#include "tests/lib/node/story_node_access.hpp"
 
 using namespace tally;
 
@@ -45,7 +45,7 @@ TEST_CASE("If a stopped entity prevents cancels, the result lists the open order
   for (const Row& row : rows) {
     CAPTURE(text_of(row.stopped), row.orders);
     AccountStory story(std::make_shared<MemoryJournal>(), at_once());
-    OfStory node(story);
+    StoryNodeAccess node(story);
     set_up_two_followers(story);
     story.signal("trend", "BTC-USD", 1);
     story.signal("turn", "SPY", 1);
@@ -63,7 +63,7 @@ TEST_CASE("If a stopped entity prevents cancels, the result lists the open order
 
 TEST_CASE("A flatten reports a stopped subscription that cannot close its position") {
   AccountStory story(std::make_shared<MemoryJournal>(), at_once());
-  OfStory node(story);
+  StoryNodeAccess node(story);
   set_up_two_followers(story);
   story.signal("trend", "BTC-USD", 1);
   story.minute("42013.37", "475.90");

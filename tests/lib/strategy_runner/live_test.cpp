@@ -499,7 +499,7 @@ TEST_CASE("A split that the account does not know is taken from a price file, or
 
 TEST_CASE("A model warms up on the broker's history, and keeps its state in a failover") {
   LiveAccount live(long_only + "damper: {model: calm, least: 0.5}");
-  const ModelHash hash = test::SmallModel{}.kept_in(live.path("models"));
+  const ModelHash hash = test::SmallModel{}.store_in_directory(live.path("models"));
   live.play(waves(0, 100));
   live.tape->lose_directory();
   live.start();
@@ -588,7 +588,7 @@ TEST_CASE("Strategies that share a model share a worker, and any other learns of
   const bool shares = GENERATE(false, true);
   LiveAccount live(shares ? damped : long_only);
   live.add_second(damped, shares ? first_product : second_product);
-  const ModelHash hash = test::SmallModel{}.kept_in(live.path("models"));
+  const ModelHash hash = test::SmallModel{}.store_in_directory(live.path("models"));
   live.play(waves(0, 100));
   live.start();
   live.settle_until([&] { return live.runner->progress().at(1).state == State::running; });

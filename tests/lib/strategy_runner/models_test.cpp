@@ -151,7 +151,7 @@ TEST_CASE("A model that is switched off or in shadow mode changes only the journ
 
   World off, shadow, live;
   for (World* world : {&off, &shadow, &live}) {
-    const ModelHash hash = SmallModel{}.kept_in(world->models());
+    const ModelHash hash = SmallModel{}.store_in_directory(world->models());
     world->start();
     world->adopt(hash, "adopt", world == &live ? ModelMode::live : ModelMode::shadow);
     if (world == &off) world->decide(StrategyRunner::ModelChange::switch_over, "off", {}, ModelMode::off);
@@ -167,7 +167,7 @@ TEST_CASE("A model that is switched off or in shadow mode changes only the journ
 TEST_CASE("Advice is recorded when it changes, in the same entry as the resulting intent") {
   const auto bars = some_bars(length);
   World world;
-  const ModelHash hash = SmallModel{}.kept_in(world.models());
+  const ModelHash hash = SmallModel{}.store_in_directory(world.models());
   world.start();
   world.adopt(hash, "adopt");
   world.show(bars, 0, length);
@@ -191,7 +191,7 @@ TEST_CASE("Advice is recorded when it changes, in the same entry as the resultin
 TEST_CASE("After a failover at any point, a leader with the model emits the same intents, each once") {
   const auto bars = some_bars(length);
   World straight;
-  const ModelHash hash = SmallModel{}.kept_in(straight.models());
+  const ModelHash hash = SmallModel{}.store_in_directory(straight.models());
   straight.start();
   straight.adopt(hash, "adopt");
   straight.show(bars, 0, length);
@@ -211,7 +211,7 @@ TEST_CASE("After a failover at any point, a leader with the model emits the same
 TEST_CASE("After a failover at any point, a leader without the model's file follows the recorded advice") {
   const auto bars = some_bars(length);
   World straight;
-  const ModelHash hash = SmallModel{}.kept_in(straight.models());
+  const ModelHash hash = SmallModel{}.store_in_directory(straight.models());
   straight.start();
   straight.adopt(hash, "adopt");
   straight.show(bars, 0, length);
@@ -241,7 +241,8 @@ TEST_CASE("After a failover at any point, a leader without the model's file foll
 TEST_CASE("Without the model's file a node trades undamped from the next bar on, and the advice comes back with the file") {
   const auto bars = some_bars(length);
   World world;
-  const ModelHash hash = SmallModel{.above = 10, .below = 90}.kept_in(world.models());  // withholds the entry at every crossing
+  const ModelHash hash =
+      SmallModel{.above = 10, .below = 90}.store_in_directory(world.models());  // withholds the entry at every crossing
   world.start();
   world.adopt(hash, "adopt");
   world.show(bars, 0, 150);
@@ -257,7 +258,7 @@ TEST_CASE("Without the model's file a node trades undamped from the next bar on,
   REQUIRE(world.facts<AdviceGiven>().size() > 1);
   CHECK_FALSE(world.facts<AdviceGiven>().back().confidence);
 
-  SmallModel{.above = 10, .below = 90}.kept_in(world.models());
+  SmallModel{.above = 10, .below = 90}.store_in_directory(world.models());
   world.runner->reload();
   world.show(bars, 300, length);
   CHECK(world.facts<AdviceGiven>().back().confidence);
@@ -267,8 +268,8 @@ TEST_CASE("Without the model's file a node trades undamped from the next bar on,
 TEST_CASE("After a rollback the next advice is the old model's, and intents name it") {
   const auto bars = some_bars(length);
   World world;
-  const ModelHash old = SmallModel{.above = 60, .below = 40}.kept_in(world.models());
-  const ModelHash young = SmallModel{.above = 80, .below = 20}.kept_in(world.models());
+  const ModelHash old = SmallModel{.above = 60, .below = 40}.store_in_directory(world.models());
+  const ModelHash young = SmallModel{.above = 80, .below = 20}.store_in_directory(world.models());
   world.start();
   world.adopt(old, "one");
   world.show(bars, 0, 100);
@@ -294,8 +295,8 @@ TEST_CASE("After a rollback the next advice is the old model's, and intents name
 
 TEST_CASE("An invalid model adoption is refused with its reason, and nothing is recorded") {
   World world;
-  const ModelHash nothing = SmallModel{.verdict = advice::Verdict::nothing_here}.kept_in(world.models());
-  const ModelHash column = SmallModel{.columns = {"sentiment"}}.kept_in(world.models());
+  const ModelHash nothing = SmallModel{.verdict = advice::Verdict::nothing_here}.store_in_directory(world.models());
+  const ModelHash column = SmallModel{.columns = {"sentiment"}}.store_in_directory(world.models());
   world.start();
   const Offset before = world.log->end(account);
   CHECK_THROWS_WITH(world.adopt(nothing, "a"), ContainsSubstring("NO_EDGE"));
@@ -320,7 +321,7 @@ TEST_CASE("A model that does worse than no model is demoted to shadow mode in th
     wave[k].high = std::max(wave[k].open, wave[k].close);
     wave[k].low = std::min(wave[k].open, wave[k].close);
   }
-  world.adopt(SmallModel{.above = 20, .below = 80}.kept_in(world.models()), "adopt");
+  world.adopt(SmallModel{.above = 20, .below = 80}.store_in_directory(world.models()), "adopt");
   std::size_t shown = 0;
   while (world.facts<ModelSwitched>().empty() && shown < wave.size()) world.show(wave, shown, shown + 200), shown += 200;
   const auto switched = world.facts<ModelSwitched>();
@@ -336,7 +337,7 @@ TEST_CASE("A runner that resumes from its checkpoint emits the same intents as a
   const auto bars = some_bars(length);
   World straight, paused;
   for (World* world : {&straight, &paused}) {
-    const ModelHash hash = SmallModel{}.kept_in(world->models());
+    const ModelHash hash = SmallModel{}.store_in_directory(world->models());
     world->start();
     world->adopt(hash, "adopt");
   }

@@ -13,7 +13,7 @@
 namespace tally {
 
 // A mock adapter that records the desk's requests and runs the test's callbacks.
-class PlayedAdapter final : public BrokerAdapter {
+class ScriptedBrokerAdapter final : public BrokerAdapter {
  public:
   void start(BrokerDesk&) override {}
   void stop() override {}
@@ -64,10 +64,10 @@ inline std::vector<ProductDefined> desk_products() {
   return products;
 }
 
-class DeskAtHome {
+class InProcessDesk {
  public:
-  explicit DeskAtHome(std::shared_ptr<Journal> desk_journal = std::make_shared<MemoryJournal>(),
-                      std::vector<OrderCommanded> logged_orders = {}, VenueTraits traits = {})
+  explicit InProcessDesk(std::shared_ptr<Journal> desk_journal = std::make_shared<MemoryJournal>(),
+                         std::vector<OrderCommanded> logged_orders = {}, VenueTraits traits = {})
       : journal(std::move(desk_journal)),
         node({VenueId("paper"),
               AccountId("demo"),
@@ -78,8 +78,8 @@ class DeskAtHome {
               traits},
              journal, adapter) {}
   // Returns a desk that is connected and not in dry-run mode.
-  static std::unique_ptr<DeskAtHome> open(std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>()) {
-    auto desk = std::make_unique<DeskAtHome>(std::move(journal));
+  static std::unique_ptr<InProcessDesk> open(std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>()) {
+    auto desk = std::make_unique<InProcessDesk>(std::move(journal));
     desk->node.go_live("ada", "a test");
     desk->node.connected(true, "");
     return desk;
@@ -104,12 +104,12 @@ class DeskAtHome {
 
   std::atomic<bool> disk_is_full = false;
   std::shared_ptr<Journal> journal;
-  PlayedAdapter adapter;
+  ScriptedBrokerAdapter adapter;
   BrokerNode node;
 };
 
 // Builds the broker's execution report for an order.
-inline ExecutionReported said_of(const char* order, ExecutionType type, const char* text = "") {
+inline ExecutionReported execution_report_for(const char* order, ExecutionType type, const char* text = "") {
   ExecutionReported report;
   report.order = ClientOrderId(order);
   report.type = type;
@@ -117,7 +117,7 @@ inline ExecutionReported said_of(const char* order, ExecutionType type, const ch
   return report;
 }
 inline ExecutionReported trade_of(const char* order, const char* execution, const char* quantity, Side side = Side::buy) {
-  ExecutionReported report = said_of(order, ExecutionType::trade);
+  ExecutionReported report = execution_report_for(order, ExecutionType::trade);
   report.execution = ExecutionId(execution);
   report.side = side;
   report.last_quantity = Quantity::parse(quantity);

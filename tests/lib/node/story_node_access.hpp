@@ -6,9 +6,9 @@
 
 namespace tally {
 
-class OfStory final : public NodeAccess {
+class StoryNodeAccess final : public NodeAccess {
  public:
-  explicit OfStory(AccountStory& story) : story_(story) {}
+  explicit StoryNodeAccess(AccountStory& story) : story_(story) {}
 
   Symbol account() const override { return story_.account(); }
   Symbol venue() const override { return story_.venue(); }

@@ -11,11 +11,12 @@
 
 namespace tally {
 
-class AccountOfBroker {
+class BrokerConnectedAccount {
  public:
-  explicit AccountOfBroker(const std::string& address, std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>())
-      : AccountOfBroker(profile(address), std::move(journal)) {}
-  AccountOfBroker(Profile profile, std::shared_ptr<Journal> journal)
+  explicit BrokerConnectedAccount(const std::string& address,
+                                  std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>())
+      : BrokerConnectedAccount(profile(address), std::move(journal)) {}
+  BrokerConnectedAccount(Profile profile, std::shared_ptr<Journal> journal)
       : journal_(std::move(journal)), node_(std::make_unique<AccountNode>(std::move(profile), journal_)) {}
 
   static Profile profile(const std::string& address) {
@@ -79,7 +80,7 @@ class AccountOfBroker {
   // Counts the completed reconciliations.
   std::size_t compared() const { return all<ReconciliationCompleted>().size(); }
   // Runs a new reconciliation and returns whether it is clean.
-  bool compares_clean() {
+  bool reconciles_cleanly() {
     const std::size_t before = compared();
     say(RequestReconciliation{fresh_key(), "test"});
     return eventually([&] { return compared() > before; }) && all<ReconciliationCompleted>().back().clean;
