@@ -50,7 +50,7 @@ netting:
 tradepicker:
   key: account                 # count positions per account, or per signal source with account_and_source
   maxOpenPositions: 3
-  sellRequiresLong: false      # true: a SELL requires a net long position
+  sellRequiresLong: false      # has no further effect: allowShort decides whether short entries are denied
   allowShort: true             # short entries are counted, reserved and limited like long entries
   reserveOnOpen: true
   reservationTtlMs: 300000     # how long an approval stays reserved if its order is never submitted
@@ -69,7 +69,7 @@ limits:                        # risk limits for the whole account
 
 budgets:                       # gross exposure limit per signal source, over all products and investors, with open orders
   enforce: false               # if true, a source without a budget cannot enter positions
-  sources: {}                  # fractions of grossNotionalMax, e.g. {crossing: 0.4, breakout: 0.3}
+  sources: {}                  # fractions of the gross exposure limit, e.g. {crossing: 0.4, breakout: 0.3}
 
 dedupe:
   ttlDays: 7

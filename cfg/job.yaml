@@ -47,7 +47,7 @@ netting:
 
 tradepicker:
   maxOpenPositions: 3
-  sellRequiresLong: false      # true: a SELL requires a net long position
+  sellRequiresLong: false      # has no further effect: allowShort decides whether short entries are denied
   allowShort: true             # short entries are counted, reserved and limited like long entries
   reserveOnOpen: true
   reservationTtlMs: 300000     # how long an approval stays reserved if its order is never submitted

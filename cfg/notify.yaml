@@ -17,6 +17,6 @@ destinations:
 #   urlFile: switch.key   # a private file with the URL that the leader requests each minute while exits would work
 
 groupSeconds: 300         # repeats of an alert within this time are sent together
-repeatSeconds: 1800       # between reminders of critical alerts that nobody has acknowledged
+repeatSeconds: 1800       # interval between reminders of critical alerts that nobody has acknowledged
 heartbeatSeconds: 86400   # 0 switches the heartbeat off
 onlyOnLeader: false       # set it if you run one notifier beside every node of a cluster

@@ -46,7 +46,7 @@ groups:
         expr: tally_cash_missing > 0
         labels: {severity: critical}
         annotations:
-          summary: "The broker's balance of {{ $labels.account }} is {{ $value }} lower than the books. No withdrawal is paid."
+          summary: "The broker's balance of {{ $labels.account }} is {{ $value }} lower than the books. Run `tally status`."
       - alert: NegativeEquity
         expr: tally_insolvent_investors > 0
         labels: {severity: critical}
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: "{{ $labels.shard }} has no leader. No commands are processed and no orders are sent."
       - alert: NotHosted
-        # The shard has a leader, but the account is parked or is still being recovered.
+        # The shard has a leader, but the account is parked after repeated failures, or is still being recovered.
         expr: >
           max by (shard) (tally_shard_role{role="leader",shard!~"accounts|system"}) == 1
           unless max by (shard) (tally_shard_hosted) == 1

@@ -207,7 +207,7 @@ tests:
         alertname: CashMissing
         exp_alerts:
           - exp_labels: {severity: critical, account: acme}
-            exp_annotations: {summary: "The broker's balance of acme is 300 lower than the books. No withdrawal is paid."}
+            exp_annotations: {summary: "The broker's balance of acme is 300 lower than the books. Run `tally status`."}
       - eval_time: 10m
         alertname: NegativeEquity
         exp_alerts:

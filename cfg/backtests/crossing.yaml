@@ -34,7 +34,7 @@ subscriptions:
     source: crossing
     product: BTC-USD
     capital: 60000
-    riskFraction: 0.002           # notional = capital x riskFraction / stop ratio; no stop order is placed
+    riskFraction: 0.002           # notional = capital x riskFraction / stop ratio; this alone places no stop order
     leverageMax: 1
     lossMax: none
     notionalMax: none

@@ -3,7 +3,7 @@ broker: external
 venue: alpaca                 # must match venue.venue in the profile
 account: demo
 listen: 127.0.0.1:4720        # the account's node connects here
-dataDirectory: broker-alpaca  # the durable record, relative to this file
+dataDirectory: broker-alpaca  # the adapter's data, relative to this file
 allowShort: true              # false if the account cannot sell short
 allowCredit: true             # false to keep every investor from trading on margin
 products:
