@@ -16,16 +16,21 @@ export class MockMatching {
   fillsOrders = false;
   private requests = 0;
 
-  constructor(private readonly broker: MockBroker) {}
+  constructor(
+    private readonly broker: MockBroker,
+    private readonly paper = false,
+  ) {}
 
   respond(request: MockRequest): MockResponse {
     const { orders } = this.broker.account;
-    const mishap = cycle[this.requests++ % cycle.length] ?? "none";
+    const mishap = this.paper ? "none" : (cycle[this.requests++ % cycle.length] ?? "none");
     this.mishaps[mishap]++;
     if (mishap === "halt") return this.broker.refusal("halt");
     const known = orders.length;
     const response = this.broker.respond({ ...request, checksClientId: true, silent: mishap === "late" });
     const order = orders[known];
+    // Some adapters send a market order as an IOC limit order.
+    if (this.paper && order?.type === "limit" && order.time_in_force === "ioc") void this.fillInParts(order);
     if (order?.type !== "market") return response;
     if (mishap === "none") {
       void this.fillInParts(order);

@@ -51,6 +51,11 @@ export class MockServer<Broker extends MockBroker> {
           filled: orders.filter((order) => order.status === "filled").length,
         };
       },
+      /** From now on, the mock is a paper account without mishaps: marketable orders fill, and client ids are checked. */
+      paper: () => {
+        this.matching = new MockMatching(this.broker, true);
+        this.matching.fillsOrders = true;
+      },
       credit: (params: { currency: string; amount: string }) => this.broker.account.credit(params.currency, params.amount),
       /** Counts `spend` requests of another client, and returns the counts so far. */
       traffic: ({ spend }: { spend?: number }) => {

@@ -21,7 +21,7 @@ export class AdapterError extends Error {
 /** A refusal whose reason tells the host how to try again. */
 export class OrderRefused extends AdapterError {
   constructor(
-    readonly reason: RefusalReason,
+    readonly reason: RefusalReason | "stop_too_far",
     message: string,
   ) {
     super(reason === "market_closed" ? "unavailable" : "rejected", message);
@@ -37,6 +37,7 @@ export interface Setup {
   currency: string;
   simulated: boolean;
   order_window_ms?: string;
+  http_tap?: "record" | "replay";
 }
 
 export interface Capabilities {
@@ -57,6 +58,7 @@ export interface Capabilities {
   cash_rounding?: string;
   balance_rounding?: string;
   protective_stops?: boolean;
+  http_tap?: boolean;
 }
 
 export interface NewOrder {

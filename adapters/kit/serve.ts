@@ -1,5 +1,6 @@
 // The entry point of an adapter. It must load on an old Node.js, so that it can report the version.
 import { adoptBrokerClock } from "./broker_clock.js";
+import { loadReplay, startTap } from "./http_tap.js";
 import { serveLines, writeLine } from "./lines.js";
 import { allFacts, allFills } from "./pages.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "./protocol.js";
@@ -31,9 +32,11 @@ export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapt
       requireNodeVersion(process.versions.node);
       if (setup.protocol !== "1")
         throw new AdapterError("unsupported", `protocol ${setup.protocol} is not supported. Run \`tally broker install\` again`);
+      startTap(setup);
       created = await create(setup, (event, data) => writeLine({ event, data }));
       return { protocol: "1", paged_fills: true, adopts_clock: !!created.capabilities.clock, ...created.capabilities };
     },
+    load_replay: loadReplay,
     connect: (params: Params<"connect">) => adapter().connect(params),
     instruments: async () => ({ instruments: await adapter().instruments() }),
     place: async (params: Params<"place">) => ({ order_id: await adapter().place(params) }),

@@ -55,6 +55,7 @@ bool leaves_account_alone(const std::string& command) {
                       "broker external",
                       "broker fix",
                       "broker go-live",
+                      "broker selftest",
                       "broker serve"};
   const std::string padded = command + ' ';
   return std::ranges::any_of(words,

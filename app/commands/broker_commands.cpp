@@ -17,6 +17,7 @@
 #include "app/commands/data_command.hpp"
 #include "app/commands/go_live_command.hpp"
 #include "app/commands/parsed.hpp"
+#include "app/commands/selftest_command.hpp"
 #include "app/service/broker_setup.hpp"
 #include "app/stop_signal.hpp"
 #include "files/time_text.hpp"
@@ -28,6 +29,7 @@
 #include "node/config/read_service_settings.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/broker/external/warm_up_checks.hpp"
+#include "node/storage/directory_lock.hpp"
 
 namespace tally {
 namespace {
@@ -81,6 +83,8 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
         exit_usage, asked.config + " configures the broker '" + config.broker + "'. Run it with: tally broker " + config.broker);
   if (!asked.live && (!asked.by.empty() || !asked.reason.empty()))
     throw CommandFailed(exit_usage, "--by and --reason record who approved live trading. Use them together with --live.");
+  if (DirectoryLock::is_taken(data))
+    throw CommandFailed(exit_busy, "`tally broker selftest` is trading this account. Wait until it has ended.");
   std::signal(SIGPIPE, SIG_IGN);  // its log may go through a pipe whose reader ends
   spdlog::set_level(spdlog::level::info);
   if (const auto warning = outdated_adapter_warning(config)) spdlog::warn("{}", *warning);
@@ -344,6 +348,7 @@ void add_broker_commands(Command app, CommandLine& line) {
   resolved.callback([asked, said, &line] { resolve_unknown_order(line, *asked, said->order); });
   add_adapter_install_command(group, line);
   add_conformance_command(group, line);
+  add_selftest_command(group, line);
   Command shown = add_account_command(group, "status", "Show an adapter's connection state, open orders and recent alerts", line);
   shown.example("tally broker status").example("tally broker status --data broker");
   shown.callback([&line] { show_standing(line); });

@@ -57,8 +57,10 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
   const std::string where = line.where.data ? " --data " + data.path.string() : "";
   std::cout << "  A daily loss of 3 % pauses entries for the day, and a drawdown of 20 % halts them until you resume.\n"
             << "  The exposure may reach twice the equity. You can change these limits in " << data.profile().string() << ".\n"
-            << "  To see what they cost, run `tally backtest --data " << data.path.string() << " --bars PRODUCT=FILE`.\n"
-            << "Start it with `tallyd" << where << "`, and check it with `tally status" << where << "`.\n";
+            << "  To see what they cost, run `tally backtest --data " << data.path.string() << " --bars PRODUCT=FILE`.\n";
+  if (!real && plan.broker && plan.broker->config(data.path).broker == "external")
+    std::cout << "To test the broker with a few small orders, run `tally broker selftest" << where << "` first.\n";
+  std::cout << "Start it with `tallyd" << where << "`, and check it with `tally status" << where << "`.\n";
   if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
 }
 

@@ -107,6 +107,7 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       standby_check: "always",
       grace_ms: client.options.graceMs,
       protective_stops: true,
+      http_tap: true,
       clock: true,
       quotes: true,
       adjusted_history: true,
@@ -115,7 +116,7 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
     },
     async connect({ bar_interval }) {
       await client.query((trading) => trading.account.getAccount());
-      streams.start(bar_interval);
+      if (!setup.http_tap) streams.start(bar_interval);
     },
     instruments: () => instruments(client, sender, symbols),
     async place(order) {

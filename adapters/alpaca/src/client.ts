@@ -1,5 +1,6 @@
 // Alpaca's SDK without its retries and its request queue, and with its errors translated.
 import { Alpaca, ApiError, AuthError, FetchError, NotFoundError, RateLimitError } from "@alpacahq/alpaca-trade-api";
+import { tappedFetch } from "../../kit/http_tap.js";
 import { errorText } from "../../kit/lines.js";
 import { AdapterError, OrderRefused } from "../../kit/protocol.js";
 import type { Options } from "./options.js";
@@ -69,7 +70,7 @@ export class Client {
 
   private async fetch(url: URL, init?: RequestInit): Promise<Response> {
     const { mockUrl } = this.options;
-    const response = await fetch(mockUrl ? `${mockUrl}/${url.host}${url.pathname}${url.search}` : url, init);
+    const response = await tappedFetch(mockUrl ? `${mockUrl}/${url.host}${url.pathname}${url.search}` : url, init);
     if (!url.host.startsWith("data.")) this.rateLimit.read(response.headers);
     return response;
   }

@@ -2,6 +2,7 @@
 import { webcrypto } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import type { Exchange } from "ccxt";
+import { tappedFetch } from "../../kit/http_tap.js";
 import { errorText } from "../../kit/lines.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "../../kit/protocol.js";
 import { Settings } from "../../kit/settings.js";
@@ -138,6 +139,8 @@ export async function createAdapter(setup: Setup, emit: Emit): Promise<Adapter> 
     dialect.clock.lagMsMax = Math.max(Number(setup.order_window_ms ?? 5000) - dialect.receiveWindowMsMin - transitMs, transitMs);
   const simulated = selectHost(dialect, settings, setup);
   exchange.rateLimit = settings.count("rateLimitMs") ?? exchange.rateLimit;
+  if (setup.http_tap) exchange.fetchImplementation = tappedFetch;
+  if (setup.http_tap === "replay") exchange.rateLimit = 0;
   const { version } = JSON.parse(readFileSync(new URL("../package.json", ccxtEntry), "utf8"));
   const identity = { name: `ccxt ${version} (${exchange.id})`, simulated, grace_ms: settings.graceMs() };
   return new CcxtAdapter(dialect, new Transport(dialect), setup.symbols, identity, emit);

@@ -36,13 +36,16 @@ DirectoryLock::DirectoryLock(const DataDirectory& data)
   for (const auto until = std::chrono::steady_clock::now() + patience; ::fcntl(file_, F_OFD_SETLK, &lock) != 0;) {
     if (std::chrono::steady_clock::now() > until) {
       ::close(file_);
-      throw Unreachable("another node is already starting on " + data.path.string() + ". Use that node, or stop it first");
+      throw Unreachable("another node is already starting on " + data.path.string() +
+                        ", or `tally broker selftest` is running. Wait for it, or stop it first");
     }
     std::this_thread::sleep_for(50ms);
   }
 }
 
 DirectoryLock::~DirectoryLock() { ::close(file_); }
+
+void DirectoryLock::keep_across_exec() const { ::fcntl(file_, F_SETFD, 0); }
 
 bool DirectoryLock::is_taken(const DataDirectory& data) {
   const int file = ::open(file_of(data).c_str(), O_RDONLY | O_CLOEXEC);

@@ -15,6 +15,8 @@ class DirectoryLock {
   DirectoryLock(const DirectoryLock&) = delete;
   DirectoryLock& operator=(const DirectoryLock&) = delete;
 
+  void keep_across_exec() const;  // the program that replaces this process then holds the lock
+
   static bool is_taken(const DataDirectory& data);
 
  private:

@@ -146,7 +146,8 @@ class EmbeddedNode final : public NodeAccess {
 
 // Before a command opens the directory itself.
 void let_nodes_go_first(const DataDirectory& data) {
-  if (DirectoryLock::is_taken(data)) throw Unreachable("a node is starting on " + data.path.string());
+  if (DirectoryLock::is_taken(data))
+    throw Unreachable("a node is starting on " + data.path.string() + ", or `tally broker selftest` is running");
 }
 
 void refuse_cluster_directory(const DataDirectory& data) {

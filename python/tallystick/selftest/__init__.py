@@ -1,0 +1,1 @@
+"""`tally broker selftest`. See docs/reference/broker-selftest.md. This package is not a supported interface."""

@@ -1,0 +1,272 @@
+"""`tally broker selftest` at the bundled mocks, and at a broker with flaws. TALLY_TURN selects exchanges and flaws."""
+
+import json
+import os
+import signal
+import socket
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
+from pathlib import Path
+
+from adapter_support import MockProcess, isolate_with
+from support import ROOT, TALLY, ProgramTest, contents, free_port, in_turn, main
+from tallystick.selftest.assumptions import ASSUMPTIONS
+from tallystick.selftest.redaction import Redaction
+
+sys.path.insert(0, str(ROOT / "examples/adapter"))
+from mock_broker import MockBroker  # noqa: E402
+
+SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
+MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT), ("okx", SPOT),
+           ("coinbase", SPOT)]
+STOP_STEPS = {"stop", "opposite_order", "second_sale", "stop_found", "stop_cancel", "reduce_only"}
+ID_STEPS = {"repeated_id", "reused_id"}
+
+
+def named(report, result):
+    return {row["name"] for row in report["assumptions"] if row["result"] == result}
+
+
+class SelftestCase(ProgramTest):
+    def configure(self, name, external, symbol="SPY", keys=None, simulated=False):
+        (self.folder / name).mkdir()
+        self.write(f"{name}/keys.yaml", json.dumps(keys or {"key": "unused"})).chmod(0o600)
+        return self.write(f"{name}/broker.yaml", json.dumps({
+            "broker": "external", "venue": "paper", "account": "demo", "listen": f"127.0.0.1:{free_port()}",
+            "simulated": simulated, "products": [{"product": "P", "symbol": symbol, "lot": 1, "tick": "0.01", "multiplier": 1}],
+            "external": {"currency": "USD", "pollMs": 100, "keyFile": "keys.yaml", "orderWindowMs": 50000, **external}}))
+
+    def selftest(self, code, *arguments):
+        finished = self.run_tally("broker", "selftest", *arguments)
+        self.assertEqual(finished.returncode, code, f"{arguments}: {finished.stdout}{finished.stderr}")
+        return finished
+
+    def report(self, code, config, *arguments):
+        return json.loads(self.selftest(code, "--json", "--config", config, *arguments).stdout)
+
+    def for_each(self, cases, test):
+        with ThreadPoolExecutor(4) as pool:
+            for case, future in [(case, pool.submit(test, *case)) for case in cases]:
+                with self.subTest(case):
+                    future.result()
+
+
+class FlawedBrokerTest(SelftestCase):
+    def flawed(self, flaws, simulated=False, timeout_ms=5000):
+        command = [sys.executable, "-SB", str(Path(__file__).resolve().with_name("flawed_broker.py"))]
+        return self.configure(flaws, {"command": command, "settings": {"flaws": flaws}, "orderWindowMs": 1500,
+                                      "timeoutMs": timeout_ms}, simulated=simulated)
+
+    def state(self, flaws):
+        return json.loads(contents(self.folder / flaws / "state.json") or '{"orders": [], "position": 0}')
+
+    def remains(self, flaws):
+        state = self.state(flaws)
+        return state["position"], [order["type"] for order in state["orders"] if order["status"] == "open"]
+
+    def test_every_assumption_holds_without_a_flaw(self):
+        output = self.selftest(0, "--config", self.flawed("none")).stdout
+        for text in (f"{len(ASSUMPTIONS)} held, 0 broken", "cash changed by -2 USD", "The grace time is 0.3 s"):
+            self.assertIn(text, output)
+        self.assertRegex(output, r"\ncancel +[\d.]+ s +15 s")
+
+    def test_each_flaw_breaks_its_assumption_and_leaves_nothing(self):
+        def test(flaw, name):
+            followers = {"second_sale": {"stop_found", "stop_cancel"}, "denies_repeat": {"reused_id"}}.get(flaw, set())
+            self.assertEqual(named(self.report(6, self.flawed(flaw)), "broken"), {name} | followers)
+            self.assertEqual(self.remains(flaw), (0, []))
+        self.for_each(in_turn([("slow_list", "open_list"), ("denies_repeat", "repeated_id"), ("lose@market_buy", "purchase"),
+                               *((row.name, row.name) for row in ASSUMPTIONS)]), test)
+
+    def test_refusals_place_no_order(self):
+        def test(flaws, code, message, *arguments):
+            config = self.flawed(flaws, simulated="declared" in flaws)
+            self.assertIn(message, self.selftest(code, "--config", config, *arguments).stderr)
+            self.assertEqual([order for order in self.state(flaws)["orders"] if order["client_id"] != "MANUAL"], [])
+        self.for_each([("real", 4, "has real money, and"), ("real declared", 4, "cannot tell"), ("no_kind", 4, "cannot tell"),
+                       ("holding", 4, "position of 3 SPY", "--keep-coins"), ("foreign_order", 4, "has open orders (1)"),
+                       ("halted", 4, "not tradable"), ("a", 2, "bundled adapter", "--record", "new"),
+                       ("b", 2, "Choose a new file", "--record", "b/keys.yaml"), ("c", 2, "Choose one of: P", "--product", "Q"),
+                       ("d", 2, "positive number", "--price", "NaN"), ("e", 2, "multiple of 1", "--quantity", "1.5"),
+                       ("f", 2, "Omit the other options", "--replay", "new")], test)
+        self.assertFalse((self.folder / "new").exists())
+
+    def test_a_built_in_adapter_is_refused(self):
+        self.assertIn("built-in 'fix' adapter", self.selftest(2, "--config", ROOT / "cfg/brokers/fix.yaml").stderr)
+
+    def test_a_closed_market_that_refuses_orders_breaks_nothing(self):
+        self.assertIn("the steps that need a fill were skipped", self.selftest(0, "--config", self.flawed("closed")).stdout)
+
+    def test_a_failure_ends_flat_or_states_what_is_left(self):
+        def test(flaws, remains, message):
+            errors = self.selftest(1, "--config", self.flawed(flaws)).stderr
+            self.assertRegex(errors, message)
+            self.assertEqual(self.remains(flaws), remains)
+            self.assertEqual("could not clean up" in errors, remains != (0, []))
+        stop = r"stop order to sell 1 SPY \(client id T9\w+, order id 3\)"
+        self.for_each([("sale no_exit", (1, []), r"position in SPY is 1, and was 0.*\n.*not today"),
+                       ("no_stop_cancel", (1, ["stop"]), stop + " is open.\n.*position in SPY is 1"),
+                       ("outage", (1, ["stop"]), stop + " may be open.\n.*could not be read.*bought 1 and sold 0"),
+                       ("rival", (5, []), "position in SPY is 5.*bought 1 and sold 1"),
+                       ("hang@stop_sell", (0, []), "did not respond"), ("garbage", (0, []), "cannot interpret"),
+                       *((f"crash@{moment}", (0, []), "out of memory") for moment in ("limit_buy", "market_buy", "market_sell"))],
+                      test)
+
+    def hold_at_stop(self, flaws, *arguments):
+        """Starts a self-test that waits with a position and a stop until `release`."""
+        command = [TALLY, "broker", "selftest", "--config", self.flawed(flaws, timeout_ms=100000), *arguments]
+        process = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                   start_new_session=True)
+        self.addCleanup(self.kill, process)
+        self.eventually(lambda: self.remains(flaws) == (1, ["stop"]))
+        process.stdout.close()  # as when the terminal is closed
+        return process
+
+    def release(self, flaws, process, code):
+        self.write(f"{flaws}/continue", "")
+        self.assertEqual((process.wait(60), self.remains(flaws)), (code, (0, [])))
+
+    def test_a_signal_ends_flat(self):
+        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+            process = self.hold_at_stop(flaws := f"wait@stop_sell {number.name}")
+            os.killpg(process.pid, number)
+            self.release(flaws, process, 8)
+
+    def test_nothing_else_starts_during_the_test(self):
+        (self.folder / "data").mkdir()
+        process = self.hold_at_stop(flaws := "wait@stop_sell", "--data", "data")
+        node, config = self.start("tallyd", "--data", "data"), f"{flaws}/broker.yaml"
+        self.assertIn("may be trading", self.selftest(7, "--config", config).stderr)
+        self.assertIn("selftest` is trading", self.run_tally("broker", "external", "--config", config, "--data", "data").stderr)
+        self.assertEqual(node.wait(60), 7)
+        self.assertIn("selftest` is running", (self.folder / "background.log").read_text())
+        self.release(flaws, process, 0)
+
+    def test_another_node_of_the_cluster_stops_the_test(self):
+        def add_peer(address):
+            settings["book"] = [{"id": "00000000000000b0", "name": "b", "address": address, "duty": "voter", "gone": False,
+                                 "version": 1}]
+            self.write("data/cluster.json", json.dumps(settings))
+        self.tally("cluster", "init", "--data", "data", "--name", "a", "--listen", f"127.0.0.1:{free_port()}")
+        settings, port = json.loads((self.folder / "data/cluster.json").read_text()), free_port()
+        add_peer(f"127.0.0.1:{port}")
+        process = self.hold_at_stop("wait@stop_sell", "--data", "data")
+        arguments = ["--config", self.flawed("real"), "--data", "data"]
+        with socket.create_server(("127.0.0.1", port), backlog=1):
+            self.release("wait@stop_sell", process, 7)
+            self.assertIn("node b is running", self.selftest(7, *arguments, "--nodes-stopped").stderr)
+            # Those two connections have filled the queue, so the node now seems unreachable.
+            self.assertIn("pass --nodes-stopped", self.selftest(7, *arguments).stderr)
+            self.assertIn("real money", self.selftest(4, *arguments, "--nodes-stopped").stderr)
+
+
+class PaperExample(MockBroker):
+    def place(self, order):
+        response = super().place(order)
+        if response[0] == 200 and "limit" not in order:
+            self.on_fill(order["tag"], order["size"], "100")
+        return response
+
+
+class BundledAdapterTest(SelftestCase):
+    def paper(self, adapter, symbol, **settings):
+        mock, currency = MockProcess(self, adapter), "USD" if adapter == "alpaca" else "USDT"
+        started = mock("start", symbols=[symbol], currency=currency, settings=settings, cancel_lag_ms="100")
+        mock("paper")
+        external = {"adapter": adapter, "currency": currency, "settings": {**settings, **started["settings"]}}
+        return mock, self.configure(str(mock.process.pid), external, symbol, started["credentials"], simulated=True)
+
+    def record_and_replay(self, mock, config, *arguments):
+        file = config.with_name("recording")
+        report = self.report(0, config, "--record", file, *arguments)
+        self.assertNotIn("open", [order["status"] for order in mock("books")["orders"]])
+        for key in json.loads(config.with_name("keys.yaml").read_text()).values():
+            self.assertNotIn(key, file.read_text())
+        self.assertNotRegex(file.read_text(), "[0-9a-f]{64}")  # a signature
+        requests = mock("traffic")["requests"]
+        self.assertIn("Differences: 0", self.selftest(0, "--replay", file).stdout)
+        self.assertEqual(mock("traffic")["requests"], requests)
+        return report, file.read_text()
+
+    def test_exchanges(self):
+        def test(exchange, symbol):
+            mock, config = self.paper("ccxt", symbol, exchange=exchange)
+            coins = int((exchange, symbol) == ("binance", SPOT))
+            if coins:
+                mock("credit", currency="BTC", amount="1")
+                self.assertIn("pass --keep-coins", self.selftest(4, "--config", config).stderr)
+            report, _ = self.record_and_replay(mock, config, *["--keep-coins"] * coins)
+            untested = STOP_STEPS if exchange != "binance" else {"reduce_only"} if symbol == SPOT else set()
+            self.assertEqual(named(report, "not tested"), untested | (set() if exchange == "coinbase" else ID_STEPS))
+            dust = Decimal((report["dust"] or "0").split()[0])
+            self.assertAlmostEqual(Decimal(mock("books")["positions"][0]["quantity"]), coins + dust, delta=Decimal("1e-8"))
+            self.assertLess(dust, Decimal("0.00001"))
+        self.for_each(in_turn(MARKETS), test)
+
+    def test_alpaca_and_a_replay_that_differs(self):
+        mock, config = self.paper("alpaca", "SPY")
+        mock("accrue_fees")
+        report, text = self.record_and_replay(mock, config)
+        self.assertEqual(len(named(report, "held")), len(ASSUMPTIONS))
+        self.assertNotIn("00000000-0000-4000-8000-000000000000", text)  # the account's id
+        edited = text.replace("sell_to_close", "sell_to_open").replace('"status": "canceled"', '"status": "open"')
+        output = self.selftest(6, "--replay", self.write("edited", edited)).stdout
+        self.assertRegex(output, "`place`: the adapter sent the new request POST .*sell_to_close")
+        self.assertIn("`order`: the adapter responded", output)
+        for damaged in (text[:text.rindex("\n{")], text.replace('"alpaca"', '"../alpaca"', 1)):
+            self.assertIn("not a complete recording", self.selftest(2, "--replay", self.write("damaged", damaged)).stderr)
+        mock("market", open=False)
+        names = [row.name for row in ASSUMPTIONS]
+        self.assertEqual(named(self.report(0, config), "held"), set(names[:names.index("purchase")]))
+
+    def test_planted_secrets_are_not_recorded(self):
+        mock, config = self.paper("ccxt", SPOT, exchange="binance")
+        keys = json.loads(config.with_name("keys.yaml").read_text())
+        body = {"code": -1102, "uid": 73519046, "account_number": "PLANTED1", "ips": ["PLANTED2"],
+                "more": [{"retail_portfolio_id": "PLANTED3", "accountAlias": "PLANTED4"}],
+                "msg": f"kept: user 73519046 of PLANTED1 used {keys['apiKey']} and {keys['secret']}"}
+        mock("configure", nextResponse={"path": "/openOrders", "status": 400, "body": body,
+                                        "headers": {"set-cookie": "PLANTED5"}})
+        errors = self.selftest(1, "--config", config, "--record", "recording").stderr
+        text = (self.folder / "recording").read_text()
+        self.assertIn("kept: user", text)
+        self.assertIn("signature=REDACTED", text)
+        for secret in ("PLANTED", "73519046", *keys.values()):
+            self.assertNotIn(secret, text + errors)
+
+    def test_redaction_keeps_trading_data(self):
+        redaction, kept = Redaction(["a/b+c="]), '"orderId":9007199254740993123,"price":0.1234560,"qty":"123456.5"}'
+        masked = redaction.mask_fields('{"uid":123456,"note":"orderId","msg":"a%2Fb%2Bc%3D",' + kept)
+        self.assertEqual(redaction.mask_values(masked), '{"uid":0,"note":"REDACTED","msg":"REDACTED",' + kept)
+
+    def test_the_example_adapter_from_init_to_clean_books(self):
+        mock = PaperExample()
+        started = mock.on_start(["SPY"])
+        self.addCleanup(mock.server_close)
+        self.addCleanup(mock.shutdown)
+        external = {"command": [sys.executable, str(ROOT / "examples/adapter/adapter.py")], "settings": started["settings"]}
+        config = self.configure("example", external, keys=started["credentials"])
+        self.assertIn("`tally broker selftest` first", self.tally("init", "--broker", config, "--investor", "ann", "--yes"))
+        self.assertIn("with --price", self.selftest(2).stderr)
+        node = self.start_node("data")
+        self.eventually(lambda: self.run_tally("reconcile").returncode == 0)
+        self.assertIn("is running on", self.selftest(7).stderr)
+        node.terminate()
+        node.wait()
+        report = json.loads(self.selftest(0, "--price", "100", "--json").stdout)
+        self.assertEqual(named(report, "not tested"), STOP_STEPS | ID_STEPS | {"fees"})
+        self.assertEqual(report["cash_changes"], {"USD": "-0.02"})
+        self.start_node("data")
+        self.eventually(lambda: "books" in self.run_tally("reconcile").stdout)
+        self.eventually(lambda: "tally drift resolve" in self.run_tally("status").stdout)
+        [drift] = json.loads(self.tally("drift", "list", "--json"))
+        self.assertEqual(drift["amount"], "-0.02")
+        self.tally("drift", "resolve", drift["drift"], "--investor", "ann", "--reason", "self-test")
+        self.assertIn("is clean", self.tally("reconcile"))
+
+
+if __name__ == "__main__":
+    isolate_with("alpaca", "ccxt")
+    main()
