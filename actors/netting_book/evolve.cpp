@@ -4,6 +4,7 @@
 #include "actors/given_back.hpp"
 #include "actors/netting_book/commission.hpp"
 #include "actors/netting_book/departure.hpp"
+#include "actors/netting_book/distant_stops.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
@@ -192,6 +193,7 @@ void NettingBook::evolve(State& state, const ProductDefined& product) {
 }
 
 void NettingBook::evolve(State& state, const MarkCaptured& captured) {
+  if (state.protection) netting::end_deferrals(state, captured.price);
   state.mark = captured.price;
   state.mark_at = captured.at;
   if (state.protection) netting::record_stop_crossings(state);

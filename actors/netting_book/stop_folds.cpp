@@ -4,6 +4,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/given_back.hpp"
+#include "actors/netting_book/distant_stops.hpp"
 #include "actors/netting_book/protection.hpp"
 #include "actors/stop_level.hpp"
 #include "market/market_data/market_hours.hpp"
@@ -134,6 +135,7 @@ void record_stop_deadline(NettingBook::State& state, const DeadlineSet& set) {
     book.check_at = set.at;
     return;
   }
+  if (record_deferral(state, set)) return;
   for (SourceStop& stop : book.stops) {
     if (stop.source.text() != std::string_view(set.name).substr(stop_deadline.size() + 1)) continue;
     stop.retry_at = set.at;
@@ -150,6 +152,7 @@ void record_stop_check(NettingBook::State& state, const DeadlineReached& reached
     if (reached.name == std::string(stop_deadline) + ':' + std::string(stop.source.text())) stop.retry_at.reset();
     if (stop.crossed_at && !stop.noticed_at) stop.noticed_at = reached.at;
   }
+  end_deferrals(state, reached);
   record_unrested(state, reached.at);
 }
 

@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
+#include "actors/netting_book/distant_stops.hpp"
 #include "actors/netting_book/stop_folds.hpp"
 #include "actors/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
+#include "messages/stop_too_far.hpp"
 
 namespace tally {
 namespace netting {
@@ -206,6 +208,8 @@ void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, 
   const SourceStop* stop = stop_left_bare(state, rejected.batch);
   if (!stop) return;
   if (rejected.cause == OrderCause::stops_unsupported) {
+    if (warns_of_lost_stop(moment.rules) && order_obstacle::is_stop_too_far(rejected.reason))
+      return defer_stop(state, *stop, moment, out);
     // It is normal at a broker without stops. But if one has rested before, the operator relies on it.
     const bool has_rested = std::ranges::any_of(state.protection->ended, &StopOrder::accepted);
     if (warns_of_lost_stop(moment.rules) && has_rested && !stop->refused)
@@ -259,7 +263,12 @@ void NettingBook::watches(const State& state, PriceWatch& out) {
   for (const SourceStop& stop : state.protection->stops) {
     const auto level = netting::level_of(state, stop.terms);
     if (!level || stop.crossed_at || stop.triggered) continue;
-    const Money bound = notional(*level, Quantity::whole(1), Multiplier(1));
+    Price nearest = *level;
+    if (netting::is_deferred(stop)) {
+      const Price retry = netting::retry_price(state, stop);
+      nearest = stop.terms.direction.value > 0 ? std::max(nearest, retry) : std::min(nearest, retry);
+    }
+    const Money bound = notional(nearest, Quantity::whole(1), Multiplier(1));
     if (stop.terms.direction.value > 0)
       out.worth_least = std::max(out.worth_least.value_or(bound), bound + step);
     else

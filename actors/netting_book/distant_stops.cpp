@@ -1,0 +1,67 @@
+#include "actors/netting_book/distant_stops.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "actors/netting_book/protection.hpp"
+#include "actors/netting_book/stop_folds.hpp"
+#include "actors/netting_book/stop_orders.hpp"
+#include "actors/stop_level.hpp"
+
+namespace tally::netting {
+namespace {
+
+// A band may follow an average price, so it can reach the level while the price stands still.
+constexpr std::int64_t deferral_ns = 900 * ns_per_s;
+constexpr int approach_divisor = 100;
+// A deferral replaces the back-off, and is stored as this value of SourceStop::failures.
+constexpr std::uint32_t failures_while_deferred = std::numeric_limits<std::uint32_t>::max();
+
+std::string deferral_deadline(const SourceStop& stop) {
+  return std::string(stop_deadline) + "-deferred:" + std::string(stop.source.text());
+}
+
+}  // namespace
+
+bool is_deferred(const SourceStop& stop) { return stop.failures == failures_while_deferred; }
+
+Price retry_price(const NettingBook::State& state, const SourceStop& stop) {
+  const Price step = Price::from_units(abs(state.mark).units() / approach_divisor);
+  const Price approach = std::max(step, Price::from_units(1));
+  return stop.terms.direction.value > 0 ? state.mark - approach : state.mark + approach;
+}
+
+void defer_stop(const NettingBook::State& state, const SourceStop& stop, const Moment& moment, Out<NettingBook::Events>& out) {
+  const auto has_rested = [&](const StopOrder& order) {
+    return order.accepted && order.source == stop.source && order.decided_at == stop.terms.decided_at;
+  };
+  if (!stop.refused && std::ranges::any_of(state.protection->ended, has_rested))
+    out(AlertTriggered{stop_refused, Severity::warning, stop_subject(*state.protection, stop.source),
+                       "The protective stop is now too far from the price to rest at the broker. It is placed again when the "
+                       "price is nearer. Until then, keep the node running, because only the node watches the level.",
+                       moment.now});
+  out(DeadlineSet{{NettingBook::kind, moment.self}, deferral_deadline(stop), moment.now + deferral_ns});
+}
+
+bool record_deferral(NettingBook::State& state, const DeadlineSet& set) {
+  bool found = false;
+  for (SourceStop& stop : state.protection->stops) {
+    if (set.name != deferral_deadline(stop)) continue;
+    stop.failures = failures_while_deferred;
+    found = true;
+  }
+  if (found) state.protection->unsupported = false;  // the rejection has set it for the whole product
+  return found;
+}
+
+void end_deferrals(NettingBook::State& state, const DeadlineReached& reached) {
+  for (SourceStop& stop : state.protection->stops)
+    if (is_deferred(stop) && reached.name == deferral_deadline(stop)) stop.failures = 0;
+}
+
+void end_deferrals(NettingBook::State& state, Price price) {
+  for (SourceStop& stop : state.protection->stops)
+    if (is_deferred(stop) && reaches_stop_level(price, retry_price(state, stop), stop.terms.direction)) stop.failures = 0;
+}
+
+}  // namespace tally::netting
