@@ -1,6 +1,6 @@
 // Binance's spot and USD-M REST APIs, after binance/binance-spot-api-docs and the types of Binance's USD-M connector.
 import { createHmac } from "node:crypto";
-import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
+import { abs, add, compare, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import { type MockFill, type MockOrder, type MockOrderTerms, triggersAt } from "../../kit/mock_account.js";
 import type { MockRequest } from "../../kit/mock_broker.js";
 import type { OrderType, TimeInForce } from "../../kit/protocol.js";
@@ -72,7 +72,7 @@ export class MockBinance extends MockExchange {
     const endpoint = `${request.method} ${request.path}`;
     if (endpoint === `GET ${v1}/time`) return { serverTime: this.now() };
     if (endpoint === `GET ${v1}/exchangeInfo`)
-      return { serverTime: this.now(), symbols: this.listings.map((row) => this.symbol(row)) };
+      return { serverTime: this.now(), symbols: this.selectMarkets(params).map((row) => this.symbol(row)) };
     if (endpoint === `GET ${v1}/klines`) return this.klines(params);
     if (endpoint === `GET ${v1}/ticker/24hr`) return this.statistics(params);
     this.authenticate(request, params);
@@ -123,6 +123,8 @@ export class MockBinance extends MockExchange {
       notionalCap: 1e9,
       maintMarginRatio: Number(maintenanceRate),
     };
+    const created = (orders: MockOrder[], timeOf = (order: MockOrder) => this.enteredAt(order)) =>
+      this.select(orders, timeOf, params, 7 * dayMs, 1000);
     return {
       "POST /fapi/v1/algoOrder": () => this.algoOrder(this.placeAlgo(params)),
       "GET /fapi/v1/algoOrder": () => {
@@ -143,6 +145,12 @@ export class MockBinance extends MockExchange {
           .filter((order) => order.status === "open" && (this.conditions.listsTriggered || !hasTriggered(order)))
           .map((order) => this.algoOrder(order))
           .filter((row) => row.symbol === this.market(params).id),
+      "GET /fapi/v1/allOrders": () => created(this.ordersOf(params)).map((order) => this.order(order)),
+      "GET /fapi/v1/allAlgoOrders": () =>
+        created(
+          this.algoOrders().filter((order) => order.symbol === this.market(params).symbol),
+          (order) => order.created,
+        ).map((order) => this.algoOrder(order)),
       "GET /fapi/v1/userTrades": () => this.trades(params, 7 * dayMs),
       "GET /fapi/v1/commissionRate": () => ({ symbol: this.market(params).id, takerCommissionRate: this.feeRate }),
       "GET /fapi/v1/income": () => this.income(params),
@@ -175,12 +183,38 @@ export class MockBinance extends MockExchange {
     return this.listings.find(({ id }) => id === params.symbol) ?? refuse(-1121, "Invalid symbol.");
   }
 
+  /** USD-M ignores the filter. */
+  private selectMarkets(params: Params): Listing[] {
+    const listed = this.listings.filter(({ id }) => !this.conditions.delisted.includes(id));
+    if (this.perpetual || !params.symbols) {
+      this.wholeLists++;
+      return listed;
+    }
+    if (!/^\["[A-Z0-9_.-]+"(,"[A-Z0-9_.-]+")*]$/.test(params.symbols)) refuse(-1100, "Illegal characters found in a parameter.");
+    const ids: string[] = JSON.parse(params.symbols);
+    return ids.map((id) => listed.find((row) => row.id === id) ?? refuse(-1121, "Invalid symbol."));
+  }
+
+  private bandFilter() {
+    const [down, up] = [subtract("1", this.conditions.priceBand), add("1", this.conditions.priceBand)];
+    if (this.perpetual) return { filterType: "PERCENT_PRICE", multiplierDown: down, multiplierUp: up };
+    const bids = { bidMultiplierDown: down, bidMultiplierUp: up };
+    return { filterType: "PERCENT_PRICE_BY_SIDE", ...bids, askMultiplierDown: down, askMultiplierUp: up, avgPriceMins: 0 };
+  }
+
+  private requireWithinBand({ stop_price }: MockOrderTerms): void {
+    const { price, priceBand } = this.conditions;
+    if (stop_price && compare(abs(subtract(stop_price, price)), multiply(price, priceBand)) > 0)
+      refuse(-1013, `Filter failure: ${this.bandFilter().filterType}`);
+  }
+
   private symbol({ id, base, quote }: Listing) {
     const stepSize = this.perpetual ? "0.001" : "0.00001000";
     const filters = [
       { filterType: "PRICE_FILTER", minPrice: "0.10000000", maxPrice: "1000000.00000000", tickSize: "0.10000000" },
       { filterType: "LOT_SIZE", minQty: stepSize, maxQty: "1000", stepSize },
       { filterType: "MARKET_LOT_SIZE", minQty: "0", maxQty: "120", stepSize: "0" },
+      this.bandFilter(),
       this.perpetual
         ? { filterType: "MIN_NOTIONAL", notional: "5" }
         : { filterType: "NOTIONAL", minNotional: "5.00000000", maxNotional: orderLimits.valueMax, applyMaxToMarket: false },
@@ -248,6 +282,7 @@ export class MockBinance extends MockExchange {
     };
     if (this.reducesNothing(terms)) refuse(-2022, "ReduceOnly Order is rejected.");
     if (triggersAt(terms, this.conditions.price)) refuse(-2010, "Stop price would trigger immediately.");
+    this.requireWithinBand(terms);
     const stops = this.ordersOf(params).filter((order) => order.stop_price && order.status === "open");
     if (terms.stop_price && stops.length >= spotStopsMax) refuse(-2010, "Filter failure: MAX_NUM_ALGO_ORDERS");
     return this.admit(terms);
@@ -268,6 +303,7 @@ export class MockBinance extends MockExchange {
       reduce_only: params.reduceOnly === "true",
     };
     if (triggersAt(terms, this.conditions.price)) refuse(-2021, "Order would immediately trigger.");
+    this.requireWithinBand(terms);
     return this.admit(terms);
   }
 
@@ -286,6 +322,7 @@ export class MockBinance extends MockExchange {
   private algoStatus(order: MockOrder): string {
     if (this.conditions.algoFault === "triggering") return "TRIGGERING";
     if (hasTriggered(order)) return order.status === "open" ? "TRIGGERED" : "FINISHED";
+    if (this.conditions.algoFault === "unnamed" && order.status === "expired") return "FINISHED";
     return order.status === "open" ? "NEW" : order.status.toUpperCase();
   }
 
@@ -304,7 +341,15 @@ export class MockBinance extends MockExchange {
       triggerPrice: order.stop_price,
       reduceOnly: order.reduce_only,
       createTime: order.created,
+      triggerTime: hasTriggered(order) ? this.enteredAt(order) : 0,
+      updateTime: order.updated,
     };
+  }
+
+  /** The time at which the order reached the matching engine. */
+  private enteredAt(order: MockOrder): number {
+    const trigger = this.isAlgo(order) && this.account.fills.find((fill) => fill.order_id === order.order_id);
+    return trigger ? Date.parse(trigger.time) : order.created;
   }
 
   private isForced(order: MockOrder): boolean {
@@ -349,7 +394,7 @@ export class MockBinance extends MockExchange {
       timeInForce: order.time_in_force.toUpperCase(),
       type: this.isAlgo(order) ? "MARKET" : Object.keys(orderTypes).find((name) => orderTypes[name] === order.type),
       side: order.side.toUpperCase(),
-      time: order.created,
+      time: this.enteredAt(order),
       updateTime: order.updated,
       ...(this.perpetual ? { reduceOnly: order.reduce_only, positionSide: "BOTH" } : { orderListId: -1 }),
     };

@@ -38,8 +38,12 @@ export interface Conditions {
   /** Binance does not document these two: a triggered algo order passes on its client id, and stays in the list of open ones. */
   successorKeepsId: boolean;
   listsTriggered: boolean;
-  /** Binance's algo orders are missing from every response, or stay in the status TRIGGERING. */
-  algoFault?: "missing" | "triggering";
+  /** Binance's algo orders are missing from every response, stay in the status TRIGGERING, or finish without naming an order. */
+  algoFault?: "missing" | "triggering" | "unnamed";
+  /** Binance refuses a stop that is further from the price than this share of it. */
+  priceBand: string;
+  /** The ids of the markets that Binance no longer knows. */
+  delisted: string[];
   /** Bybit has restarted, and its real-time list has lost the closed orders. */
   restarted: boolean;
   /** OKX has issued the key for demo trading. */
@@ -92,6 +96,8 @@ export abstract class MockExchange implements MockBroker {
     rateLimits: false,
     feesInBnb: false,
     stopMarkets: true,
+    priceBand: "0.8",
+    delisted: [],
     successorKeepsId: false,
     listsTriggered: false,
     restarted: false,
@@ -100,6 +106,8 @@ export abstract class MockExchange implements MockBroker {
   };
 
   requests = 0;
+  /** The number of requests for all of Binance's markets. */
+  wholeLists = 0;
   protected readonly feeRate: string;
   protected readonly lot: string = "0.00000001";
   protected readonly maximums: ("quantity" | "value")[] = ["quantity", "value"];

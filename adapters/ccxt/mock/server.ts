@@ -38,7 +38,7 @@ export function createMock() {
     configure(conditions: Partial<Conditions>) {
       Object.assign(server.broker.conditions, conditions);
     },
-    requests: () => ({ count: server.broker.requests }),
+    requests: () => ({ count: server.broker.requests, whole_lists: server.broker.wholeLists }),
     funding: (params: { symbol: string; rate: string }) => server.broker.payFunding(params.symbol, params.rate),
     liquidate: (params: { symbol: string; price: string }) => server.broker.liquidate(params.symbol, params.price),
     manual_order: (terms: ManualTerms) => void placeManually(terms),

@@ -39,9 +39,12 @@ export class CcxtAdapter implements Adapter {
   readonly capabilities: Capabilities;
   private readonly exchange: ccxt.Exchange;
   private readonly terms: AccountTerms;
+  /** The symbols beyond those of the setup for which bars or quotes were requested. */
+  private readonly queriedSymbols = new Set<string>();
   private marketsLoadedAt = 0;
   private feesLoadedAt = 0;
   private followsBars = false;
+  private rulesInDoubt = false;
 
   constructor(
     private readonly dialect: Dialect,
@@ -62,6 +65,7 @@ export class CcxtAdapter implements Adapter {
       ...dialect.guarantees,
       // An untested exchange has no guarantees, and may order its nonces too.
       standby_check: dialect.guarantees.late_orders && !dialect.orderedNonces ? "always" : "own_key",
+      http_tap: true,
       clock: !!this.exchange.has.fetchTime,
       quotes: !!(this.exchange.has.fetchTicker || this.exchange.has.fetchOHLCV),
     };
@@ -100,7 +104,10 @@ export class CcxtAdapter implements Adapter {
       const atLimit = order.type === "market" && (order.side === "buy" ? buysAtLimit : sellsAtLimit);
       return required(await this.dialect.createOrder(atLimit ? await this.marketableLimit(order) : order), "order id");
     };
-    return this.transport.run(send, { urgent: true, order });
+    return this.transport.run(send, { urgent: true, order }).catch((error) => {
+      this.rulesInDoubt = true;
+      throw error;
+    });
   }
 
   /** Never by client id: Binance replaces it with the cancel's own, and the order could then not be found. */
@@ -153,7 +160,7 @@ export class CcxtAdapter implements Adapter {
   }
 
   quote({ symbol }: { symbol: string }) {
-    return this.transport.run(() => fetchQuote(this.dialect, this.requireMarket(symbol).symbol));
+    return this.transport.run(async () => fetchQuote(this.dialect, (await this.findMarket(symbol)).symbol));
   }
 
   account(): Promise<Account> {
@@ -181,8 +188,7 @@ export class CcxtAdapter implements Adapter {
   history(request: HistoryRequest) {
     return this.transport.run(async () => {
       const timeframe = findTimeframe(this.dialect, request.interval);
-      if (!this.marketsLoadedAt) await this.loadMarkets();
-      this.requireMarket(request.symbol);
+      await this.findMarket(request.symbol);
       return historyPage(this.dialect, timeframe, request);
     });
   }
@@ -206,6 +212,7 @@ export class CcxtAdapter implements Adapter {
     if (!loggedIn) return checks;
     await attempt("key permissions", () => this.dialect.checks());
     checks.push(...this.terms.checks());
+    checks.push(...this.knownSymbols().flatMap((symbol) => this.dialect.marketChecks(this.requireMarket(symbol))));
     if (this.dialect.perpetual) await attempt("position mode", async () => [await this.checkPositionMode()]);
     return checks;
   }
@@ -239,12 +246,20 @@ export class CcxtAdapter implements Adapter {
     const { exchange } = this;
     const previous = exchange.marketsLoading;
     try {
-      await exchange.loadMarkets(true);
+      await this.dialect.loadMarkets([...this.symbols, ...this.queriedSymbols], this.rulesInDoubt);
     } catch (error) {
       if (this.marketsLoadedAt) exchange.marketsLoading = previous;
       throw error;
     }
     this.marketsLoadedAt = Date.now();
+    this.rulesInDoubt = false;
+  }
+
+  private async findMarket(symbol: string): Promise<ccxt.MarketInterface> {
+    const isNew = !this.symbols.includes(symbol) && !this.queriedSymbols.has(symbol);
+    if (isNew) this.queriedSymbols.add(symbol);
+    if (!this.marketsLoadedAt || (isNew && !this.exchange.markets?.[symbol])) await this.loadMarkets();
+    return this.requireMarket(symbol);
   }
 
   private knownSymbols(): string[] {

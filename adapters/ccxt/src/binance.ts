@@ -4,6 +4,9 @@ import { add, plain } from "../../kit/decimal.js";
 import type { Check, Fact, Fill, NewOrder, OrderType } from "../../kit/protocol.js";
 import { Balances } from "./balances.js";
 import { BinanceAlgoStops } from "./binance_algo_stops.js";
+import { BinanceMarkets } from "./binance_markets.js";
+import { priceBandChecks } from "./binance_price_bands.js";
+import { perpetualLimits } from "./binance_successors.js";
 import { Dialect, eachSymbol, type FeeRate, permissionChecks, type Wallet } from "./dialect.js";
 import { unlessNotFound } from "./errors.js";
 import { dayMs, halvedIfFull, type Listing, listAll, newestWindow, type Range, type Slice } from "./paging.js";
@@ -12,9 +15,6 @@ import { required, toFill, toFunding } from "./translate.js";
 const rowsMax = 1000;
 const forcedOrdersMax = 100;
 const rememberedOrdersMax = 10_000;
-
-/** USD-M keeps three months of trades and income. */
-const perpetualLimits = { spanMs: 7 * dayMs, retentionMs: 89 * dayMs };
 
 function toClearanceFee(fact: Fact): Fact {
   return { ...fact, id: fact.id.replace("funding", "clearance"), kind: "other", text: "liquidation clearance fee" };
@@ -29,6 +29,8 @@ export class BinanceDialect extends Dialect {
   override readonly uncertainErrors = /"code":\s*-100[01678]\b|Duplicate order/;
   override readonly certainErrors = /"code":\s*-(11\d\d|20\d\d|4\d{3}|502[12])\b/;
   override readonly tooLargeErrors = /"code":\s*-4005\b|MARKET_LOT_SIZE/;
+  override readonly priceBandErrors = /"code":\s*-(4016|4024)\b|PERCENT_PRICE/;
+  private readonly markets = new BinanceMarkets(this.exchange, this.perpetual);
   private readonly binance = this.exchange as ccxt.binance;
   override readonly separateStops = this.perpetual ? new BinanceAlgoStops(this.binance) : undefined;
   /** Whether an order is a liquidation, by symbol and id. The query for it is too heavy to repeat at each poll. */
@@ -39,6 +41,14 @@ export class BinanceDialect extends Dialect {
     if (!this.perpetual) this.exchange.rateLimit = 60;
     this.exchange.has.fetchCurrencies = false;
     Object.assign(this.exchange.options, { fetchMargins: false, fetchMarkets: { types: [this.perpetual ? "linear" : "spot"] } });
+  }
+
+  override loadMarkets(symbols: string[], rulesInDoubt: boolean): Promise<void> {
+    return this.markets.load(symbols, rulesInDoubt);
+  }
+
+  override marketChecks(market: ccxt.MarketInterface): Check[] {
+    return this.rules(market).stop_lot === "0" ? [] : priceBandChecks(market);
   }
 
   /** On USD-M a stop is an algo order, which this adapter uses only for protective stops. */

@@ -11,24 +11,22 @@ import {
   type OrderReference,
   type OrderStatus,
 } from "../../kit/protocol.js";
+import { type AlgoOrder, hasTriggered, SuccessorSearch } from "./binance_successors.js";
 import type { SeparateStops } from "./dialect.js";
 import { unlessNotFound } from "./errors.js";
 import { dayMs } from "./paging.js";
 import { optional, required, toOrder } from "./translate.js";
 
-interface AlgoOrder {
-  algoId: string | number;
-  clientAlgoId: string;
-  algoStatus: string;
-  side: string;
-  quantity: string;
-  actualOrderId?: string;
-}
-
 /** An algo order and an ordinary one may have the same number. */
 const idPrefix = "algo-";
 const protectiveId = /^T9[A-Z2-7]{23}$/;
-const untriggered: Record<string, OrderStatus> = { NEW: "open", CANCELED: "canceled", EXPIRED: "expired", REJECTED: "rejected" };
+const withoutSuccessor: Record<string, OrderStatus> = {
+  NEW: "open",
+  CANCELED: "canceled",
+  EXPIRED: "expired",
+  REJECTED: "rejected",
+  FINISHED: "expired",
+};
 /** Between these ages, the lookup omits exactly those orders that have ended without a fill. Later it omits all. */
 const forgetsUnfilled = { fromMs: 3 * dayMs, untilMs: 89 * dayMs };
 const rememberedMax = 1000;
@@ -69,7 +67,8 @@ export class BinanceAlgoStops implements SeparateStops {
       if (this.cancelled.size > rememberedMax) this.cancelled.delete(oldest);
       return;
     }
-    const successor = optional((await this.fetch(stop))?.actualOrderId);
+    const algo = await this.fetch(stop);
+    const successor = algo && (await this.successorOf(algo));
     if (!successor) throw new AdapterError("rejected", `Binance has no open stop ${stop.client_id}`);
     await this.binance.cancelOrder(successor, stop.symbol);
   }
@@ -103,12 +102,16 @@ export class BinanceAlgoStops implements SeparateStops {
     }
   }
 
+  private async successorOf(algo: AlgoOrder): Promise<string | undefined> {
+    return optional(algo.actualOrderId) ?? (hasTriggered(algo) ? new SuccessorSearch(this.binance, algo).run() : undefined);
+  }
+
   private async report(symbol: string, algo: AlgoOrder): Promise<Order> {
     const ids = { order_id: idPrefix + algo.algoId, client_id: algo.clientAlgoId };
-    const successor = optional(algo.actualOrderId);
+    const successor = await this.successorOf(algo);
     if (successor)
       return { ...toOrder(await this.binance.fetchOrder(successor, symbol), undefined), ...ids, successor_ids: [successor] };
-    const status = untriggered[algo.algoStatus];
+    const status = withoutSuccessor[algo.algoStatus];
     if (!status) throw new AdapterError("unknown", `the stop is ${algo.algoStatus}, but Binance does not name its order yet`);
     const reason = status === "rejected" ? "Binance refused the stop at its trigger" : undefined;
     return {

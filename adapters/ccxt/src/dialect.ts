@@ -83,6 +83,8 @@ export class Dialect {
   readonly lateErrors?: RegExp;
   /** Refusals of an order above the maximum size or value. */
   readonly tooLargeErrors?: RegExp;
+  /** Refusals of a price that is too far from the market. */
+  readonly priceBandErrors?: RegExp;
   /** Refusals during a trading halt. */
   readonly haltErrors?: RegExp;
   /** The silence that the exchange demands after HTTP status 403. */
@@ -114,6 +116,11 @@ export class Dialect {
     if (environment === "testnet" && exchange.urls.test) exchange.setSandboxMode(true);
     if (environment === "demo") exchange.enableDemoTrading(true);
     return !!exchange.urls.api && JSON.stringify(exchange.urls.api) !== before;
+  }
+
+  /** Loads at least the markets of these symbols. The rules are in doubt if an order has failed since the last call. */
+  async loadMarkets(_symbols: string[], _rulesInDoubt: boolean): Promise<void> {
+    await this.exchange.loadMarkets(true);
   }
 
   /** Makes the requests that ccxt would otherwise make before the first order. */
@@ -271,6 +278,10 @@ export class Dialect {
   async checks(): Promise<Check[]> {
     const text = `${this.exchange.id} is untested. Trade a small amount first, and compare the books with its statement`;
     return [{ name: "exchange", result: "warning", text }];
+  }
+
+  marketChecks(_market: ccxt.MarketInterface): Check[] {
+    return [];
   }
 
   private features(method: string): Features {

@@ -173,7 +173,7 @@ export class Transport {
     if (!response) return new AdapterError(neverConnected.test(text) ? "unavailable" : "unknown", text);
     const uncertain = response.status >= 500 || this.dialect.uncertainErrors?.test(response.body);
     if (uncertain || isError(error, "DuplicateOrderId")) return new AdapterError("unknown", text);
-    const { ban, tooLargeErrors, haltErrors } = this.dialect;
+    const { ban, tooLargeErrors, haltErrors, priceBandErrors } = this.dialect;
     if (ban && response.status === 403) return new AdapterError("rate_limited", `${ban.text}. ${text}`, ban.durationMs);
     if (response.status === 429 || isError(error, "RateLimitExceeded", "DDoSProtection"))
       return new AdapterError("rate_limited", text, response.retryAfterMs ?? this.dialect.retryAfterMs ?? retryAfterMsDefault);
@@ -181,6 +181,7 @@ export class Transport {
     if (order && this.dialect.lateErrors?.test(response.body)) return new AdapterError("unavailable", text);
     if (order && haltErrors?.test(response.body)) return new AdapterError("unavailable", text);
     if (order && tooLargeErrors?.test(response.body)) return new OrderRefused("order_too_large", text);
+    if (order?.protective && priceBandErrors?.test(response.body)) return new OrderRefused("stop_too_far", text);
     const refused = isError(error, ...refusals) || this.dialect.certainErrors?.test(response.body);
     if (order && refused && (isError(error, "InsufficientFunds") || lacksFunds.test(response.body)))
       return new OrderRefused("insufficient_funds", text);

@@ -1,6 +1,7 @@
 // All tests in one process, so that ccxt is loaded once.
 import "./bars.js";
 import "./books.js";
+import "./markets.js";
 import "./mishaps.js";
 import "./orders.js";
 import "./setup.js";

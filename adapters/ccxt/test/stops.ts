@@ -1,6 +1,6 @@
 // Protective stops at Binance.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { stopClock } from "../../kit/test_clock.js";
 import { dayMs } from "../src/paging.js";
 import { ago, connect, fails, has, newOrder, perpetual, spot, start } from "./rig.js";
@@ -89,3 +89,84 @@ test("only a missing endpoint counts as an empty list of algo orders", async () 
   mock.configure({ nextResponse: { path: "openAlgoOrders", status: 503, body: "Service Unavailable" } });
   await fails(adapter.openOrders(), "unknown");
 });
+
+for (const [symbol, band] of [
+  [spot, /more than 4 % below the price \(PERCENT_PRICE_BY_SIDE\). The node watches/],
+  [perpetual, /more than 4 % below or 4 % above the price/],
+] as const)
+  test(`${symbol}: a stop outside the price band is too far, and the check names the band`, async () => {
+    const { mock, adapter, place, trade } = await start("binance", symbol);
+    mock.configure({ priceBand: "0.04" });
+    assert.match((await adapter.check()).find((row) => row.name === `stops in ${symbol}`)?.text ?? "", band);
+    await trade();
+    await assert.rejects(place(terms), { code: "rejected", reason: "stop_too_far" });
+    await assert.rejects(place({ ...terms, protective: false }), (error: object) => !("reason" in error));
+    mock.configure({ price: "39000" });
+    await place(terms);
+  });
+
+async function finishUnnamed(context: TestContext, filled: string) {
+  const clock = stopClock(context, Date.now());
+  const rig = await protect(perpetual);
+  rig.mock.configure({ algoFault: "unnamed" });
+  if (filled !== "0") rig.mock.fill({ client_id, quantity: filled, price: "38000" });
+  if (filled !== terms.quantity) rig.mock.expire({ client_id });
+  const lookUpLater = (ms = 70_000) => {
+    clock.now += ms;
+    return rig.adapter.order(rig.stop);
+  };
+  return { ...rig, lookUpLater };
+}
+
+for (const [filled_quantity, status, successor_ids] of [
+  ["0.03", "filled", ["1002"]],
+  ["0.01", "expired", ["1002"]],
+  ["0", "expired", undefined],
+] as const)
+  test(`a stop that finishes without an order id has filled ${filled_quantity}, beside other sales`, async (context) => {
+    const { mock, place, lookUpLater } = await finishUnnamed(context, filled_quantity);
+    mock.manual_trade({ symbol: perpetual, side: "sell", quantity: "0.001", price: "38000" });
+    await place({ client_id: "T".padEnd(25, "B"), side: "sell", quantity: "0.001", reduce_only: true });
+    await fails(lookUpLater(successor_ids ? 5000 : 50_000), "unknown", /no order yet/);
+    has(await lookUpLater(), { status, filled_quantity, successor_ids: successor_ids && [...successor_ids] });
+  });
+
+test("a successor with the stop's client id is found at once", async (context) => {
+  const { mock, lookUpLater } = await finishUnnamed(context, "0.03");
+  mock.configure({ successorKeepsId: true });
+  has(await lookUpLater(0), { status: "filled", successor_ids: ["1002"] });
+});
+
+test("a finished stop does not take another stop's order", async (context) => {
+  const { mock, trade, lookUpLater } = await finishUnnamed(context, "0");
+  await trade(terms);
+  await fails(lookUpLater(), "unknown", /fits another stop too.*tally broker resolve/);
+  mock.configure({ successorKeepsId: true });
+  has(await lookUpLater(), { status: "expired", filled_quantity: "0" });
+});
+
+for (const [filled, reason] of [
+  ["0.03", /several orders/],
+  ["0", /only in part/],
+] as const)
+  test(`a finished stop that filled ${filled} stays unknown beside another program's sale`, async (context) => {
+    const { trade, lookUpLater } = await finishUnnamed(context, filled);
+    await trade({ side: "sell", quantity: "0.01" });
+    await fails(lookUpLater(), "unknown", reason);
+  });
+
+test("a finished stop with a trade is not unfilled, even if its order is not listed", async (context) => {
+  const { mock, lookUpLater } = await finishUnnamed(context, "0.03");
+  mock.configure({ nextResponse: { path: "allOrders", body: [] } });
+  await fails(lookUpLater(), "unknown", /trades of order 1002/);
+  await fails(lookUpLater(89.5 * dayMs), "unknown", /no longer listed/);
+});
+
+for (const evidence of [{ actualPrice: "38000" }, { actualQty: "0.03" }, { algoStatus: "TRIGGERED" }])
+  test(`a stop without any order is not unfilled if it has ${JSON.stringify(evidence)}`, async (context) => {
+    const { mock, lookUpLater } = await finishUnnamed(context, "0");
+    const algo = { clientAlgoId: client_id, symbol: "BTCUSDT", side: "SELL", quantity: "0.03", algoStatus: "FINISHED" };
+    const body = { ...algo, triggerTime: Date.now(), updateTime: Date.now(), ...evidence };
+    mock.configure({ nextResponse: { path: "algoOrder", body } });
+    await fails(lookUpLater(), "unknown", /its order is not listed/);
+  });

@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 from pathlib import Path
@@ -246,6 +247,45 @@ class BinanceStops(StopTest):
         self.assert_flat_after(orders=2)
         loss = 7000 + Decimal("0.0005") * 87000
         self.assertAlmostEqual(self.equity()["bob"], 400000 + held["bob"] * loss, delta=Decimal("0.02"))
+
+    def test_a_stop_that_finishes_without_an_order_id_is_booked_once(self):
+        self.open_at_binance(PERPETUAL)
+        stop = self.enter("long")
+        self.mock("configure", algoFault="unnamed")
+        self.fill(stop, "36000")
+        self.send("flat")
+        time.sleep(2)  # so that several lookups fail before the adapter identifies the order
+        self.wait(lambda: self.pass_hours(0.003) or not any(self.positions().values()))
+        self.assert_flat_after(orders=2)
+
+    def test_a_distant_stop_is_watched_until_it_can_rest(self):
+        def enter_with_distant_stop():
+            self.send("long")
+            self.fill_market_order()
+            self.wait(lambda: "too far from the price" in self.run_tally("status", "--json", "--data", "data").stdout)
+
+        def move_price(price):
+            self.price = price
+            self.mock("configure", price=price)
+            self.pass_hours(0.03)
+
+        self.open_at_binance(SPOT, bars="1m")
+        self.mock("configure", priceBand="0.08")
+        enter_with_distant_stop()
+        self.pass_hours(0.03)
+        self.await_clean_books()
+        self.assertNotIn("STOP_NOT_RESTING", self.run_tally("status", "--json", "--data", "data").stdout)
+        move_price("35900")
+        self.assertEqual(self.fill_market_order()["side"], "sell")
+        self.wait(lambda: not any(self.positions().values()))
+        self.send("flat")
+
+        enter_with_distant_stop()
+        move_price("35000")
+        self.fill(self.await_stop(), "32300")
+        self.assert_flat_after(orders=4)
+        self.assertEqual(len(self.events("order.rejected")), 2)
+        self.assertEqual([alert for alert in self.events("system.alert") if alert["severity"] != "info"], [])
 
     def test_a_stop_outlasts_a_full_record_and_its_exit_waits_for_a_late_fill(self):
         self.open_at_binance(SPOT, bars="1m")
