@@ -282,8 +282,11 @@ class BinanceStops(StopTest):
 
         enter_with_distant_stop()
         move_price("35000")
-        self.fill(self.await_stop(), "32300")
-        self.assert_flat_after(orders=4)
+        [stop] = self.eventually(self.open_orders)
+        lot = Decimal("0.001")  # a fee in the coin leaves each investor a fraction of it
+        whole_lots = sum(held - held % lot for held in self.positions().values())
+        self.assertEqual((Decimal(stop["stop_price"]), Decimal(stop["quantity"])), (32310, whole_lots))
+        self.do("replay --verify")
         self.assertEqual(len(self.events("order.rejected")), 2)
         self.assertEqual([alert for alert in self.events("system.alert") if alert["severity"] != "info"], [])
 
