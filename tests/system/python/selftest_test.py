@@ -106,13 +106,13 @@ class FlawedBrokerTest(SelftestCase):
             self.assertEqual(self.remains(flaws), remains)
             self.assertEqual("could not clean up" in errors, remains != (0, []))
         stop = r"stop order to sell 1 SPY \(client id T9\w+, order id 3\)"
-        self.for_each([("sale no_exit", (1, []), r"position in SPY is 1, and was 0.*\n.*not today"),
-                       ("no_stop_cancel", (1, ["stop"]), stop + " is open.\n.*position in SPY is 1"),
-                       ("outage", (1, ["stop"]), stop + " may be open.\n.*could not be read.*bought 1 and sold 0"),
-                       ("rival", (5, []), "position in SPY is 5.*bought 1 and sold 1"),
-                       ("hang@stop_sell", (0, []), "did not respond"), ("garbage", (0, []), "cannot interpret"),
-                       *((f"crash@{moment}", (0, []), "out of memory") for moment in ("limit_buy", "market_buy", "market_sell"))],
-                      test)
+        cases = [("sale no_exit", (1, []), r"position in SPY is 1, and was 0.*\n.*not today"),
+                 ("no_stop_cancel", (1, ["stop"]), stop + " is open.\n.*position in SPY is 1"),
+                 ("outage", (1, ["stop"]), stop + " may be open.\n.*could not be read.*bought 1 and sold 0"),
+                 ("rival", (5, []), "position in SPY is 5.*bought 1 and sold 1"),
+                 ("hang@stop_sell", (0, []), "did not respond"), ("garbage", (0, []), "cannot interpret"),
+                 *((f"crash@{moment}", (0, []), "out of memory") for moment in ("limit_buy", "market_buy", "market_sell"))]
+        self.for_each(in_turn(cases), test)
 
     def hold_at_stop(self, flaws, *arguments):
         """Starts a self-test that waits with a position and a stop until `release`."""
@@ -149,8 +149,9 @@ class FlawedBrokerTest(SelftestCase):
             settings["book"] = [{"id": "00000000000000b0", "name": "b", "address": address, "duty": "voter", "gone": False,
                                  "version": 1}]
             self.write("data/cluster.json", json.dumps(settings))
-        self.tally("cluster", "init", "--data", "data", "--name", "a", "--listen", f"127.0.0.1:{free_port()}")
-        settings, port = json.loads((self.folder / "data/cluster.json").read_text()), free_port()
+        (self.folder / "data").mkdir()
+        settings = {"cluster": "c", "name": "a", "listen": "127.0.0.1:1", "certificates": "", "founder": True, "via": []}
+        port = free_port()
         add_peer(f"127.0.0.1:{port}")
         process = self.hold_at_stop("wait@stop_sell", "--data", "data")
         arguments = ["--config", self.flawed("real"), "--data", "data"]
