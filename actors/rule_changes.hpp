@@ -304,6 +304,8 @@ constexpr bool assigns_transfer_fees(std::uint16_t rules) { return rules >= 9; }
 constexpr bool doubts_shares_after_late_fill(std::uint16_t rules) { return rules >= 9; }
 // The treasury accepts plans and rebalances.
 constexpr bool offers_plans(std::uint16_t rules) { return rules >= 9; }
+// A stop that the broker refuses as too far from the price is watched until it can rest.
+constexpr bool defers_distant_stops(std::uint16_t rules) { return rules >= 9; }
 // A position does not count as dust merely because a partial sale is below the broker's minimum.
 constexpr bool survives_small_reductions(std::uint16_t rules) { return rules >= 9; }
 // A fee that is paid while a day waits for its marks does not change that day's interest.

@@ -1,7 +1,6 @@
 #include "actors/netting_book/distant_stops.hpp"
 
 #include <algorithm>
-#include <limits>
 
 #include "actors/netting_book/protection.hpp"
 #include "actors/netting_book/stop_folds.hpp"
@@ -13,17 +12,13 @@ namespace {
 
 // A band may follow an average price, so it can reach the level while the price stands still.
 constexpr std::int64_t deferral_ns = 900 * ns_per_s;
-constexpr int approach_divisor = 100;
-// A deferral replaces the back-off, and is stored as this value of SourceStop::failures.
-constexpr std::uint32_t failures_while_deferred = std::numeric_limits<std::uint32_t>::max();
+constexpr int approach_divisor = 100;  // a move of 1 % towards the level ends the deferral
 
 std::string deferral_deadline(const SourceStop& stop) {
   return std::string(stop_deadline) + "-deferred:" + std::string(stop.source.text());
 }
 
 }  // namespace
-
-bool is_deferred(const SourceStop& stop) { return stop.failures == failures_while_deferred; }
 
 Price retry_price(const NettingBook::State& state, const SourceStop& stop) {
   const Price step = Price::from_units(abs(state.mark).units() / approach_divisor);
@@ -47,21 +42,20 @@ bool record_deferral(NettingBook::State& state, const DeadlineSet& set) {
   bool found = false;
   for (SourceStop& stop : state.protection->stops) {
     if (set.name != deferral_deadline(stop)) continue;
-    stop.failures = failures_while_deferred;
+    stop.deferred = true;
     found = true;
   }
-  if (found) state.protection->unsupported = false;  // the rejection has set it for the whole product
   return found;
 }
 
 void end_deferrals(NettingBook::State& state, const DeadlineReached& reached) {
   for (SourceStop& stop : state.protection->stops)
-    if (is_deferred(stop) && reached.name == deferral_deadline(stop)) stop.failures = 0;
+    if (stop.deferred && reached.name == deferral_deadline(stop)) stop.deferred = false;
 }
 
 void end_deferrals(NettingBook::State& state, Price price) {
   for (SourceStop& stop : state.protection->stops)
-    if (is_deferred(stop) && reaches_stop_level(price, retry_price(state, stop), stop.terms.direction)) stop.failures = 0;
+    if (stop.deferred && reaches_stop_level(price, retry_price(state, stop), stop.terms.direction)) stop.deferred = false;
 }
 
 }  // namespace tally::netting

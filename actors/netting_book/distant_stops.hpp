@@ -8,7 +8,6 @@
 
 namespace tally::netting {
 
-bool is_deferred(const SourceStop& stop);
 // The price at which a deferred stop is sent again before its pause ends.
 Price retry_price(const NettingBook::State& state, const SourceStop& stop);
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/netting_book/distant_stops.hpp"
 #include "actors/netting_book/stop_gate.hpp"
 #include "actors/stop_level.hpp"
 
@@ -73,7 +72,7 @@ const char* why_watched(const NettingBook::State& state, const SourceStop& stop)
   const Direction direction = stop.terms.direction;
   if (stop.triggered) return "the stop was triggered, and the rest exits at market";
   if (book.unsupported) return "the broker takes no stop order, so the node watches the level";
-  if (is_deferred(stop)) return "the level is too far from the price to rest at the broker, so the node watches it";
+  if (stop.deferred) return "the level is too far from the price to rest at the broker, so the node watches it";
   if (order && order->batch.in_doubt) return "the state of the stop order is unknown";
   if (stop.refused && !(order && order->rests())) return "the broker refused the stop order";
   if (!state.open.empty() || !state.shared.waiting.empty()) return "another order in the product is open";
@@ -89,7 +88,7 @@ const char* why_watched(const NettingBook::State& state, const SourceStop& stop)
 bool is_lost(const NettingBook::State& state, const SourceStop& stop) {
   const StopBook& book = *state.protection;
   if (!stop.was_placed || stop.triggered) return false;
-  if (!book.unsupported && !is_deferred(stop)) return stop.unrested_since.has_value();
+  if (!book.unsupported && !stop.deferred) return stop.unrested_since.has_value();
   const StopOrder* order = open_stop_order(book, stop.source);
   Quantity unprotected = held_under(state, stop) - (order ? order->leaves() : Quantity{});
   for_each_open_intent(state, false, [&](SubscriptionId subscription, Quantity wanted) {
@@ -187,7 +186,7 @@ std::vector<WantedStop> wanted_stops(const NettingBook::State& state) {
   Quantity capacity =
       std::min(stop_capacity(state, direction), net_position(state, direction) - open_intents(state, true).against(direction));
   for (WantedStop& wanted : all) {
-    if (wanted.stop->terms.direction != direction || capacity < state.lot || is_deferred(*wanted.stop)) continue;
+    if (wanted.stop->terms.direction != direction || capacity < state.lot || wanted.stop->deferred) continue;
     allot_stop(state, intents, capacity, wanted);
     capacity -= wanted.size;
   }

@@ -173,6 +173,7 @@ void convert_stops(NettingBook::State& state, const PositionsConverted& converte
     convert_stop_level(stop.terms, converted);
     stop.crossed_at.reset();
     stop.retry_at.reset();
+    stop.deferred = false;
   }
   if (converted.kind == FactKind::split)
     for (StopOrder& order : book.orders) split_stop_order(book, converted, order);

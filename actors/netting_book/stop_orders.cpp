@@ -9,7 +9,7 @@
 #include "actors/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
-#include "messages/stop_too_far.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 namespace netting {
@@ -210,7 +210,7 @@ void trigger_by_fill(const NettingBook::State& state, const StopOrder& order, co
 void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, const Moment& moment, Output& out) {
   const SourceStop* stop = stop_that_lost_order(state, rejected.batch);
   if (!stop) return;
-  if (warns_of_lost_stop(moment.rules) && order_obstacle::is_stop_too_far(rejected.reason))
+  if (defers_distant_stops(moment.rules) && order_obstacle::is_stop_too_far(rejected.reason))
     return defer_stop(state, *stop, moment, out);
   if (rejected.cause == OrderCause::stops_unsupported) {
     // This is normal at a broker without stop orders. Warn only if a stop has rested before, because the operator then relies on
@@ -268,7 +268,7 @@ void NettingBook::watches(const State& state, PriceWatch& out) {
     const auto level = netting::level_of(state, stop.terms);
     if (!level || stop.crossed_at || stop.triggered) continue;
     Price nearest = *level;
-    if (netting::is_deferred(stop)) {
+    if (stop.deferred) {
       const Price retry = netting::retry_price(state, stop);
       nearest = stop.terms.direction.value > 0 ? std::max(nearest, retry) : std::min(nearest, retry);
     }

@@ -29,9 +29,11 @@ struct SourceStop {
   std::uint32_t failures = 0;        // retries since an order last ended without a rejection
   bool refused = false;              // a rejection has raised an alert since `failures` was reset
   std::optional<Time> noticed_at{};  // time of the first check after the crossing
+  bool deferred = false;             // too far from the price to rest (distant_stops.hpp)
 };
 BOOST_DESCRIBE_STRUCT(SourceStop, (),
-                      (source, terms, crossed_at, triggered, was_placed, unrested_since, retry_at, failures, refused, noticed_at))
+                      (source, terms, crossed_at, triggered, was_placed, unrested_since, retry_at, failures, refused, noticed_at,
+                       deferred))
 
 struct StopOrder {
   Batch batch{};  // its members are the subscriptions that the order protects

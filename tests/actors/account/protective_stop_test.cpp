@@ -424,7 +424,7 @@ TEST_CASE_METHOD(ProtectedAccount, "A stop that is too far from the price is wat
   const bool is_long = GENERATE(true, false);
   join("a1", 100);
   protect("a");
-  rejects_stops = "STOPS_UNSUPPORTED: the level is too far from the price";
+  rejects_stops = "the level is too far from the price";
   signal("a", is_long ? 1 : -1);
   wait(3'000);
   price(is_long ? "99.01" : "100.99");
@@ -455,7 +455,7 @@ TEST_CASE_METHOD(LongWithStop, "A stop that has become too distant warns once, a
   join("b1", 10);
   protect("b");
   signal("b", 1, "0.02");
-  rejects_stops = "STOPS_UNSUPPORTED: the level is too far from the price";
+  rejects_stops = "the level is too far from the price";
   submit(rig.venue.expire(stops().at(0).order, rig.now));
   wait(1'000);
   CHECK(pool.alerts("STOP_REFUSED") == 1);
