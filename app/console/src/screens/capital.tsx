@@ -80,7 +80,8 @@ export function ReleaseCapital({
 export const SizingNote = (): JSX.Element => (
   <p className="muted">
     Position size = capital × risk fraction ÷ the stop distance that the trading signal states, up to the maximum leverage. No
-    stop-loss order is placed, so a trade can lose more than the percentage that was used to size the position.
+    stop-loss order is placed unless the operator has set a protective stop, so a trade can lose more than the percentage that was
+    used to size the position.
   </p>
 );
 
