@@ -1,5 +1,5 @@
 // The margin check for an account at a simulated venue. The account is insolvent ("lost") once its equity is below the
-// maintenance margin, which is the fraction `share_` of its gross exposure.
+// maintenance margin, which is the fraction `maintenance_margin_` of its gross exposure.
 #include "actors/host/backtest/solvency.hpp"
 
 #include <algorithm>
@@ -14,92 +14,96 @@ namespace tally::backtest {
 // Updates the cash and the positions from an event of the account.
 void Solvency::hear(const Event& event) {
   if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
-    Held& held = held_[fill->batch.product];
-    held.multiplier = multiplier_of(*fill);
-    held.currency = fill->currency;
-    held.filled_at = fill->at;
-    held.fill_price = fill->price;
-    trade(fill->batch.product, fill->quantity, fill->price, fill->fee);
+    ProductPosition& position = positions_[fill->batch.product];
+    position.multiplier = multiplier_of(*fill);
+    position.currency = fill->currency;
+    position.filled_at = fill->at;
+    position.fill_price = fill->price;
+    apply_trade(fill->batch.product, fill->quantity, fill->price, fill->fee);
     last_fill_ = std::max(last_fill_, fill->at);
   } else if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) {
     cash_ += paid->amount;
-    changed_ = true;
+    watch_outdated_ = true;
   } else if (const auto* fact = std::get_if<VenueFactReported>(&event.body)) {
-    trade(fact->product, fact->quantity, fact->price, -fact->amount);
+    apply_trade(fact->product, fact->quantity, fact->price, -fact->amount);
     liquidated_ = true;
   } else if (const auto* defined = std::get_if<ProductDefined>(&event.body)) {
-    if (!defined->currency.empty()) held_[defined->product].currency = defined->currency;
+    if (!defined->currency.empty()) positions_[defined->product].currency = defined->currency;
   } else if (liquidated_) {
     return;
   } else if (const auto* cash = std::get_if<CashAttributed>(&event.body)) {
-    take(*cash);
+    apply(*cash);
   } else if (const auto* converted = std::get_if<PositionsConverted>(&event.body)) {
-    take(*converted);
+    apply(*converted);
   } else if (const auto* settled = std::get_if<PositionsSettled>(&event.body)) {
-    take(*settled);
+    apply(*settled);
   }
 }
 
-void Solvency::trade(ProductId product, Quantity quantity, Price price, Money fee) {
-  Held& held = held_[product];
-  held.quantity += quantity;
-  pay(held, -notional(price, quantity, held.multiplier) - fee);
+void Solvency::apply_trade(ProductId product, Quantity quantity, Price price, Money fee) {
+  ProductPosition& position = positions_[product];
+  position.quantity += quantity;
+  add_cash(position, -notional(price, quantity, position.multiplier) - fee);
 }
 
-void Solvency::pay(Held& held, Money amount) {
-  (held.currency.empty() ? cash_ : held.foreign_cash) += amount;
-  changed_ = true;
+void Solvency::add_cash(ProductPosition& position, Money amount) {
+  (position.currency.empty() ? cash_ : position.foreign_cash) += amount;
+  watch_outdated_ = true;
 }
 
 // A receivable counts as cash, because the price has already dropped by it.
-void Solvency::take(const CashAttributed& fact) {
+void Solvency::apply(const CashAttributed& fact) {
   Money amount;
   for (const CashRow& row : fact.rows) amount += row.amount();
   if (amount == Money{}) return;
-  changed_ = true;
+  watch_outdated_ = true;
   if (fact.currency.empty()) return void(cash_ += amount);
-  const auto same_currency = std::ranges::find_if(held_, [&](const auto& held) { return held.second.currency == fact.currency; });
-  if (same_currency != held_.end()) pay(same_currency->second, amount);
+  const auto same_currency =
+      std::ranges::find_if(positions_, [&](const auto& position) { return position.second.currency == fact.currency; });
+  if (same_currency != positions_.end()) add_cash(same_currency->second, amount);
 }
 
-void Solvency::take(const PositionsConverted& fact) {
+void Solvency::apply(const PositionsConverted& fact) {
   for (const ConvertedRow& row : fact.rows) {
-    held_[fact.product].quantity += row.after - row.before;
+    positions_[fact.product].quantity += row.after - row.before;
     if (row.delivered == Quantity{}) continue;
-    held_[fact.into].quantity += row.delivered;
-    held_[fact.into].fill_price = fact.price;
+    positions_[fact.into].quantity += row.delivered;
+    positions_[fact.into].fill_price = fact.price;
   }
-  Held& held = held_[fact.product];
-  pay(held, fact.broker_cash);
+  ProductPosition& position = positions_[fact.product];
+  add_cash(position, fact.broker_cash);
   if (fact.kind != FactKind::split) return;
-  held.split = RecentSplit{fact.product, fact.effective_at, fact.new_shares, fact.old_shares};
-  held.fill_price = price_after_split(held.fill_price, fact.new_shares, fact.old_shares);
+  position.split = RecentSplit{fact.product, fact.effective_at, fact.new_shares, fact.old_shares};
+  position.fill_price = price_after_split(position.fill_price, fact.new_shares, fact.old_shares);
 }
 
-void Solvency::take(const PositionsSettled& fact) {
-  Held& held = held_[fact.product];
-  held.quantity = {};
-  pay(held, fact.broker_cash);
+void Solvency::apply(const PositionsSettled& fact) {
+  ProductPosition& position = positions_[fact.product];
+  position.quantity = {};
+  add_cash(position, fact.broker_cash);
 }
 
 // Zero if the product is in the account's currency, or no rate is known.
-Price Solvency::rate_of(ProductId product, const Held& held) const {
-  const std::optional<MarkCaptured> mark = held.currency.empty() ? std::nullopt : newest_(product);
+Price Solvency::rate_of(ProductId product, const ProductPosition& position) const {
+  const std::optional<MarkCaptured> mark = position.currency.empty() ? std::nullopt : newest_mark_(product);
   return mark && mark->rate ? mark->rate->price : Price{};
 }
 
+// Registers a price watch that triggers if equity falls below zero or below the maintenance margin.
 void Solvency::set_watch() {
-  changed_ = false;
+  watch_outdated_ = false;
   PriceWatch watch;
-  for (const auto& [product, held] : held_) {
-    if (held.quantity == Quantity{} && held.foreign_cash == Money{}) continue;
-    watch.held.push_back({product, held.quantity, held.multiplier, {}, rate_of(product, held), held.foreign_cash});
-    if (held.split) watch.splits.push_back(*held.split);
+  for (const auto& [product, position] : positions_) {
+    if (position.quantity == Quantity{} && position.foreign_cash == Money{}) continue;
+    watch.held.push_back(
+        {product, position.quantity, position.multiplier, {}, rate_of(product, position), position.foreign_cash});
+    if (position.split) watch.splits.push_back(*position.split);
   }
   watch.worth_least = -cash_;
   watch.cash = cash_;
   const Int128 one = Ratio::whole(1).units();
-  if (share_ > Ratio{}) watch.leverage_most = Ratio::from_units(static_cast<std::int64_t>(one * one / share_.units()));
+  if (maintenance_margin_ > Ratio{})
+    watch.leverage_most = Ratio::from_units(static_cast<std::int64_t>(one * one / maintenance_margin_.units()));
   static const EntityRef provider{EntityKind::simulated_exchange, Symbol("provider")};
   watches_.set(provider, std::move(watch), false, false);
 }
@@ -109,54 +113,55 @@ bool Solvency::lost() {
 }
 
 Price Solvency::price_at(const BarObserved& bar, Time at) const {
-  const auto held = held_.find(bar.product);
-  if (held != held_.end() && held->second.split && bar.closed_at <= held->second.split->effective_at)
-    return price_after_split(bar.close, held->second.split->new_shares, held->second.split->old_shares);
+  const auto position = positions_.find(bar.product);
+  if (position != positions_.end() && position->second.split && bar.closed_at <= position->second.split->effective_at)
+    return price_after_split(bar.close, position->second.split->new_shares, position->second.split->old_shares);
   if (at >= bar.closed_at) return bar.close;
-  if (held != held_.end() && at < held->second.filled_at) return std::clamp(held->second.fill_price, bar.low, bar.high);
+  if (position != positions_.end() && at < position->second.filled_at)
+    return std::clamp(position->second.fill_price, bar.low, bar.high);
   return matching::price_on(matching::path_of(bar), at);
 }
 
 template <class PriceOf>
-bool Solvency::covered(const LastBar& last_bar, PriceOf price_of) const {
+bool Solvency::meets_margin(const LastBar& last_bar, PriceOf price_of) const {
   Money equity = cash_, gross;
-  for (const auto& [product, held] : held_) {
-    if (held.quantity == Quantity{} && held.foreign_cash == Money{}) continue;
+  for (const auto& [product, position] : positions_) {
+    if (position.quantity == Quantity{} && position.foreign_cash == Money{}) continue;
     const BarObserved* bar = last_bar(product);
-    const Money value = notional(bar ? price_of(held, *bar) : held.fill_price, held.quantity, held.multiplier);
-    const Price rate = rate_of(product, held);
-    equity += held.currency.empty() ? value : in_account_currency(value + held.foreign_cash, rate);
-    gross += abs(held.currency.empty() ? value : in_account_currency(value, rate));
+    const Money value = notional(bar ? price_of(position, *bar) : position.fill_price, position.quantity, position.multiplier);
+    const Price rate = rate_of(product, position);
+    equity += position.currency.empty() ? value : in_account_currency(value + position.foreign_cash, rate);
+    gross += abs(position.currency.empty() ? value : in_account_currency(value, rate));
   }
-  return equity >= share_of(gross, share_);
+  return equity >= share_of(gross, maintenance_margin_);
 }
 
-bool Solvency::covered_at(Time at, const LastBar& last_bar) const {
-  return covered(last_bar, [&](const Held&, const BarObserved& bar) { return price_at(bar, at); });
+bool Solvency::meets_margin_at(Time at, const LastBar& last_bar) const {
+  return meets_margin(last_bar, [&](const ProductPosition&, const BarObserved& bar) { return price_at(bar, at); });
 }
 
 // Equity is linear between the corners of the intrabar price paths. So checking the corners detects a breach, and bisection finds
 // its time.
 std::optional<Time> Solvency::lost_within(Time now, const LastBar& last_bar) const try {
-  const auto worst_price = [this](const Held& held, const BarObserved& bar) {
-    if (held.split && bar.closed_at <= held.split->effective_at) return price_at(bar, bar.closed_at);
-    return held.quantity > Quantity{} ? bar.low : bar.high;
+  const auto worst_price = [this](const ProductPosition& position, const BarObserved& bar) {
+    if (position.split && bar.closed_at <= position.split->effective_at) return price_at(bar, bar.closed_at);
+    return position.quantity > Quantity{} ? bar.low : bar.high;
   };
-  if (share_ < Ratio::whole(1) && covered(last_bar, worst_price)) return std::nullopt;
+  if (maintenance_margin_ < Ratio::whole(1) && meets_margin(last_bar, worst_price)) return std::nullopt;
   std::vector<Time> corners;
-  for (const auto& [product, held] : held_)
-    if (const BarObserved* bar = held.quantity == Quantity{} ? nullptr : last_bar(product); bar && bar->closed_at == now)
+  for (const auto& [product, position] : positions_)
+    if (const BarObserved* bar = position.quantity == Quantity{} ? nullptr : last_bar(product); bar && bar->closed_at == now)
       for (const matching::Point& corner : matching::path_of(*bar)) corners.push_back(corner.at);
   std::ranges::sort(corners);
   corners.erase(std::unique(corners.begin(), corners.end()), corners.end());
-  const auto first = std::ranges::find_if(corners, [&](Time at) { return !covered_at(at, last_bar); });
+  const auto first = std::ranges::find_if(corners, [&](Time at) { return !meets_margin_at(at, last_bar); });
   if (first == corners.end()) return std::nullopt;
-  Time covered = first == corners.begin() ? *first : *(first - 1), lost = *first;
-  while (lost - covered > 1) {
-    const Time middle = covered + (lost - covered) / 2;
-    (covered_at(middle, last_bar) ? covered : lost) = middle;
+  Time solvent_at = first == corners.begin() ? *first : *(first - 1), insolvent_at = *first;
+  while (insolvent_at - solvent_at > 1) {
+    const Time middle = solvent_at + (insolvent_at - solvent_at) / 2;
+    (meets_margin_at(middle, last_bar) ? solvent_at : insolvent_at) = middle;
   }
-  return lost;
+  return insolvent_at;
 } catch (const DecimalError&) {  // the market value overflows, which the risk authority reports
   return std::nullopt;
 }

@@ -16,14 +16,15 @@ namespace tally::backtest {
 
 class Solvency {
  public:
-  // `share` is the maintenance margin, as a fraction of gross exposure (longs plus shorts).
-  Solvency(Ratio share, PriceWatches::Newest newest) : share_(share), newest_(newest), watches_(std::move(newest)) {}
+  // `maintenance_margin` is a fraction of gross exposure (longs plus shorts).
+  Solvency(Ratio maintenance_margin, PriceWatches::Newest newest)
+      : maintenance_margin_(maintenance_margin), newest_mark_(newest), watches_(std::move(newest)) {}
 
   // Call this for every event that the account records.
   void hear(const Event& event);
   // The price watches, updated for all events received so far.
   PriceWatches& watches() {
-    if (changed_) set_watch();
+    if (watch_outdated_) set_watch();
     return watches_;
   }
   // Returns true once when a price or a trade has made the account insolvent.
@@ -40,7 +41,7 @@ class Solvency {
   Time last_fill() const { return last_fill_; }
 
  private:
-  struct Held {
+  struct ProductPosition {
     Quantity quantity;
     Multiplier multiplier;
     Time filled_at{INT64_MIN};
@@ -51,23 +52,23 @@ class Solvency {
   };
 
   void set_watch();
-  bool covered_at(Time at, const LastBar& last_bar) const;
+  bool meets_margin_at(Time at, const LastBar& last_bar) const;
   // `price_of(held, bar)` gives the price of each position whose product has a bar.
   template <class PriceOf>
-  bool covered(const LastBar& last_bar, PriceOf price_of) const;
-  void trade(ProductId product, Quantity quantity, Price price, Money fee);
-  void take(const CashAttributed& fact);
-  void take(const PositionsConverted& fact);
-  void take(const PositionsSettled& fact);
-  void pay(Held& held, Money amount);
-  Price rate_of(ProductId product, const Held& held) const;
+  bool meets_margin(const LastBar& last_bar, PriceOf price_of) const;
+  void apply_trade(ProductId product, Quantity quantity, Price price, Money fee);
+  void apply(const CashAttributed& fact);
+  void apply(const PositionsConverted& fact);
+  void apply(const PositionsSettled& fact);
+  void add_cash(ProductPosition& position, Money amount);
+  Price rate_of(ProductId product, const ProductPosition& position) const;
 
-  Ratio share_;
+  Ratio maintenance_margin_;
   Money cash_;
-  boost::container::flat_map<ProductId, Held> held_;
-  bool changed_ = false;
+  boost::container::flat_map<ProductId, ProductPosition> positions_;
+  bool watch_outdated_ = false;
   bool liquidated_ = false;  // later corporate actions are ignored, although the account's books still show the positions
-  PriceWatches::Newest newest_;
+  PriceWatches::Newest newest_mark_;
   PriceWatches watches_;
   Time last_fill_{INT64_MIN};
 };

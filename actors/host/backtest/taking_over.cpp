@@ -56,9 +56,10 @@ void AccountPair::by_entities() {
   untold_ += path.untold();
   went_straight_ += path.inputs();
   recalls_ = true;
-  std::size_t found = 0, quoted = 0;
-  for (fast_path::BufferedInput taken : path.taken())
-    for (; taken.days > 0; --taken.days, taken.now = taken.now + ns_per_day) redo(path, taken, found, quoted);
+  std::size_t price_index = 0, quote_index = 0;
+  for (fast_path::BufferedInput buffered : path.taken())
+    for (; buffered.days > 0; --buffered.days, buffered.now = buffered.now + ns_per_day)
+      redo(path, buffered, price_index, quote_index);
   recalls_ = false;
   if (!path.account().waits_for_bars()) {
     const auto replayed = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
@@ -79,46 +80,47 @@ void AccountPair::by_entities(Time now) {
   deliver(now);
 }
 
-// Replays one buffered input. `found` and `quoted` are the read positions in the buffers of deadline prices and of quotes.
-void AccountPair::redo(const fast_path::FastPath& path, const fast_path::BufferedInput& taken, std::size_t& found,
-                       std::size_t& quoted) {
+// Replays one buffered input. The two indexes are the read positions in the buffers of deadline prices and of quotes.
+void AccountPair::redo(const fast_path::FastPath& path, const fast_path::BufferedInput& buffered, std::size_t& price_index,
+                       std::size_t& quote_index) {
   using What = fast_path::BufferedInput::What;
   const auto submit_with_prices = [&](std::span<const BarObserved> bars, Message input, const char* producer) {
     input_.clear();
     hooks_.recall(bars, input, input_);
     input_.push_back(std::move(input));
-    account_.submit(std::span(input_), taken.now, producer);
+    account_.submit(std::span(input_), buffered.now, producer);
   };
   const auto reached = [&](EntityKind kind, Symbol key) {
-    input_.emplace_back(PriceReached{{kind, key}, taken.bar.product, taken.bar.close, hooks_.price_source, taken.bar.closed_at});
+    input_.emplace_back(
+        PriceReached{{kind, key}, buffered.bar.product, buffered.bar.close, hooks_.price_source, buffered.bar.closed_at});
   };
-  switch (taken.what) {
+  switch (buffered.what) {
     case What::signal:
-      submit_with_prices({&taken.bar, 1}, strategy::signal_of(path.word_of(taken)), "strategy");
+      submit_with_prices({&buffered.bar, 1}, strategy::signal_of(path.word_of(buffered)), "strategy");
       break;
     case What::bar:
-      bar_to_venue(taken.bar, taken.quoted ? &path.quotes()[quoted++] : nullptr);
+      bar_to_venue(buffered.bar, buffered.quoted ? &path.quotes()[quote_index++] : nullptr);
       break;
     case What::deadline: {
       std::vector<BarObserved> bars;
       for (const ProductId product : hooks_.products) {
-        const auto [price, at] = path.found()[found++];
+        const auto [price, at] = path.found()[price_index++];
         bars.push_back({product, price, price, price, price, {}, at, at});
       }
-      const Deadline deadline = path.deadline_of(taken.is_day, taken.now);
+      const Deadline deadline = path.deadline_of(buffered.is_day, buffered.now);
       submit_with_prices(bars, DeadlineReached{deadline.target, deadline.name, deadline.at}, "timer");
       break;
     }
     case What::prices:
       input_.clear();
-      if (!taken.known) input_.emplace_back(mark_of(taken.bar));
-      if (taken.whom.crossed != fast_path::Reached::nobody)
-        reached(EntityKind::subscription, path.account().places()[taken.place].subscription.symbol());
-      if (taken.whom.peak) reached(EntityKind::risk_authority, account_name_);
-      account_.submit(std::span(input_), taken.now, "prices");
+      if (!buffered.known) input_.emplace_back(mark_of(buffered.bar));
+      if (buffered.whom.crossed != fast_path::Reached::nobody)
+        reached(EntityKind::subscription, path.account().places()[buffered.place].subscription.symbol());
+      if (buffered.whom.peak) reached(EntityKind::risk_authority, account_name_);
+      account_.submit(std::span(input_), buffered.now, "prices");
       break;
   }
-  deliver(taken.now);
+  deliver(buffered.now);
 }
 
 std::optional<MarkCaptured> AccountPair::newest_mark(ProductId product) const {

@@ -41,7 +41,7 @@ class ClockCheck {
   explicit ClockCheck(const ClockReadings& first);
 
   // Returns the time in use. The other methods use the readings of the last call.
-  Time advance(const ClockReadings& read);
+  Time advance(const ClockReadings& readings);
 
   // Registers a time reference, and returns its id.
   int add_reference(ClockSource source);
@@ -58,25 +58,25 @@ class ClockCheck {
  private:
   struct Reference {
     ClockSource source = ClockSource::none;
-    std::optional<std::int64_t> proposed{};  // a correction that awaits its second sample
+    std::optional<std::int64_t> proposed_offset{};  // a correction that awaits its second sample
     std::int64_t sampled_ns = 0;
   };
 
   void begin_check();
-  void accept(ClockVerdict verdict);
+  void end_without_sample(ClockVerdict verdict);
   bool is_overruled(int reference, ClockSource source) const;
 
   std::int64_t boot_ns_;
-  std::int64_t asleep_ns_;
-  // These two and Reference::proposed are offsets from the boot clock: of the system clock, and of the time in use.
+  std::int64_t suspended_ns_;
+  // Offsets from the boot clock to the system clock, and to the time in use.
   std::int64_t system_offset_ns_;
   std::int64_t applied_offset_ns_;
   bool jumped_ = false;  // the system clock has jumped since the last verdict
   std::int64_t accepted_jump_ns_ = 0;
-  std::int64_t began_ns_ = 0;
+  std::int64_t check_began_ns_ = 0;
   ClockVerdict verdict_ = ClockVerdict::unchecked;
   ClockSource source_ = ClockSource::none;
-  int decided_by_ = 0;
+  int deciding_reference_ = 0;
   std::int64_t decided_ns_ = 0;
   std::map<int, Reference> references_;
   int last_reference_ = 0;

@@ -56,31 +56,32 @@ const SharedOffset* map_parent_offset() {
 }
 
 struct ProcessClock {
-  // These two require the mutex.
+  // advance() and updated_check() require the mutex. advance() updates the clock check and returns the corrected readings.
   ClockReadings advance() {
-    if (!check && !parent) return {read_ns(CLOCK_REALTIME), read_ns(CLOCK_BOOTTIME), read_ns(CLOCK_MONOTONIC)};
+    if (!check && !parent_offset) return {read_ns(CLOCK_REALTIME), read_ns(CLOCK_BOOTTIME), read_ns(CLOCK_MONOTONIC)};
     ClockReadings read = read_system_clocks();
     if (check) {
       read.realtime_ns = check->advance(read).ns;
       const ClockStatus status = check->status();
-      if (status.verdict != ClockVerdict::checking) has_own_time = is_verified(status.verdict);
+      if (status.verdict != ClockVerdict::checking) has_verified_time = is_verified(status.verdict);
       const bool is_system_time = status.verdict == ClockVerdict::unchecked && status.ahead_ms == 0;
-      if (shared) *shared = is_system_time ? 0 : read.realtime_ns - read.boottime_ns;
+      if (offset_for_children) *offset_for_children = is_system_time ? 0 : read.realtime_ns - read.boottime_ns;
     }
-    if (const std::int64_t offset = parent && !has_own_time ? parent->load() : 0) read.realtime_ns = read.boottime_ns + offset;
+    if (const std::int64_t offset = parent_offset && !has_verified_time ? parent_offset->load() : 0)
+      read.realtime_ns = read.boottime_ns + offset;
     read.checked = true;
     return read;
   }
-  ClockCheck& current() {
+  ClockCheck& updated_check() {
     advance();
     return *check;
   }
 
   std::mutex mutex;
   std::optional<ClockCheck> check;
-  bool has_own_time = false;
-  const SharedOffset* parent = map_parent_offset();
-  SharedOffset* shared = nullptr;
+  bool has_verified_time = false;
+  const SharedOffset* parent_offset = map_parent_offset();
+  SharedOffset* offset_for_children = nullptr;
 };
 
 // It is never destroyed, because threads may read the clock while the process exits.
@@ -100,10 +101,11 @@ Time checked_time() {
 }
 
 bool is_unverified() {
-  return with_process_clock([](ProcessClock& clock) { return clock.check && !is_verified(clock.current().status().verdict); });
+  return with_process_clock(
+      [](ProcessClock& clock) { return clock.check && !is_verified(clock.updated_check().status().verdict); });
 }
 
-[[maybe_unused]] const bool serves_wall_time = [] {
+[[maybe_unused]] const bool clock_hooks_installed = [] {
   checked_time_source = checked_time;
   awaits_clock_check = is_unverified;
   return true;
@@ -129,7 +131,7 @@ Time latest_possible_time() {
 }
 
 ClockStatus clock_status() {
-  return with_process_clock([](ProcessClock& clock) { return clock.check ? clock.current().status() : ClockStatus{}; });
+  return with_process_clock([](ProcessClock& clock) { return clock.check ? clock.updated_check().status() : ClockStatus{}; });
 }
 
 void enable_clock_check() {
@@ -139,32 +141,33 @@ void enable_clock_check() {
 // The file lives in memory, so it needs no disk space and cannot outlast this process.
 void share_clock_with_children() {
   with_process_clock([](ProcessClock& clock) {
-    clock.parent = nullptr;
+    clock.parent_offset = nullptr;
     const int file = ::memfd_create("clock", MFD_CLOEXEC);
     if (file < 0 || ::ftruncate(file, sizeof(SharedOffset)) != 0) return;
-    clock.shared = map_offset(file, PROT_READ | PROT_WRITE);
+    clock.offset_for_children = map_offset(file, PROT_READ | PROT_WRITE);
     ::setenv(parent_clock_variable, ("/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(file)).c_str(), 1);
   });
 }
 
 ClockReference::ClockReference(ClockSource source)
-    : number_(with_process_clock([&](ProcessClock& clock) { return clock.check ? clock.current().add_reference(source) : 0; })) {}
+    : reference_id_(with_process_clock(
+          [&](ProcessClock& clock) { return clock.check ? clock.updated_check().add_reference(source) : 0; })) {}
 
 ClockReference::~ClockReference() {
-  if (number_ != 0) with_process_clock([&](ProcessClock& clock) { clock.check->remove_reference(number_); });
+  if (reference_id_ != 0) with_process_clock([&](ProcessClock& clock) { clock.check->remove_reference(reference_id_); });
 }
 
 bool ClockReference::is_due(std::int64_t requested_ns) const {
-  if (number_ == 0) return false;
+  if (reference_id_ == 0) return false;
   const std::int64_t interval =
-      with_process_clock([&](ProcessClock& clock) { return clock.current().sample_interval_ns(number_); });
+      with_process_clock([&](ProcessClock& clock) { return clock.updated_check().sample_interval_ns(reference_id_); });
   return boot_clock_ns() - requested_ns >= interval;
 }
 
 void ClockReference::take(const ClockSample& sample) const {
-  if (number_ == 0) return;
+  if (reference_id_ == 0) return;
   with_process_clock([&](ProcessClock& clock) {
-    clock.current().take(number_, sample);
+    clock.updated_check().take(reference_id_, sample);
     clock.advance();  // publishes the new offset to child processes
   });
 }

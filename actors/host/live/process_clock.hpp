@@ -31,10 +31,10 @@ class ClockReference {
   // Whether a new sample is due. `requested_ns` is the boot clock time of the last request.
   bool is_due(std::int64_t requested_ns) const;
   void take(const ClockSample& sample) const;
-  explicit operator bool() const { return number_ != 0; }  // false if this process does not check its clock
+  explicit operator bool() const { return reference_id_ != 0; }  // false if this process does not check its clock
 
  private:
-  const int number_;
+  const int reference_id_;
 };
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// The snapshots of a live shard. A "round" collects the states of its entities (actors) as rows, and stores them in the
-// background.
+// The snapshots of a live shard. A snapshot round collects one row with the state of each entity (actor), and stores the rows in
+// the background.
 #include <algorithm>
 
 #include "actors/host/live/shard_actor.hpp"
@@ -10,8 +10,9 @@
 namespace tally::live {
 namespace {
 
-constexpr Offset unsaved_at_end_max = 256;  // a clean shutdown takes a snapshot if the next start would replay more entries
-constexpr std::size_t few_entities = 4'096;
+constexpr Offset replay_after_shutdown_max =
+    256;  // a clean shutdown takes a snapshot if the next start would replay more entries
+constexpr std::size_t small_account_entities_max = 4'096;
 
 }  // namespace
 
@@ -20,7 +21,7 @@ constexpr std::size_t few_entities = 4'096;
 void ShardActor::snapshot_if_due() {
   // A round visits every entity, and some states list them all. A large account therefore waits until the replay work that the
   // snapshot saves matches its cost.
-  if (storing_ || (entities_ > few_entities && tasks_since_snapshot_ < 2 * entities_)) return;
+  if (storing_ || (entities_ > small_account_entities_max && tasks_since_snapshot_ < 2 * entities_)) return;
   if (core_.state().end - snapshot_at_ >= options_.snapshot_every && !kinds_.empty() && core_.state().stopped.empty())
     snapshot_round();
 }
@@ -28,7 +29,7 @@ void ShardActor::snapshot_if_due() {
 // Whether to take a snapshot at shutdown. A cluster node does not, because another node takes over without waiting for it.
 bool ShardActor::worth_keeping_at_end() const {
   return !options_.standby && !step_ && !snapshot_ticket_ && core_.idle() && core_.state().stopped.empty() &&
-         core_.state().end - saved_ > unsaved_at_end_max;
+         core_.state().end - saved_ > replay_after_shutdown_max;
 }
 
 void ShardActor::snapshot_round() {
@@ -62,6 +63,7 @@ void ShardActor::store(std::vector<Journal::SnapshotRow> rows, std::shared_ptr<T
   store_in_background(system(), {services_.journal, core_.shard(), std::move(rows), address(), std::move(ticket)});
 }
 
+// Completes a shutdown after any final snapshot has been stored.
 void ShardActor::stop_once_saved() {
   if (!storing_ && worth_keeping_at_end()) snapshot_round();
   if (!storing_ && !snapshot_ticket_) std::exchange(stopping_, nullptr)->set_value();

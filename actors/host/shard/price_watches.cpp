@@ -13,8 +13,8 @@ namespace tally {
 namespace {
 
 constexpr int fraction_bits = 20;
-constexpr Int128 whole = Int128{1} << fraction_bits;
-constexpr Int128 unbounded_fraction = whole << 40;
+constexpr Int128 fixed_point_one = Int128{1} << fraction_bits;
+constexpr Int128 unbounded_fraction = fixed_point_one << 40;
 
 struct HoldingsValue {
   Money net;
@@ -56,7 +56,7 @@ Int128 times_leverage(Int128 amount, Ratio leverage) {
   return sum;
 }
 
-bool within(const PriceWatch& watch, const HoldingsValue& valuation) {
+bool is_within_watch_bounds(const PriceWatch& watch, const HoldingsValue& valuation) {
   if (watch.worth_least && valuation.net < *watch.worth_least) return false;
   if (watch.worth_most && valuation.net > *watch.worth_most) return false;
   if (watch.gross_most && valuation.gross > *watch.gross_most) return false;
@@ -67,17 +67,17 @@ bool within(const PriceWatch& watch, const HoldingsValue& valuation) {
   return !watch.leverage_most || holds({*watch.leverage_most, watch.cash});
 }
 
-// The relative price change that uses up `room`, as a fixed-point number with `fraction_bits`, rounded down.
-Int128 fraction(Int128 room, Int128 gross) {
-  if (room <= 0) return 0;
+// The relative price change that uses up `headroom`, as a fixed-point number with `fraction_bits`, rounded down.
+Int128 allowed_relative_move(Int128 headroom, Int128 gross) {
+  if (headroom <= 0) return 0;
   if (gross == 0) return unbounded_fraction;
   // The low bits are dropped in the safe direction, so that 64-bit division is enough.
   const auto width = [](Int128 value) {
     return value >> 64 != 0 ? 64 + std::bit_width(static_cast<std::uint64_t>(value >> 64))
                             : std::bit_width(static_cast<std::uint64_t>(value));
   };
-  const int dropped = std::max(0, static_cast<int>(width(std::max(room, gross))) - (63 - fraction_bits));
-  const auto top = static_cast<std::uint64_t>(room >> dropped) << fraction_bits;
+  const int dropped = std::max(0, static_cast<int>(width(std::max(headroom, gross))) - (63 - fraction_bits));
+  const auto top = static_cast<std::uint64_t>(headroom >> dropped) << fraction_bits;
   return std::min<Int128>(top / static_cast<std::uint64_t>((gross >> dropped) + (dropped > 0 ? 1 : 0)), unbounded_fraction);
 }
 
@@ -88,38 +88,39 @@ struct Headroom {
 };
 
 Headroom headroom_of(const PriceWatch& watch, const HoldingsValue& valuation) {
-  Headroom room;
+  Headroom headroom;
   const Int128 gross = valuation.gross.units();
-  if (watch.worth_least) room.falls = fraction((valuation.net - *watch.worth_least).units(), gross);
-  if (watch.worth_most) room.rises = fraction((*watch.worth_most - valuation.net).units(), gross);
+  if (watch.worth_least) headroom.falls = allowed_relative_move((valuation.net - *watch.worth_least).units(), gross);
+  if (watch.worth_most) headroom.rises = allowed_relative_move((*watch.worth_most - valuation.net).units(), gross);
   Int128 both = unbounded_fraction;
-  if (watch.gross_most) both = std::min(both, fraction((*watch.gross_most - valuation.gross).units(), gross));
+  if (watch.gross_most) both = std::min(both, allowed_relative_move((*watch.gross_most - valuation.gross).units(), gross));
   const auto narrow_by = [&](const LeverageBound& bound) {
     // Solves gross * (1 + f) <= leverage * (equity - f * gross) for the relative move f.
     const Int128 most = times_leverage((bound.cash + valuation.net).units(), bound.most);
     const Int128 moved = times_leverage(gross, bound.most);
-    both = std::min(both, fraction(most - gross, gross / 2 + moved / 2 + 1) / 2);  // halved, because the sum could overflow
+    both = std::min(
+        both, allowed_relative_move(most - gross, gross / 2 + moved / 2 + 1) / 2);  // halved, because the sum could overflow
   };
   if (watch.leverage_most) narrow_by({*watch.leverage_most, watch.cash});
   if (watch.gross_fraction_most) narrow_by(*watch.gross_fraction_most);
-  return {std::min(room.falls, both), std::min(room.rises, both)};
+  return {std::min(headroom.falls, both), std::min(headroom.rises, both)};
 }
 
-PriceWatches::Quiet quiet_around(Price price, Quantity quantity, const Headroom& room) {
+PriceWatches::Quiet quiet_around(Price price, Quantity quantity, const Headroom& headroom) {
   const Int128 size = abs(Int128{price.units()});
   const bool is_long = quantity > Quantity{};
-  const Int128 down = is_long ? room.falls : room.rises;
-  const Int128 up = is_long ? room.rises : room.falls;
-  const auto moved = [&](Int128 by, int direction) {
-    if (by == unbounded_fraction) return direction < 0 ? INT64_MIN : INT64_MAX;
-    const Int128 to = price.units() + direction * (size * by >> fraction_bits);
+  const Int128 down = is_long ? headroom.falls : headroom.rises;
+  const Int128 up = is_long ? headroom.rises : headroom.falls;
+  const auto moved = [&](Int128 relative_move, int direction) {
+    if (relative_move == unbounded_fraction) return direction < 0 ? INT64_MIN : INT64_MAX;
+    const Int128 to = price.units() + direction * (size * relative_move >> fraction_bits);
     return static_cast<std::int64_t>(std::clamp<Int128>(to, INT64_MIN, INT64_MAX));
   };
   return {Price::from_units(moved(down, -1)), Price::from_units(moved(up, 1))};
 }
 
 PriceWatches::Quiet band_around(Price price, Ratio move_most) {
-  const Int128 part = move_most.units() * whole / Ratio::whole(1).units();
+  const Int128 part = move_most.units() * fixed_point_one / Ratio::whole(1).units();
   return quiet_around(price, {}, {part, part});
 }
 
@@ -139,16 +140,16 @@ bool same_but_for_marks(const PriceWatch& a, const PriceWatch& b) {
          a.gross_fraction_most == b.gross_fraction_most && std::ranges::equal(a.held, b.held, same_holding);
 }
 
-void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& by) {
-  quiet.from = std::max(quiet.from, by.from);
-  quiet.to = std::min(quiet.to, by.to);
+void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& other) {
+  quiet.from = std::max(quiet.from, other.from);
+  quiet.to = std::min(quiet.to, other.to);
 }
 
 }  // namespace
 
 void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_evaluated, bool same_prices) {
-  if (!same_prices) ++round_;
-  if (!watch.splits.empty()) note_splits(std::exchange(watch.splits, {}));
+  if (!same_prices) ++price_epoch_;
+  if (!watch.splits.empty()) record_splits(std::exchange(watch.splits, {}));
   std::uint32_t& number = watcher_numbers_.at(static_cast<std::size_t>(entity.kind))[entity.key];
   if (number == 0) {
     if (watch.held.empty()) return;
@@ -159,12 +160,12 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_eva
   Watcher& watcher = watchers_[index];
   if (same_but_for_marks(watcher.watch, watch)) {
     if (std::ranges::equal(watcher.watch.held, watch.held, {}, &Watched::mark, &Watched::mark)) {
-      if (watcher.notified) evaluate(index, watcher.by);
+      if (watcher.notified) evaluate(index, watcher.trigger_product);
       return;
     }
-    if (!was_evaluated && take_marks_if_quiet(watcher, watch)) return;
+    if (!was_evaluated && update_marks_if_quiet(watcher, watch)) return;
   }
-  if (std::exchange(watcher.beyond, false)) std::erase(beyond_, index);
+  if (std::exchange(watcher.breached, false)) std::erase(breached_watchers_, index);
   watcher.notified.reset();
   const bool same_products = std::ranges::equal(watcher.watch.held, watch.held, {}, &Watched::product, &Watched::product);
   if (!same_products) unindex_holdings(watcher);
@@ -173,7 +174,7 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_eva
   if (watcher.watch.stale_most) mark_recipients_.push_back(index);
   if (watcher.watch.held.empty()) return;
   if (!same_products) index_holdings(index);
-  for (const Place& held : watcher.places) {
+  for (const HoldingLocation& held : watcher.locations) {
     products_[held.product].holdings[held.index].quiet = {};
     products_[held.product].dirty = true;
   }
@@ -185,12 +186,12 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_eva
 }
 
 // Most inputs change only the marks that an entity knows. If the present prices are still quiet, nothing needs to be computed.
-bool PriceWatches::take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch) {
-  if (watcher.beyond || watcher.notified) return false;
-  for (const Place& place : watcher.places) {
-    Product& product = products_[place.product];
+bool PriceWatches::update_marks_if_quiet(Watcher& watcher, const PriceWatch& watch) {
+  if (watcher.breached || watcher.notified) return false;
+  for (const HoldingLocation& location : watcher.locations) {
+    Product& product = products_[location.product];
     refresh_mark(product);
-    const Holding& holding = product.holdings[place.index];
+    const Holding& holding = product.holdings[location.index];
     if (!product.mark || !holding.quiet.holds(product.mark->price)) return false;
   }
   for (std::size_t i = 0; i < watch.held.size(); ++i) watcher.watch.held[i].mark = watch.held[i].mark;
@@ -204,13 +205,13 @@ void PriceWatches::forget_after(Time now) {
 
 // Stores all prices before evaluating any watcher, because a mix of old and new prices gives a value that never existed.
 void PriceWatches::see(std::span<const MarkCaptured> marks) {
-  ++round_;
+  ++price_epoch_;
   for (const MarkCaptured& mark : marks) {
     std::optional<MarkCaptured>& stored = products_[index_of(mark.product)].mark;
     if (stored && mark.at < stored->at) continue;
     stored = mark;
     stored->asked_by.reset();
-    convert(*stored);
+    adjust_for_split(*stored);
   }
   for (const MarkCaptured& mark : marks) {
     Product& product = products_[index_of(mark.product)];
@@ -236,27 +237,27 @@ PriceWatches::Quiet PriceWatches::quiet(ProductId id) {
 
 void PriceWatches::unindex_holdings(Watcher& watcher) {
   if (watcher.watch.held.empty()) return;
-  --holding_;
-  for (std::size_t i = 0; i < watcher.places.size(); ++i) {
-    Product& product = products_[watcher.places[i].product];
-    Holding& removed = product.holdings[watcher.places[i].index];
+  --active_watcher_count_;
+  for (std::size_t i = 0; i < watcher.locations.size(); ++i) {
+    Product& product = products_[watcher.locations[i].product];
+    Holding& removed = product.holdings[watcher.locations[i].index];
     removed = product.holdings.back();
-    watchers_[removed.watcher].places[removed.which].index = watcher.places[i].index;
+    watchers_[removed.watcher].locations[removed.held_index].index = watcher.locations[i].index;
     product.holdings.pop_back();
     product.dirty = true;
   }
-  watcher.places.clear();
+  watcher.locations.clear();
   ++changes_;
 }
 
 void PriceWatches::index_holdings(std::uint32_t index) {
   Watcher& watcher = watchers_[index];
-  ++holding_;
-  for (std::uint32_t which = 0; which < watcher.watch.held.size(); ++which) {
-    const std::uint32_t product = index_of(watcher.watch.held[which].product);
+  ++active_watcher_count_;
+  for (std::uint32_t held_index = 0; held_index < watcher.watch.held.size(); ++held_index) {
+    const std::uint32_t product = index_of(watcher.watch.held[held_index].product);
     std::vector<Holding>& holdings = products_[product].holdings;
-    watcher.places.push_back({product, static_cast<std::uint32_t>(holdings.size())});
-    holdings.push_back({index, which, {}});
+    watcher.locations.push_back({product, static_cast<std::uint32_t>(holdings.size())});
+    holdings.push_back({index, held_index, {}});
   }
 }
 
@@ -270,37 +271,37 @@ std::uint32_t PriceWatches::index_of(ProductId product) {
 }
 
 inline void PriceWatches::refresh_mark(Product& product) {
-  if (newest_ && std::exchange(product.renewed_in, round_) != round_) fetch_newest(product);
+  if (newest_mark_ && std::exchange(product.fetched_in_epoch, price_epoch_) != price_epoch_) fetch_newest(product);
 }
 
 void PriceWatches::fetch_newest(Product& product) {
-  std::optional<MarkCaptured> mark = newest_(product.id);
+  std::optional<MarkCaptured> mark = newest_mark_(product.id);
   if (!mark) return;
-  if (!splits_.empty()) convert(*mark);
+  if (!splits_.empty()) adjust_for_split(*mark);
   product.mark = std::move(mark);
 }
 
-void PriceWatches::note_splits(const std::vector<RecentSplit>& splits) {
+void PriceWatches::record_splits(const std::vector<RecentSplit>& splits) {
   for (const RecentSplit& split : splits) {
     const RecentSplit before = std::exchange(splits_[split.product], split);
     if (before == split) continue;
-    ++round_;
+    ++price_epoch_;
     Product& product = products_[index_of(split.product)];
     if (product.mark && before.effective_at == split.effective_at && product.mark->at <= split.effective_at)  // a reversed split
       product.mark->price = price_after_split(product.mark->price, before.old_shares, before.new_shares);
-    if (product.mark) convert(*product.mark);
+    if (product.mark) adjust_for_split(*product.mark);
     // A holder's watch may have been set just before the split was noted, and evaluated at the unconverted price.
     for (const Holding& holding : product.holdings) evaluate_at_next_price(watchers_[holding.watcher]);
   }
 }
 
-void PriceWatches::convert(MarkCaptured& mark) const {
+void PriceWatches::adjust_for_split(MarkCaptured& mark) const {
   const auto split = splits_.find(mark.product);
   if (split == splits_.end() || mark.at > split->second.effective_at) return;
   mark.price = price_after_split(mark.price, split->second.new_shares, split->second.old_shares);
 }
 
-void PriceWatches::convert(MidPriceCaptured& mid) const {
+void PriceWatches::adjust_for_split(MidPriceCaptured& mid) const {
   const auto split = splits_.find(mid.product);
   if (split == splits_.end() || mid.at > split->second.effective_at) return;
   for (Price* price : {&mid.bid, &mid.ask, &mid.mid})
@@ -314,23 +315,23 @@ const MarkCaptured* PriceWatches::mark_of(const Watched& held) const {
 
 // Computes the watcher's exact market value. If it is out of bounds, queues the watcher for notification. Otherwise divides the
 // remaining headroom into new quiet ranges for its products.
-void PriceWatches::evaluate(std::uint32_t index, ProductId by) {
+void PriceWatches::evaluate(std::uint32_t index, ProductId trigger_product) {
   Watcher& watcher = watchers_[index];
-  if (watcher.beyond) return;
+  if (watcher.breached) return;
   if (watcher.watch.newest_at) {
-    Product& product = products_[watcher.places.front().product];
+    Product& product = products_[watcher.locations.front().product];
     refresh_mark(product);
     if (!product.mark || product.mark->at <= *watcher.watch.newest_at) return evaluate_at_next_price(watcher);
-    watcher.beyond = true;
-    return beyond_.push_back(index);
+    watcher.breached = true;
+    return breached_watchers_.push_back(index);
   }
-  Headroom room;
+  Headroom headroom;
   bool already_notified = false;
   try {
     bool moved = false;
     HoldingsValue valuation;
-    for (std::size_t i = 0; i < watcher.places.size(); ++i) {
-      Product& product = products_[watcher.places[i].product];
+    for (std::size_t i = 0; i < watcher.locations.size(); ++i) {
+      Product& product = products_[watcher.locations[i].product];
       refresh_mark(product);
       const HoldingsValue holding_value = value_with(watcher.watch.held[i], pointer_to(product.mark));
       valuation.net += holding_value.net;
@@ -339,26 +340,26 @@ void PriceWatches::evaluate(std::uint32_t index, ProductId by) {
         moved = moved || moved_beyond(watcher.watch.held[i], pointer_to(product.mark), *most);
     }
     already_notified = watcher.notified == valuation.net;
-    if ((moved || !within(watcher.watch, valuation)) && !already_notified) {
-      watcher.beyond = true;
-      watcher.by = by;
+    if ((moved || !is_within_watch_bounds(watcher.watch, valuation)) && !already_notified) {
+      watcher.breached = true;
+      watcher.trigger_product = trigger_product;
       watcher.notified = valuation.net;
-      beyond_.push_back(index);
+      breached_watchers_.push_back(index);
       return;
     }
     if (!already_notified) watcher.notified.reset();
-    room = headroom_of(watcher.watch, valuation);
+    headroom = headroom_of(watcher.watch, valuation);
   } catch (const DecimalError&) {  // the market value overflows, so the entity could not evaluate it either
   }
   if (already_notified) return evaluate_at_next_price(watcher);
-  for (std::size_t i = 0; i < watcher.places.size(); ++i) {
+  for (std::size_t i = 0; i < watcher.locations.size(); ++i) {
     const Watched& held = watcher.watch.held[i];
-    Product& product = products_[watcher.places[i].product];
+    Product& product = products_[watcher.locations[i].product];
     // A foreign holding is evaluated at every price, because the exchange rate may move even if the price does not.
-    product.holdings[watcher.places[i].index].quiet =
-        held.rate != Price{} ? never_quiet : quiet_around(price_with(held, pointer_to(product.mark)), held.quantity, room);
+    product.holdings[watcher.locations[i].index].quiet =
+        held.rate != Price{} ? never_quiet : quiet_around(price_with(held, pointer_to(product.mark)), held.quantity, headroom);
     if (const auto& most = watcher.watch.move_most)
-      narrow(product.holdings[watcher.places[i].index].quiet, band_around(held.mark, *most));
+      narrow(product.holdings[watcher.locations[i].index].quiet, band_around(held.mark, *most));
     product.dirty = true;
   }
   ++changes_;
@@ -366,15 +367,15 @@ void PriceWatches::evaluate(std::uint32_t index, ProductId by) {
 
 // Empties the watcher's quiet ranges, so that the next price triggers an evaluation.
 void PriceWatches::evaluate_at_next_price(const Watcher& watcher) {
-  for (std::size_t i = 0; i < watcher.places.size(); ++i) {
-    Product& product = products_[watcher.places[i].product];
-    product.holdings[watcher.places[i].index].quiet = never_quiet;
+  for (std::size_t i = 0; i < watcher.locations.size(); ++i) {
+    Product& product = products_[watcher.locations[i].product];
+    product.holdings[watcher.locations[i].index].quiet = never_quiet;
     product.dirty = true;
   }
   ++changes_;
 }
 
-PriceReached PriceWatches::reached_by(const Watcher& watcher, const Watched& held) const {
+PriceReached PriceWatches::notification_for(const Watcher& watcher, const Watched& held) const {
   const MarkCaptured* mark = mark_of(held);
   if (!mark) return {watcher.entity, held.product, held.mark, "", {}};
   return {watcher.entity, held.product, mark->price, mark->source, mark->at, mark->rate};
@@ -384,17 +385,17 @@ PriceReached PriceWatches::reached_by(const Watcher& watcher, const Watched& hel
 std::vector<Message> PriceWatches::reached(const std::function<bool(const EntityRef&)>& stopped) {
   std::vector<Message> input;
   // A stopped entity stays on the list, because it may resume with the same bounds at the same price.
-  const auto running_end =
-      std::partition(beyond_.begin(), beyond_.end(), [&](std::uint32_t index) { return !stopped(watchers_[index].entity); });
-  if (running_end == beyond_.begin()) return input;
-  std::sort(beyond_.begin(), running_end,
+  const auto running_end = std::partition(breached_watchers_.begin(), breached_watchers_.end(),
+                                          [&](std::uint32_t index) { return !stopped(watchers_[index].entity); });
+  if (running_end == breached_watchers_.begin()) return input;
+  std::sort(breached_watchers_.begin(), running_end,
             [this](std::uint32_t a, std::uint32_t b) { return watchers_[a].entity < watchers_[b].entity; });
-  const std::size_t count = std::min(static_cast<std::size_t>(running_end - beyond_.begin()), told_max);
+  const std::size_t count = std::min(static_cast<std::size_t>(running_end - breached_watchers_.begin()), told_max);
   std::map<ProductId, const MarkCaptured*> marks;
   std::vector<Message> notified;
   for (std::size_t i = 0; i < count; ++i) {
-    Watcher& watcher = watchers_[beyond_[i]];
-    watcher.beyond = false;
+    Watcher& watcher = watchers_[breached_watchers_[i]];
+    watcher.breached = false;
     evaluate_at_next_price(watcher);  // its bounds may stay the same if another entity handles the price
     // The notification names the first holding whose price moved, so that it does not depend on the order of evaluation.
     const Watched* trigger = nullptr;
@@ -404,9 +405,9 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
       marks[held.product] = mark;
       if (!trigger) trigger = &held;
     }
-    notified.emplace_back(reached_by(watcher, trigger ? *trigger : watcher.watch.held.front()));
+    notified.emplace_back(notification_for(watcher, trigger ? *trigger : watcher.watch.held.front()));
   }
-  beyond_.erase(beyond_.begin(), beyond_.begin() + static_cast<std::ptrdiff_t>(count));
+  breached_watchers_.erase(breached_watchers_.begin(), breached_watchers_.begin() + static_cast<std::ptrdiff_t>(count));
   for (const auto& [product, mark] : marks) input.emplace_back(*mark);
   add_marks(input);
   std::move(notified.begin(), notified.end(), std::back_inserter(input));
@@ -418,30 +419,31 @@ void PriceWatches::add_current_prices(const EntityRef& entity, std::vector<Messa
   if (number == 0) return;
   const Watcher& watcher = watchers_[number - 1];
   for (const Watched& held : watcher.watch.held)
-    if (PriceReached present = reached_by(watcher, held); present.at != Time{}) out.emplace_back(std::move(present));
+    if (PriceReached present = notification_for(watcher, held); present.at != Time{}) out.emplace_back(std::move(present));
 }
 
-// Adds the prices that `input` needs to `beside`, the market data that is recorded with it.
-void PriceWatches::complete(const Message& input, std::vector<Message>& beside) {
+// Adds the prices that `input` needs to `market_data`, the market data that is recorded with it.
+void PriceWatches::complete(const Message& input, std::vector<Message>& market_data) {
   if (!splits_.empty())
-    for (Message& fact : beside) {
-      if (auto* mark = std::get_if<MarkCaptured>(&fact)) convert(*mark);
-      if (auto* mid = std::get_if<MidPriceCaptured>(&fact)) convert(*mid);
+    for (Message& fact : market_data) {
+      if (auto* mark = std::get_if<MarkCaptured>(&fact)) adjust_for_split(*mark);
+      if (auto* mid = std::get_if<MidPriceCaptured>(&fact)) adjust_for_split(*mid);
     }
   if (const auto* release = std::get_if<ReleaseCapital>(&input))
-    add_current_prices({EntityKind::subscription, release->subscription.symbol()}, beside);
-  const auto marks = [](const Message& message) { return std::holds_alternative<MarkCaptured>(message); };
-  if (std::holds_alternative<DepositFunds>(input) || std::any_of(beside.begin(), beside.end(), marks)) add_marks(beside);
+    add_current_prices({EntityKind::subscription, release->subscription.symbol()}, market_data);
+  const auto is_mark = [](const Message& message) { return std::holds_alternative<MarkCaptured>(message); };
+  if (std::holds_alternative<DepositFunds>(input) || std::any_of(market_data.begin(), market_data.end(), is_mark))
+    add_marks(market_data);
 }
 
-void PriceWatches::add_marks(std::vector<Message>& beside) {
-  for (const std::uint32_t recipient : mark_recipients_) add_marks(watchers_[recipient], beside);
+void PriceWatches::add_marks(std::vector<Message>& market_data) {
+  for (const std::uint32_t recipient : mark_recipients_) add_marks(watchers_[recipient], market_data);
 }
 
-void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& beside) {
-  ++round_;
+void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& market_data) {
+  ++price_epoch_;
   boost::container::small_flat_map<ProductId, const MarkCaptured*, 4> input_marks;
-  for (const Message& message : beside)
+  for (const Message& message : market_data)
     if (const auto* mark = std::get_if<MarkCaptured>(&message)) input_marks[mark->product] = mark;
   const auto input_mark = [&](const Watched& held) -> const MarkCaptured* {
     const auto mark = input_marks.find(held.product);
@@ -452,7 +454,7 @@ void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& bes
     const MarkCaptured *newest = mark_of(held), *captured = input_mark(held);
     return newest && (!captured || captured->at < newest->at) ? newest : nullptr;
   };
-  for (const Place& place : recipient.places) refresh_mark(products_[place.product]);
+  for (const HoldingLocation& location : recipient.locations) refresh_mark(products_[location.product]);
   if (std::ranges::none_of(recipient.watch.held, undelivered)) return;
   bool within_tolerance = false;
   try {
@@ -462,8 +464,8 @@ void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& bes
       marked_value += valuation;
       if (const MarkCaptured* mark = undelivered(held)) mark_error += value_with(held, mark).net - valuation;
     }
-    within_tolerance =
-        abs(mark_error) <= *recipient.watch.stale_most && (mark_error == Money{} || within(recipient.watch, {marked_value, {}}));
+    within_tolerance = abs(mark_error) <= *recipient.watch.stale_most &&
+                       (mark_error == Money{} || is_within_watch_bounds(recipient.watch, {marked_value, {}}));
   } catch (const DecimalError&) {  // on overflow, deliver every mark that moved
   }
   if (within_tolerance) return;
@@ -471,7 +473,7 @@ void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& bes
   for (const Watched& held : recipient.watch.held)
     if (const MarkCaptured* mark = undelivered(held); mark && moved_between(held, input_mark(held), mark))
       missing_marks.push_back(*mark);
-  for (MarkCaptured& mark : missing_marks) beside.emplace_back(std::move(mark));
+  for (MarkCaptured& mark : missing_marks) market_data.emplace_back(std::move(mark));
 }
 
 }  // namespace tally

@@ -35,7 +35,7 @@ class PriceWatches {
   using Newest = std::function<std::optional<MarkCaptured>(ProductId)>;
 
   PriceWatches() = default;
-  explicit PriceWatches(Newest newest) : newest_(std::move(newest)) {}
+  explicit PriceWatches(Newest newest) : newest_mark_(std::move(newest)) {}
 
   // Replaces the entity's watch. `was_evaluated` means that the caller has already evaluated it at the current prices, so it is
   // next evaluated when a price arrives. `same_prices` means that `newest` would return the same as in the previous call, and is
@@ -51,7 +51,7 @@ class PriceWatches {
   void forget_after(Time now);
 
   // Whether any entity watches a price.
-  bool any() const { return holding_ > 0; }
+  bool any() const { return active_watcher_count_ > 0; }
   // The range of prices for which see() has nothing to compute.
   struct Quiet {
     Price from = Price::from_units(INT64_MIN), to = Price::from_units(INT64_MAX);
@@ -60,31 +60,31 @@ class PriceWatches {
   Quiet quiet(ProductId product);
   std::uint64_t changes() const { return changes_; }  // changes whenever the result of quiet() may have changed
 
-  bool any_reached() const { return !beyond_.empty(); }
+  bool any_reached() const { return !breached_watchers_.empty(); }
   // Returns the input that notifies the entities whose bounds are breached: the marks, then one PriceReached per entity. It is
   // empty if there are none. A stopped entity receives its price when it resumes.
   std::vector<Message> reached(const std::function<bool(const EntityRef&)>& stopped);
 
-  // Adds the prices that `input` needs to `beside`, the market data recorded with it. A subscription that must release capital
-  // gets the current price, and entities with a tolerance get fresh marks.
-  void complete(const Message& input, std::vector<Message>& beside);
+  // Adds the prices that `input` needs to `market_data`, the market data recorded with it. A subscription that must release
+  // capital gets the current price, and entities with a tolerance get fresh marks.
+  void complete(const Message& input, std::vector<Message>& market_data);
 
  private:
-  struct Place {                // the location of a Holding
+  struct HoldingLocation {      // the location of a Holding
     std::uint32_t product = 0;  // index into products_
     std::uint32_t index = 0;
   };
   struct Watcher {
     EntityRef entity;
     PriceWatch watch;
-    boost::container::small_vector<Place, 1> places;  // parallel to watch.held
-    ProductId by;                                     // the product whose price triggered the last notification
-    bool beyond = false;                              // out of bounds, and queued for notification in beyond_
-    std::optional<Money> notified;                    // the market value last notified, while the watch is unchanged
+    boost::container::small_vector<HoldingLocation, 1> locations;  // parallel to watch.held
+    ProductId trigger_product;                                     // the product whose price triggered the last notification
+    bool breached = false;          // out of bounds, and queued for notification in breached_watchers_
+    std::optional<Money> notified;  // the market value last notified, while the watch is unchanged
   };
   struct Holding {
     std::uint32_t watcher = 0;
-    std::uint32_t which = 0;  // index into the watcher's watch.held
+    std::uint32_t held_index = 0;  // index into the watcher's watch.held
     Quiet quiet;
   };
   struct Product {
@@ -93,37 +93,37 @@ class PriceWatches {
     std::vector<Holding> holdings;
     Quiet quiet;  // intersection of the holdings' ranges. Out of date if `dirty` is set
     bool dirty = false;
-    std::uint64_t renewed_in = 0;  // the round_ in which `mark` was last fetched
+    std::uint64_t fetched_in_epoch = 0;  // the price_epoch_ in which `mark` was last fetched
   };
 
-  bool take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch);
+  bool update_marks_if_quiet(Watcher& watcher, const PriceWatch& watch);
   void unindex_holdings(Watcher& watcher);
   void index_holdings(std::uint32_t index);
   void evaluate_at_next_price(const Watcher& watcher);
-  void evaluate(std::uint32_t index, ProductId by);
+  void evaluate(std::uint32_t index, ProductId trigger_product);
   void add_current_prices(const EntityRef& entity, std::vector<Message>& out) const;
-  void add_marks(std::vector<Message>& beside);
-  void add_marks(const Watcher& recipient, std::vector<Message>& beside);
+  void add_marks(std::vector<Message>& market_data);
+  void add_marks(const Watcher& recipient, std::vector<Message>& market_data);
   void refresh_mark(Product& product);
   void fetch_newest(Product& product);
   std::uint32_t index_of(ProductId product);  // adds a new product, which invalidates references into products_
-  void note_splits(const std::vector<RecentSplit>& splits);
-  void convert(MarkCaptured& mark) const;
-  void convert(MidPriceCaptured& mid) const;
+  void record_splits(const std::vector<RecentSplit>& splits);
+  void adjust_for_split(MarkCaptured& mark) const;
+  void adjust_for_split(MidPriceCaptured& mid) const;
   const MarkCaptured* mark_of(const Watched& held) const;  // null if the product has no price yet
-  PriceReached reached_by(const Watcher& watcher, const Watched& held) const;
+  PriceReached notification_for(const Watcher& watcher, const Watched& held) const;
 
   std::vector<Watcher> watchers_;
   std::array<BySymbol<std::uint32_t>, 16> watcher_numbers_;  // by entity kind: index into watchers_ plus one, or zero
   std::vector<Product> products_;
   BySymbol<std::uint32_t> product_numbers_;  // index into products_ plus one, or zero
   std::unordered_map<ProductId, RecentSplit> splits_;
-  std::vector<std::uint32_t> beyond_;
+  std::vector<std::uint32_t> breached_watchers_;
   std::vector<std::uint32_t> mark_recipients_;  // watchers that set PriceWatch::stale_most
-  std::size_t holding_ = 0;                     // number of watchers with holdings
-  Newest newest_;
+  std::size_t active_watcher_count_ = 0;        // number of watchers with holdings
+  Newest newest_mark_;
   std::uint64_t changes_ = 0;
-  std::uint64_t round_ = 1;  // the results of newest_ are constant within a round
+  std::uint64_t price_epoch_ = 1;  // the results of newest_mark_ are constant within an epoch
 };
 
 }  // namespace tally

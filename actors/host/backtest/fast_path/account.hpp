@@ -5,8 +5,6 @@
 // checks and becomes one market order, which the next bar fills completely. Deadlines cause no trades. Prices can only cross a
 // stop distance or set a new equity peak. An entry is refused only if it is less than one lot.
 //
-// A "place" is one traded product, or its index in Account::places().
-//
 // Invariants
 // - An input is evaluated before anything is emitted. If it could lead to any other case, it is refused and the account is
 //   unchanged. The entities then take over.
@@ -64,16 +62,16 @@ struct TradedProduct : Standing {
   SignalSourceId source;
   SubscriptionTerms terms;
 
-  // The position's market value at the price `at`.
-  Money worth(Price at) const {
+  Money market_value(Price at) const {
     const auto units = static_cast<std::int64_t>(position.units());
     if (units != position.units() || product.multiplier != 1) return notional(at, position, product.multiplier);
     return Money::from_units(static_cast<Int128>(at.units()) * units);  // always fits
   }
+  Money worth(Price at) const { return market_value(at); }  // name in earlier releases
 };
 
 // The total market value of positions.
-struct Worth {
+struct PositionValues {
   Money net, gross;  // net is longs minus shorts, and gross is longs plus shorts
 
   void replace(Money old_value, Money new_value) {
@@ -81,6 +79,7 @@ struct Worth {
     gross += abs(new_value) - abs(old_value);
   }
 };
+using Worth = PositionValues;  // name in earlier releases
 
 // The risk authority's state for the whole account.
 struct Risk {
@@ -94,7 +93,7 @@ struct Risk {
   // Equity bounds, derived from the fields above and the limits. Between them, no loss limit is breached and no peak is recorded.
   Money least, most;
   // The positions' value at the risk authority's mark prices.
-  Worth marked;
+  PositionValues marked;
   std::int64_t held = 0;    // number of products with a position
   std::int64_t orders = 0;  // number of open orders
   Money drawdown_floor{};   // the equity at which the drawdown limit is reached
@@ -137,38 +136,39 @@ struct Reached {
 
 class Account {
  public:
-  Account(Rules rules, Risk risk, std::vector<TradedProduct> places);
+  Account(Rules rules, Risk risk, std::vector<TradedProduct> products);
 
-  const std::vector<TradedProduct>& places() const { return places_; }
+  const std::vector<TradedProduct>& places() const { return products_; }
   const Risk& risk() const { return risk_; }
   const Rules& rules() const { return rules_; }
   bool waits_for_bars() const { return risk_.orders > 0; }
 
   // Records a product's newest bar. Call this before the input functions below.
-  void see(std::size_t place, const BarObserved& bar) {
-    places_[place].price = bar.close;
-    places_[place].price_at = bar.closed_at;
-    priced_.reset();
+  void see(std::size_t product_index, const BarObserved& bar) {
+    products_[product_index].price = bar.close;
+    products_[product_index].price_at = bar.closed_at;
+    newest_values_.reset();
   }
 
-  std::optional<SizedIntent> signal(std::size_t place, Direction direction, const std::optional<Ratio>& stop, Time now);
+  std::optional<SizedIntent> signal(std::size_t product_index, Direction direction, const std::optional<Ratio>& stop, Time now);
   // The bar's close comes after the fill, so the caller checks it with reached().
-  std::optional<Traded> trade(std::size_t place, const BarObserved& bar, const BarQuoted* quotes = nullptr);
+  std::optional<Traded> trade(std::size_t product_index, const BarObserved& bar, const BarQuoted* quotes = nullptr);
   // The time of the next deadline, or zero if none is set.
   Time next_deadline() const { return next_is_day() ? risk_.day_at : risk_.sweep_at; }
   bool next_is_day() const { return risk_.day_at != Time{} && (risk_.sweep_at == Time{} || risk_.day_at <= risk_.sweep_at); }
-  // Handles the next deadline, and returns whether a deadline for the following day was set. With `prices_held`, the caller
+  // Handles the next deadline, and returns whether a deadline for the following day was set. With `defer_price_check`, the caller
   // checks the newest prices later.
-  std::optional<bool> deadline(bool prices_held = false);
+  std::optional<bool> deadline(bool defer_price_check = false);
   // Consumes the leading daily bars that change only the mark and the day, together with the day-start deadlines up to their
   // closes. Returns the number of bars. It is zero unless the account has exactly one product and a position in it.
   std::size_t pass_quiet_days(std::span<const BarObserved> bars, Time before);
 
   // Returns the watches that the newest prices trigger, or nullopt if the fast path cannot handle them. The risk authority's
-  // watch is always checked. With `all`, so is every subscription's. Otherwise only the subscription of `place` is checked.
-  std::optional<Reached> reached(bool all, std::size_t place = Reached::nobody) const;
+  // watch is always checked. With `all`, so is every subscription's. Otherwise only the subscription of `product_index` is
+  // checked.
+  std::optional<Reached> reached(bool all, std::size_t product_index = Reached::nobody) const;
   // The result of reached() that was computed for the last accepted input.
-  const Reached& reached_by_input() const { return by_input_; }
+  const Reached& reached_by_input() const { return reached_by_input_; }
   // The product whose price must be delivered to the recipients.
   std::size_t place_of(const Reached& recipients) const;
   bool knows_price(const Reached& recipients) const;  // whether they already have the current price
@@ -177,16 +177,16 @@ class Account {
   // Prices within the quiet() bounds trigger no watch. The bounds are computed on demand, because a run on daily bars checks
   // almost every price anyway. Read them only after the newest prices have been checked.
   bool awaits_prices() const { return risk_.held > 0; }
-  PriceWatches::Quiet quiet(std::size_t place) const {
-    if (!has_quiet()) compute_quiet();
-    return places_[place].holds() ? places_[place].quiet : PriceWatches::Quiet{};
+  PriceWatches::Quiet quiet(std::size_t product_index) const {
+    if (!has_quiet()) compute_quiet_bounds();
+    return products_[product_index].holds() ? products_[product_index].quiet : PriceWatches::Quiet{};
   }
-  PriceWatches::Quiet solvent(std::size_t place) const {
-    if (!has_quiet()) compute_quiet();
-    return places_[place].holds() ? places_[place].solvent : PriceWatches::Quiet{};
+  PriceWatches::Quiet solvent(std::size_t product_index) const {
+    if (!has_quiet()) compute_quiet_bounds();
+    return products_[product_index].holds() ? products_[product_index].solvent : PriceWatches::Quiet{};
   }
   std::uint64_t changes() const { return changes_; }
-  bool has_quiet() const { return quiet_as_of_ == changes_; }
+  bool has_quiet() const { return quiet_bounds_version_ == changes_; }
   void renew_quiet() { ++changes_; }
 
   // Whether both models hold the same state. Valid only if no order is open.
@@ -194,33 +194,35 @@ class Account {
 
  private:
   template <class Act>
-  std::invoke_result_t<Act, TradedProduct&> attempt(std::size_t place, Act act, bool prices_held = false);
-  bool check_prices_after_input(std::size_t place);
-  std::optional<SizedIntent> size_intent(const TradedProduct& place, Direction direction, const std::optional<Ratio>& stop) const;
-  bool may_open(const TradedProduct& place, Quantity net) const;
-  bool has_fresh_marks(std::size_t place) const;
+  std::invoke_result_t<Act, TradedProduct&> run_or_roll_back(std::size_t product_index, Act act, bool defer_price_check = false);
+  bool check_prices_after_input(std::size_t product_index);
+  std::optional<SizedIntent> size_intent(const TradedProduct& instrument, Direction direction,
+                                         const std::optional<Ratio>& stop) const;
+  bool passes_entry_checks(const TradedProduct& instrument, Quantity net) const;
+  bool has_fresh_marks(std::size_t product_index) const;
   bool within_leverage(Money gross, Money equity) const;
   bool within_limits() const;
   bool has_pending_entry() const;
-  void mark(TradedProduct& place);
+  void mark(TradedProduct& instrument);
   void begin_day(Time at);
   void raise_peak();
-  void renew_bounds();
-  void renew_equity_floor();
-  void compute_quiet() const;
+  void update_equity_bounds();
+  void update_equity_floor();
+  void compute_quiet_bounds() const;
   void divide_headroom() const;
   Money equity() const { return risk_.cash + risk_.marked.net; }
-  const Worth& priced() const;
+  const PositionValues& values_at_newest_prices() const;
 
   Rules rules_;
   Risk risk_;
-  std::vector<TradedProduct> places_;
-  OrderCommanded command_;               // reused as the argument of matching::quote()
-  std::vector<Price> saved_marks_;       // for rolling back a deadline
-  mutable std::optional<Worth> priced_;  // cached value at the newest prices. Reset if a price or a position changes
-  Reached by_input_;
+  std::vector<TradedProduct> products_;
+  OrderCommanded command_;          // reused as the argument of matching::quote()
+  std::vector<Price> saved_marks_;  // for rolling back a deadline
+  mutable std::optional<PositionValues>
+      newest_values_;  // cached value at the newest prices. Reset if a price or a position changes
+  Reached reached_by_input_;
   std::uint64_t changes_ = 0;
-  mutable std::uint64_t quiet_as_of_ = 0;
+  mutable std::uint64_t quiet_bounds_version_ = 0;
 };
 
 }  // namespace tally::backtest::fast_path

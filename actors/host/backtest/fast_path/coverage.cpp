@@ -8,7 +8,7 @@ namespace tally::backtest::fast_path {
 
 std::span<const Code> covered_rules() {
   static constexpr auto ids = std::to_array<Code>({
-      // Checked by Account::may_open and Account::within_limits. If one would apply, the entities take over.
+      // Checked by Account::passes_entry_checks and Account::within_limits. If one would apply, the entities take over.
       Code::ORDER_QUANTITY_EXCEEDED,
       Code::ORDER_NOTIONAL_EXCEEDED,
       Code::POSITION_LIMIT_EXCEEDED,

@@ -56,17 +56,20 @@ VenueOrderId venue_order(const ClientOrderId& order) { return VenueOrderId("v-" 
 
 }  // namespace
 
-IntentReleased released_below_lot(const TradedProduct& place, std::uint64_t intent) {
-  return {
-      {place.subscription, intent}, place.product.product, {}, rules::below_min_lot, "the position size is less than one lot"};
+IntentReleased released_below_lot(const TradedProduct& traded_product, std::uint64_t intent) {
+  return {{traded_product.subscription, intent},
+          traded_product.product.product,
+          {},
+          rules::below_min_lot,
+          "the position size is less than one lot"};
 }
 
-ExecutionReported EntryBuilder::report(const ClientOrderId& order, char which, Side side) const {
+ExecutionReported EntryBuilder::report(const ClientOrderId& order, char execution_suffix, Side side) const {
   ExecutionReported report;
   report.order = order;
   report.venue_order = venue_order(order);
-  report.execution = execution_of(order, which);
-  report.product = place_.product.product;
+  report.execution = execution_of(order, execution_suffix);
+  report.product = traded_product_.product.product;
   report.side = side;
   report.account = rules_.account;
   return report;
@@ -84,7 +87,7 @@ OrderCommanded EntryBuilder::command(const ClientOrderId& order, std::uint64_t b
                                      Side side) const {
   OrderCommanded command;
   command.order = order;
-  command.batch = {place_.product.product, BatchKind::shared, batch};
+  command.batch = {traded_product_.product.product, BatchKind::shared, batch};
   command.side = side;
   command.quantity = ordered;
   command.commanded_at = now;
@@ -93,15 +96,15 @@ OrderCommanded EntryBuilder::command(const ClientOrderId& order, std::uint64_t b
 }
 
 std::vector<Entry> EntryBuilder::of(const SignalValues& values, const Kind& kind) const {
-  const ProductDefined& product = place_.product;
+  const ProductDefined& product = traded_product_.product;
   const ProductId id = product.product;
-  const Symbol account = rules_.account.symbol(), subscription = place_.subscription.symbol();
+  const Symbol account = rules_.account.symbol(), subscription = traded_product_.subscription.symbol();
   const BatchId batch{id, BatchKind::shared, values.batch};
-  const IntentId intent{place_.subscription, values.intent};
+  const IntentId intent{traded_product_.subscription, values.intent};
   const Direction direction{static_cast<std::int8_t>(kind.direction)};
   const bool flat = kind.direction == 0, opens = !flat && !kind.below_lot;
   const std::optional<Ratio> stop = kind.has_stop ? std::optional(values.stop) : std::nullopt;
-  const IdempotencyKey key(key_ + std::to_string(values.now.ns));
+  const IdempotencyKey key(signal_key_prefix_ + std::to_string(values.now.ns));
 
   MidPriceCaptured top_of_book;
   top_of_book.product = id;
@@ -116,11 +119,11 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& values, const Kind& kind
   log.input("strategy")
       .record(MarkCaptured{id, values.mark, price_source_, values.now, {}})
       .record(std::move(top_of_book))
-      .record(SendSignal{key, place_.source, id, direction, stop});
+      .record(SendSignal{key, traded_product_.source, id, direction, stop});
 
   SignalReceived received;
   received.key = key;
-  received.source = place_.source;
+  received.source = traded_product_.source;
   received.product = id;
   received.direction = direction;
   received.stop_loss_ratio = stop;
@@ -129,13 +132,13 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& values, const Kind& kind
   received.mark_source = price_source_;
   received.lot = product.lot;
   received.multiplier = product.multiplier;
-  received.subscriptions = {place_.subscription};
+  received.subscriptions = {traded_product_.subscription};
   log.step().record(EntityKind::signal, id.symbol(), values.of_signal + 1, std::move(received));
 
   IntentCreated created;
   created.intent = intent;
-  created.investor = place_.investor;
-  created.source = place_.source;
+  created.investor = traded_product_.investor;
+  created.source = traded_product_.source;
   created.product = id;
   created.reason = flat ? IntentReason::forced_flat : IntentReason::signal;
   created.close = values.closes;
@@ -148,20 +151,22 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& values, const Kind& kind
   created.signal = key;
   log.step();
   if (flat)
-    log.record(
-        EntityKind::subscription, subscription, values.of_subscription + 1,
-        SignalForcedFlatHandled{place_.subscription, key, values.position, kind.trades ? std::optional(intent) : std::nullopt});
+    log.record(EntityKind::subscription, subscription, values.of_subscription + 1,
+               SignalForcedFlatHandled{traded_product_.subscription, key, values.position,
+                                       kind.trades ? std::optional(intent) : std::nullopt});
   if (flat && !kind.trades) return log.entries();
   log.record(EntityKind::subscription, subscription, values.of_subscription + (flat ? 2 : 1), std::move(created));
   if (kind.below_lot)
-    log.record(EntityKind::subscription, subscription, values.of_subscription + 2, released_below_lot(place_, values.intent));
+    log.record(EntityKind::subscription, subscription, values.of_subscription + 2,
+               released_below_lot(traded_product_, values.intent));
   if (!kind.trades) {
     IntentsReturned returned{{id, BatchKind::shared, 0}, rules::below_min_lot, "less than one lot", {{intent, {}}}, values.batch};
     return log.step().record(EntityKind::netting_book, id.symbol(), values.of_book + 1, std::move(returned)).entries();
   }
 
   NettingBatchFormed formed{batch, values.now, values.mark, values.now, product.multiplier, {}};
-  formed.rows.push_back({intent, place_.investor, place_.source, values.closes, opens ? values.opens : Quantity{}});
+  formed.rows.push_back(
+      {intent, traded_product_.investor, traded_product_.source, values.closes, opens ? values.opens : Quantity{}});
   log.step().record(EntityKind::netting_book, id.symbol(), values.of_book + 1, std::move(formed));
 
   const bool buys = kind.side == Side::buy;
@@ -204,7 +209,7 @@ std::vector<Entry> EntryBuilder::of(const OrderValues& values, const Kind& kind)
 }
 
 std::vector<Entry> EntryBuilder::of(const FillValues& values, const Kind& kind) const {
-  const BatchId batch{place_.product.product, BatchKind::shared, values.batch};
+  const BatchId batch{traded_product_.product.product, BatchKind::shared, values.batch};
   ExecutionReported trade = report(values.order, '1', kind.side);
   trade.type = ExecutionType::trade;
   trade.last_quantity = trade.cumulative_quantity = values.ordered;
@@ -227,16 +232,20 @@ std::vector<Entry> EntryBuilder::of(const FillValues& values, const Kind& kind) 
   split.price = values.price;
   split.quantity = values.change;
   split.fee = values.fee;
-  split.multiplier = place_.product.multiplier;
-  split.sources.push_back({place_.source, values.change});
-  split.rows.push_back(
-      {{place_.subscription, values.intent}, place_.investor, values.change, values.cash, values.fee, values.residual});
+  split.multiplier = traded_product_.product.multiplier;
+  split.sources.push_back({traded_product_.source, values.change});
+  split.rows.push_back({{traded_product_.subscription, values.intent},
+                        traded_product_.investor,
+                        values.change,
+                        values.cash,
+                        values.fee,
+                        values.residual});
   split.at = values.at;
 
   CascadeLog log(values.offset, values.now);
   log.input("venue").record(std::move(trade));
   log.step().record(EntityKind::broker_session, rules_.account.symbol(), values.of_session + 1, filled);
-  log.step().record(EntityKind::netting_book, place_.product.product.symbol(), values.of_book + 1, std::move(split));
+  log.step().record(EntityKind::netting_book, traded_product_.product.product.symbol(), values.of_book + 1, std::move(split));
   return log.entries();
 }
 
@@ -250,8 +259,8 @@ std::vector<Entry> EntryBuilder::of(const BarValues& values, const Kind& kind) c
   CascadeLog log(values.offset, values.now);
   log.input("");
   if (const std::vector<Price>& q = values.quotes; kind.quoted)
-    log.record(BarQuoted{place_.product.product, {q[0], q[1], q[2], q[3]}, {q[4], q[5], q[6], q[7]}, values.now});
-  log.record(BarObserved{place_.product.product, values.open, values.high, values.low, values.close, values.volume,
+    log.record(BarQuoted{traded_product_.product.product, {q[0], q[1], q[2], q[3]}, {q[4], q[5], q[6], q[7]}, values.now});
+  log.record(BarObserved{traded_product_.product.product, values.open, values.high, values.low, values.close, values.volume,
                          values.opened_at, values.now});
   log.step().record(EntityKind::simulated_exchange, venue_, values.of_exchange + 1, std::move(trade));
   return log.entries();

@@ -83,14 +83,14 @@ struct Kind {
   bool operator==(const Kind&) const = default;
 };
 
-IntentReleased released_below_lot(const TradedProduct& place, std::uint64_t intent);
+IntentReleased released_below_lot(const TradedProduct& traded_product, std::uint64_t intent);
 
 class EntryBuilder {
  public:
   // `key` is the idempotency key of the strategy's signals, without the trailing time.
-  EntryBuilder(const Rules& rules, const TradedProduct& place, Symbol venue, const std::string& price_source,
+  EntryBuilder(const Rules& rules, const TradedProduct& traded_product, Symbol venue, const std::string& price_source,
                const std::string& key)
-      : rules_(rules), place_(place), venue_(venue), price_source_(price_source), key_(key) {}
+      : rules_(rules), traded_product_(traded_product), venue_(venue), price_source_(price_source), signal_key_prefix_(key) {}
 
   std::vector<Entry> of(const SignalValues& values, const Kind& kind) const;
   std::vector<Entry> of(const OrderValues& values, const Kind& kind) const;
@@ -98,15 +98,15 @@ class EntryBuilder {
   std::vector<Entry> of(const BarValues& values, const Kind& kind) const;
 
  private:
-  ExecutionReported report(const ClientOrderId& order, char which, Side side) const;
+  ExecutionReported report(const ClientOrderId& order, char execution_suffix, Side side) const;
   ExecutionReported acceptance(const ClientOrderId& order, Quantity ordered, Time at, Side side) const;
   OrderCommanded command(const ClientOrderId& order, std::uint64_t batch, Quantity ordered, Time now, Side side) const;
 
   const Rules& rules_;
-  const TradedProduct& place_;
+  const TradedProduct& traded_product_;
   Symbol venue_;
   const std::string& price_source_;
-  const std::string& key_;
+  const std::string& signal_key_prefix_;
 };
 
 // Builds the journal entries for a deadline of the risk authority.

@@ -13,23 +13,23 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-// Generator of unique marker values or, with `common`, of typical values.
+// Generates the values of sample entries. They are long, unique markers, or realistic values if `realistic` is set.
 struct SampleGenerator {
   std::mt19937_64 random;
-  bool common;
+  bool realistic;
 
   std::uint64_t bits() {
-    return common ? random() >> (8 + random() % 50) : (random() | std::uint64_t{3} << 60) & ~(std::uint64_t{1} << 63);
+    return realistic ? random() >> (8 + random() % 50) : (random() | std::uint64_t{3} << 60) & ~(std::uint64_t{1} << 63);
   }
-  void make(std::uint64_t& value) { value = common ? bits() : bits() & ~std::uint64_t{127}; }
+  void make(std::uint64_t& value) { value = realistic ? bits() : bits() & ~std::uint64_t{127}; }
   void make(Time& value) {  // 19 digits, like a present-day timestamp
-    value.ns = static_cast<std::int64_t>(common ? 1'600'000'000'000'000'000 + random() % 400'000'000'000'000'000 : bits());
+    value.ns = static_cast<std::int64_t>(realistic ? 1'600'000'000'000'000'000 + random() % 400'000'000'000'000'000 : bits());
   }
   template <class Tag, class Rep, int Scale>
   void make(Decimal<Tag, Rep, Scale>& value) {
     Rep units = static_cast<Rep>(bits());
-    if (sizeof(Rep) > 8 && !common) units = units << 50 | static_cast<Rep>(bits() >> 12);
-    value = Decimal<Tag, Rep, Scale>::from_units(common && random() % 2 ? -units : units);
+    if (sizeof(Rep) > 8 && !realistic) units = units << 50 | static_cast<Rep>(bits() >> 12);
+    value = Decimal<Tag, Rep, Scale>::from_units(realistic && random() % 2 ? -units : units);
   }
   template <class Tag, std::size_t Capacity>
   void make(Token<Tag, Capacity>& value) {
@@ -44,15 +44,15 @@ struct SampleGenerator {
 };
 
 template <class Values>
-Values sample_values(Values values, std::uint64_t seed, bool common) {
-  SampleGenerator make{std::mt19937_64(seed), common};
+Values sample_values(Values values, std::uint64_t seed, bool realistic) {
+  SampleGenerator make{std::mt19937_64(seed), realistic};
   shape::for_each_member<Values>([&](auto member) { make.make(values.*(member.pointer)); });
   return values;
 }
 
 // Derives a template from marker values and verifies it on two random samples. Returns nullopt if the bytes differ.
 template <class Values, class EntriesOf>
-std::optional<Form> form_of(const Values& prototype, const EntriesOf& entries_of) {
+std::optional<Form> derive_verified_form(const Values& prototype, const EntriesOf& entries_of) {
   const Values markers = sample_values(prototype, 1, false);
   Form form(entries_of(markers), Row(markers));
   for (const std::uint64_t seed : {2, 3}) {
@@ -66,33 +66,33 @@ std::optional<Form> form_of(const Values& prototype, const EntriesOf& entries_of
 
 }  // namespace
 
-EntryWriter::EntryWriter(const Account& account, DeterministicHost& of_account, DeterministicHost& of_venue, Keeper keeper,
+EntryWriter::EntryWriter(const Account& account, DeterministicHost& account_host, DeterministicHost& venue_host, Keeper keeper,
                          std::string price_source)
     : account_(account),
-      shard_(of_account.core().shard()),
-      venue_(of_venue.core().shard()),
+      shard_(account_host.core().shard()),
+      venue_(venue_host.core().shard()),
       keeper_(std::move(keeper)),
       price_source_(std::move(price_source)),
-      account_offset_(of_account.core().state().end),
-      venue_offset_(of_venue.core().state().end) {
+      account_offset_(account_host.core().state().end),
+      venue_offset_(venue_host.core().state().end) {
   const auto sequence = [](DeterministicHost& host, EntityKind kind, Symbol key) { return host.cell({kind, key}).sequence(); };
-  risk_sequence_ = sequence(of_account, EntityKind::risk_authority, shard_);
-  session_sequence_ = sequence(of_account, EntityKind::broker_session, shard_);
-  exchange_sequence_ = sequence(of_venue, EntityKind::simulated_exchange, venue_);
+  risk_sequence_ = sequence(account_host, EntityKind::risk_authority, shard_);
+  session_sequence_ = sequence(account_host, EntityKind::broker_session, shard_);
+  exchange_sequence_ = sequence(venue_host, EntityKind::simulated_exchange, venue_);
   for (const TradedProduct& place : account_.places()) {
     const Symbol product = place.product.product.symbol();
     ProductStreams& streams = streams_.emplace_back(OrderNames(account_.rules().account, place.product.product));
-    streams.of_signal = sequence(of_account, EntityKind::signal, product);
-    streams.of_book = sequence(of_account, EntityKind::netting_book, product);
+    streams.of_signal = sequence(account_host, EntityKind::signal, product);
+    streams.of_book = sequence(account_host, EntityKind::netting_book, product);
     if (!place.subscription.empty())
-      streams.of_subscription = sequence(of_account, EntityKind::subscription, place.subscription.symbol());
+      streams.of_subscription = sequence(account_host, EntityKind::subscription, place.subscription.symbol());
   }
 }
 
 template <class Values, class EntriesOf>
 void EntryWriter::write_entries(Symbol shard, Forms& forms, const Kind& kind, const Values& values, const EntriesOf& entries_of) {
   auto cached = std::ranges::find(forms, kind, [](const auto& form) { return form.first; });
-  if (cached == forms.end()) cached = forms.insert(forms.end(), {kind, form_of(values, entries_of)});
+  if (cached == forms.end()) cached = forms.insert(forms.end(), {kind, derive_verified_form(values, entries_of)});
   if (const Row row(values); cached->second && cached->second->fits(row)) return keeper_.row(shard, *cached->second, row);
   for (const Entry& entry : entries_of(values)) keeper_.entry(shard, entry);
 }
@@ -104,7 +104,8 @@ void EntryWriter::write_cascade(Symbol shard, Forms& forms, std::size_t place, c
   });
 }
 
-void EntryWriter::signal(std::size_t product_index, const SizedIntent& sized, const StrategyIntent& intent, Quantity held) {
+void EntryWriter::signal(std::size_t product_index, const SizedIntent& sized, const StrategyIntent& intent,
+                         Quantity position_before) {
   const TradedProduct& place = account_.places()[product_index];
   ProductStreams& streams = streams_[product_index];
   const VenueConfigured& venue = account_.rules().venue;
@@ -135,7 +136,7 @@ void EntryWriter::signal(std::size_t product_index, const SizedIntent& sized, co
   values.ask = place.price + half_spread;
   values.book_hash = book_hash_of(values.bid, values.ask);
   values.stop = intent.stop_loss_ratio.value_or(Ratio{});
-  values.position = held;
+  values.position = position_before;
   values.closes = sized.closes;
   values.opens = sized.opens;
   values.ordered = order.quantity;
@@ -195,12 +196,12 @@ void EntryWriter::trade(std::size_t product_index, const Traded& traded, const B
   ++exchange_sequence_;
 }
 
-void EntryWriter::deadline(bool of_day, bool next, std::span<const ProductId> products, DeadlineValues& values) {
+void EntryWriter::deadline(bool of_day, bool sets_next_day, std::span<const ProductId> products, DeadlineValues& values) {
   values.offset = account_offset_;
   values.of_risk = risk_sequence_;
   Kind kind{static_cast<int>(products.size())};
   kind.of_day = of_day;
-  kind.sets_day = next;
+  kind.sets_day = sets_next_day;
   const auto entries_of = [&](const DeadlineValues& sample) {
     return words_of(sample, kind, account_.rules().account, products, price_source_);
   };
@@ -209,8 +210,8 @@ void EntryWriter::deadline(bool of_day, bool next, std::span<const ProductId> pr
     write_entries(shard_, deadlines_, kind, values, entries_of);
   else
     for (const Entry& entry : entries_of(values)) keeper_.entry(shard_, entry);
-  account_offset_ += 1 + next;
-  risk_sequence_ += next;
+  account_offset_ += 1 + sets_next_day;
+  risk_sequence_ += sets_next_day;
 }
 
 void EntryWriter::input(Time now, const char* producer, std::vector<Message> messages) {
@@ -224,9 +225,9 @@ void EntryWriter::input(Time now, const char* producer, std::vector<Message> mes
 }
 
 void EntryWriter::follow(EntityKind kind, std::size_t place, Message message) {
-  const bool of_subscription = kind == EntityKind::subscription;
-  const Symbol key = of_subscription ? account_.places()[place].subscription.symbol() : shard_;
-  std::uint64_t& sequence = of_subscription ? streams_[place].of_subscription : risk_sequence_;
+  const bool is_subscription = kind == EntityKind::subscription;
+  const Symbol key = is_subscription ? account_.places()[place].subscription.symbol() : shard_;
+  std::uint64_t& sequence = is_subscription ? streams_[place].of_subscription : risk_sequence_;
   entry_.events.clear();
   entry_.events.push_back({EntityRef{kind, key}, ++sequence, std::move(message)});
   entry_.causation = account_offset_;

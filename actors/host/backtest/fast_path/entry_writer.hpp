@@ -22,13 +22,13 @@ struct Keeper {
 class EntryWriter {
  public:
   // Continues from the current offsets and sequence numbers of the two hosts.
-  EntryWriter(const Account& account, DeterministicHost& of_account, DeterministicHost& of_venue, Keeper keeper,
+  EntryWriter(const Account& account, DeterministicHost& account_host, DeterministicHost& venue_host, Keeper keeper,
               std::string price_source);
 
-  void signal(std::size_t place, const SizedIntent& sized, const StrategyIntent& intent, Quantity held);
+  void signal(std::size_t place, const SizedIntent& sized, const StrategyIntent& intent, Quantity position_before);
   void trade(std::size_t place, const Traded& traded, const BarObserved& bar, const BarQuoted* quotes = nullptr);
   // `products` and their marks are in ascending order. Fills in the offset and sequence number of `values`.
-  void deadline(bool of_day, bool next, std::span<const ProductId> products, DeadlineValues& values);
+  void deadline(bool of_day, bool sets_next_day, std::span<const ProductId> products, DeadlineValues& values);
   // input() writes any other input in full. follow() then writes an event that the input caused.
   void input(Time now, const char* producer, std::vector<Message> messages);
   void follow(EntityKind kind, std::size_t place, Message message);

@@ -30,10 +30,10 @@ FastPath::FastPath(Account account, OnFill on_fill, const NewestBars& newest, st
       price_source_(std::move(price_source)),
       first_intents_(account_.places().size()) {
   for (const TradedProduct& place : account_.places()) {
-    by_name_.push_back(names_.size());
-    names_.emplace_back(account_.rules().account, place.product.product);
+    indexes_by_product_id_.push_back(order_ids_.size());
+    order_ids_.emplace_back(account_.rules().account, place.product.product);
   }
-  std::ranges::sort(by_name_, {}, [this](std::size_t place) { return account_.places()[place].product.product; });
+  std::ranges::sort(indexes_by_product_id_, {}, [this](std::size_t place) { return account_.places()[place].product.product; });
   FillSplit split;
   split.sources.resize(1);
   split.rows.resize(1);
@@ -48,12 +48,12 @@ void FastPath::write(DeterministicHost& account, DeterministicHost& venue, const
 
 [[gnu::always_inline]] inline void FastPath::read_newest_bars() {
   if (std::exchange(bars_version_, newest_.changes) == newest_.changes) return;
-  for (std::size_t i = 0; i < names_.size(); ++i)
+  for (std::size_t i = 0; i < order_ids_.size(); ++i)
     if (const BarObserved* bar = newest_.of(i)) account_.see(i, *bar);
 }
 
 // Appends an input to the replay buffer.
-BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time now) {
+BufferedInput& FastPath::buffer_input(BufferedInput::What what, std::size_t place, Time now) {
   BufferedInput& buffered = buffered_.emplace_back();
   buffered.what = what;
   buffered.place = static_cast<std::uint32_t>(place);
@@ -62,13 +62,13 @@ BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time 
   return buffered;
 }
 
-[[gnu::always_inline]] inline void FastPath::note_deadline(bool is_day, Time at) {
+[[gnu::always_inline]] inline void FastPath::buffer_deadline(bool is_day, Time at) {
   BufferedInput* last = buffered_.empty() ? nullptr : &buffered_.back();
   if (is_day && last && last->is_day && last->now + last->days * ns_per_day == at) {
     ++last->days;
     ++inputs_;
   } else {
-    note(BufferedInput::What::deadline, 0, at).is_day = is_day;
+    buffer_input(BufferedInput::What::deadline, 0, at).is_day = is_day;
   }
 }
 
@@ -87,7 +87,7 @@ bool FastPath::signal(std::size_t product_index, const StrategyIntent& intent) {
     first_intent = intent;
     first_intent->evidence.clear();
   }
-  BufferedInput& buffered = note(BufferedInput::What::signal, product_index, intent.anchor_closed_at);
+  BufferedInput& buffered = buffer_input(BufferedInput::What::signal, product_index, intent.anchor_closed_at);
   buffered.direction = intent.direction;
   buffered.stop = intent.stop_loss_ratio;
   buffered.bar = *newest_.of(product_index);
@@ -113,7 +113,7 @@ bool FastPath::trade(std::size_t product_index, const BarObserved& bar) {
   if (quotes && !covers(*quotes)) return false;
   const auto traded = account_.trade(product_index, bar, quotes);
   if (!traded) return false;
-  BufferedInput& buffered = note(BufferedInput::What::bar, product_index, bar.closed_at);
+  BufferedInput& buffered = buffer_input(BufferedInput::What::bar, product_index, bar.closed_at);
   buffered.bar = bar;
   buffered.quoted = quotes != nullptr;
   if (quotes) quotes_.push_back(*quotes);
@@ -123,7 +123,7 @@ bool FastPath::trade(std::size_t product_index, const BarObserved& bar) {
   const TradedProduct& place = account_.places()[product_index];
   auto& split = std::get<FillSplit>(fill_.events.front().body);
   split.batch = {place.product.product, BatchKind::shared, place.batches};
-  split.order = writer_ ? writer_->order(product_index) : names_[product_index].of(place.batches);
+  split.order = writer_ ? writer_->order(product_index) : order_ids_[product_index].of(place.batches);
   split.execution = execution_of(split.order, '1');
   split.price = traded->price;
   split.quantity = traded->quantity;
@@ -146,15 +146,17 @@ bool FastPath::stays_solvent(Time now) const try {
   const auto is_within_bounds = [this](std::size_t i) {
     return account_.solvent(i).holds(newest_.bars[i].low) && account_.solvent(i).holds(newest_.bars[i].high);
   };
-  if (account_.has_quiet() && std::ranges::all_of(std::views::iota(std::size_t{0}, names_.size()), is_within_bounds)) return true;
+  if (account_.has_quiet() && std::ranges::all_of(std::views::iota(std::size_t{0}, order_ids_.size()), is_within_bounds))
+    return true;
   const Ratio margin = account_.rules().liquidation.value_or(Ratio{});
   Money equity = account_.risk().cash, gross;
-  for (std::size_t i = 0; i < names_.size(); ++i) {
+  for (std::size_t i = 0; i < order_ids_.size(); ++i) {
     const TradedProduct& place = account_.places()[i];
     if (!place.holds()) continue;
     const BarObserved& bar = newest_.bars[i];
     const bool closes_now = bar.closed_at == now;
-    const Money at_low = place.worth(closes_now ? bar.low : bar.close), at_high = place.worth(closes_now ? bar.high : bar.close);
+    const Money at_low = place.market_value(closes_now ? bar.low : bar.close),
+                at_high = place.market_value(closes_now ? bar.high : bar.close);
     equity += std::min(at_low, at_high);
     if (margin != Ratio{}) gross += std::max(abs(at_low), abs(at_high));
   }
@@ -163,15 +165,15 @@ bool FastPath::stays_solvent(Time now) const try {
   return false;
 }
 
-bool FastPath::deadline(bool prices_held) {
+bool FastPath::deadline(bool defer_price_check) {
   read_newest_bars();
   const Time at = account_.next_deadline();
   const bool is_day = account_.next_is_day();
-  const auto sets_next_day = account_.deadline(prices_held);
+  const auto sets_next_day = account_.deadline(defer_price_check);
   if (!sets_next_day) return false;
-  note_deadline(is_day, at);
+  buffer_deadline(is_day, at);
   if (writer_) write_deadline(is_day, at, *sets_next_day);
-  for (std::size_t i = 0; i < names_.size(); ++i) {
+  for (std::size_t i = 0; i < order_ids_.size(); ++i) {
     const BarObserved* bar = newest_.of(i);
     PriceAtDeadline& latest = deadline_prices_.emplace_back();
     if (!bar) continue;
@@ -190,7 +192,7 @@ bool FastPath::deadline(bool prices_held) {
   const std::size_t count = account_.pass_quiet_days(bars, before);
   if (count == 0) return 0;
   const auto days = static_cast<std::uint32_t>((account_.next_deadline() - first_day) / ns_per_day);
-  note(BufferedInput::What::deadline, 0, first_day).is_day = true;
+  buffer_input(BufferedInput::What::deadline, 0, first_day).is_day = true;
   buffered_.back().days = days;
   inputs_ += days - 1;
   skipped_.events += events_of_quiet_day * days;
@@ -214,7 +216,7 @@ bool FastPath::tell(Time now, bool all, std::size_t product_index) try {
     const std::size_t place = account_.place_of(*recipients);
     const bool already_delivered = account_.knows_price(*recipients);
     if (deliveries == deliveries_max || !account_.tell(*recipients)) return false;
-    BufferedInput& buffered = note(BufferedInput::What::prices, place, now);
+    BufferedInput& buffered = buffer_input(BufferedInput::What::prices, place, now);
     buffered.whom = *recipients;
     buffered.known = already_delivered;
     buffered.bar = *newest_.of(place);
@@ -232,38 +234,38 @@ MarkCaptured FastPath::mark_of(std::size_t place) const {
   return {bar.product, bar.close, price_source_, bar.closed_at, {}};
 }
 
-void FastPath::write_deadline(bool is_day, Time at, bool next) {
+void FastPath::write_deadline(bool is_day, Time at, bool sets_next_day) {
   deadline_values_.at = at;
   deadline_values_.next_day = account_.risk().day_at;
   deadline_values_.marks.clear();
   deadline_values_.marked_at.clear();
-  marked_.clear();
-  for (const std::size_t place : by_name_) {
+  marked_products_.clear();
+  for (const std::size_t place : indexes_by_product_id_) {
     const BarObserved* bar = newest_.of(place);
     if (!bar) continue;
-    marked_.push_back(bar->product);
+    marked_products_.push_back(bar->product);
     deadline_values_.marks.push_back(bar->close);
     deadline_values_.marked_at.push_back(bar->closed_at);
   }
-  writer_->deadline(is_day, next, marked_, deadline_values_);
+  writer_->deadline(is_day, sets_next_day, marked_products_, deadline_values_);
 }
 
-void FastPath::write_prices(const BufferedInput& taken) {
-  const MarkCaptured mark = mark_of(taken.place);
+void FastPath::write_prices(const BufferedInput& buffered) {
+  const MarkCaptured mark = mark_of(buffered.place);
   std::vector<Message> input;
-  if (!taken.known) input.emplace_back(mark);
+  if (!buffered.known) input.emplace_back(mark);
   const auto reached = [&](EntityKind kind, Symbol key) {
     input.emplace_back(PriceReached{{kind, key}, mark.product, mark.price, mark.source, mark.at});
   };
-  const SubscriptionId subscription = account_.places()[taken.place].subscription;
-  const bool crossed = taken.whom.crossed != Reached::nobody;
+  const SubscriptionId subscription = account_.places()[buffered.place].subscription;
+  const bool crossed = buffered.whom.crossed != Reached::nobody;
   if (crossed) reached(EntityKind::subscription, subscription.symbol());
-  if (taken.whom.peak) reached(EntityKind::risk_authority, account_.rules().account.symbol());
-  writer_->input(taken.now, "prices", std::move(input));
+  if (buffered.whom.peak) reached(EntityKind::risk_authority, account_.rules().account.symbol());
+  writer_->input(buffered.now, "prices", std::move(input));
   if (!crossed) return;
-  writer_->follow(EntityKind::subscription, taken.place,
+  writer_->follow(EntityKind::subscription, buffered.place,
                   AlertTriggered{rules::stop_loss_crossed, Severity::info, std::string(subscription.text()),
-                                 rules::stop_loss_crossed_text(newest_rules, mark.price), taken.now});
+                                 rules::stop_loss_crossed_text(newest_rules, mark.price), buffered.now});
 }
 
 // Rebuilds the strategy intent of a buffered signal, without its evidence.

@@ -74,7 +74,7 @@ class FastPath {
   // These return false if the fast path cannot handle the input. The input is then not consumed.
   bool signal(std::size_t place, const StrategyIntent& intent);
   bool trade(std::size_t place, const BarObserved& bar);
-  bool deadline(bool prices_held = false);
+  bool deadline(bool defer_price_check = false);
   // See Account::pass_quiet_days(). Consumes no bars if journal entries are being written.
   std::size_t pass_quiet_days(std::span<const BarObserved> bars, Time before);
   // Whether no liquidation is possible within the bars that close at `now`, even with all products at their worst prices.
@@ -96,11 +96,11 @@ class FastPath {
 
  private:
   void read_newest_bars();
-  void note_deadline(bool is_day, Time at);
-  void write_deadline(bool is_day, Time at, bool next);
-  void write_prices(const BufferedInput& taken);
+  void buffer_deadline(bool is_day, Time at);
+  void write_deadline(bool is_day, Time at, bool sets_next_day);
+  void write_prices(const BufferedInput& buffered);
   MarkCaptured mark_of(std::size_t place) const;
-  BufferedInput& note(BufferedInput::What what, std::size_t place, Time now);
+  BufferedInput& buffer_input(BufferedInput::What what, std::size_t place, Time now);
 
   Account account_;
   OnFill on_fill_;
@@ -108,12 +108,12 @@ class FastPath {
   std::uint64_t bars_version_ = ~std::uint64_t{};  // the version of newest_ last read
   std::string price_source_;
   std::optional<EntryWriter> writer_;
-  std::vector<OrderNames> names_;                             // by place
-  std::vector<std::size_t> by_name_;                          // places, ascending by product
+  std::vector<OrderNames> order_ids_;                         // by place
+  std::vector<std::size_t> indexes_by_product_id_;            // places, ascending by product
   std::vector<std::optional<StrategyIntent>> first_intents_;  // by place: fields common to a version's intents
   Kept<BufferedInput> buffered_;
   Kept<PriceAtDeadline> deadline_prices_;
-  std::vector<ProductId> marked_;  // products marked by the current deadline
+  std::vector<ProductId> marked_products_;  // products marked by the current deadline
   DeadlineValues deadline_values_;
   SkippedCounts skipped_;
   Entry fill_;

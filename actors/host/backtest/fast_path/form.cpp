@@ -1,6 +1,5 @@
 // A Form is a byte template for journal entries that differ only in some values. It is derived from sample entries that contain
-// unique marker values. Each marker becomes a "gap", which fill() replaces with a value from a Row. A "slot" holds one encoded
-// value.
+// unique marker values. Each marker becomes a placeholder, which fill() replaces with an encoded value from a Row.
 #include "actors/host/backtest/fast_path/form.hpp"
 
 #include <algorithm>
@@ -12,8 +11,8 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-constexpr std::uint64_t counted_max = 12;    // the most that an offset or sequence number can advance within one form
-constexpr std::size_t marker_bytes_min = 8;  // a shorter marker might not be unique
+constexpr std::uint64_t marker_increment_max = 12;  // the most that an offset or sequence number can advance within one form
+constexpr std::size_t marker_bytes_min = 8;         // a shorter marker might not be unique
 constexpr std::size_t digits_max = 20;
 
 // A cursor over an entry's stored bytes (docs/internals/formats/stored-bytes.md).
@@ -30,12 +29,12 @@ struct StoredEntryCursor {
     }
   }
   void skip(std::size_t bytes) { remaining = remaining.subspan(bytes); }
-  void name() {
+  void skip_name() {
     const std::uint8_t code = remaining.front();
     if (code == 0xFF) return skip(3 + remaining[2]);
     skip(1 + (code & 15));
   }
-  void envelope() {
+  void skip_envelope() {
     const std::uint8_t shape = remaining.front();
     skip(1);
     const int numbers = 4 + !(shape & 1) + !(shape & 2);
@@ -44,9 +43,9 @@ struct StoredEntryCursor {
     number();  // the event count
   }
   // Advances to the length prefix of an event's payload, and returns that length without consuming it.
-  std::uint64_t event() {
+  std::uint64_t seek_payload() {
     number();  // the kind
-    name();
+    skip_name();
     for (int i = 0; i < 3; ++i) number();
     return StoredEntryCursor{remaining}.number();
   }
@@ -68,7 +67,7 @@ Form::Form(std::span<const Entry> entries, const Row& values) {
   for (std::size_t i = 0; i < values.size(); ++i) kinds_.push_back(values.kind(i));
   slots_.resize(kinds_.size());
   sizes_.resize(kinds_.size());
-  store_values(values);
+  encode_values(values);
   std::vector<std::byte> stored;
   for (const Entry& entry : entries) {
     stored.clear();
@@ -76,32 +75,32 @@ Form::Form(std::span<const Entry> entries, const Row& values) {
     events_ += static_cast<std::uint32_t>(entry.events.size());
     StoredEntryCursor cursor{{reinterpret_cast<const std::uint8_t*>(stored.data()), stored.size()}};
     auto from = cursor.remaining;
-    cursor.envelope();
+    cursor.skip_envelope();
     for (std::size_t i = 0; i < entry.events.size(); ++i) {
-      const std::uint64_t size = cursor.event();
-      cut(from.first(from.size() - cursor.remaining.size()), values);
+      const std::uint64_t size = cursor.seek_payload();
+      split_at_markers(from.first(from.size() - cursor.remaining.size()), values);
       cursor.number();
-      add({}, Gap::open, size >= 0x80 ? 2 : 1);
-      cut(cursor.remaining.first(size), values);
-      add({}, Gap::close);
+      add_piece({}, Placeholder::payload_length, size >= 0x80 ? 2 : 1);
+      split_at_markers(cursor.remaining.first(size), values);
+      add_piece({}, Placeholder::payload_end);
       cursor.skip(size);
       from = cursor.remaining;
     }
-    add({}, Gap::end);
+    add_piece({}, Placeholder::entry_end);
   }
-  make_room();
+  allocate_slots();
   std::vector<std::byte> whole;
   store(whole);
   fingerprint_ = std::hash<std::string_view>()({reinterpret_cast<const char*>(whole.data()), whole.size()});
 }
 
-// Allocates a slot for each gap's value.
-void Form::make_room() {
-  entries_ = static_cast<std::size_t>(std::ranges::count(pieces_, Gap::end, &Piece::gap));
+// Assigns each placeholder the slot (buffer) that will hold its encoded value.
+void Form::allocate_slots() {
+  entries_ = static_cast<std::size_t>(std::ranges::count(pieces_, Placeholder::entry_end, &Piece::placeholder));
   for (Piece& piece : pieces_) {
     piece.slot = piece.value;
-    if (piece.gap != Gap::counted && piece.gap != Gap::digits) continue;
-    const Derived wanted{piece.value, piece.plus, piece.gap == Gap::digits};
+    if (piece.placeholder != Placeholder::incremented_value && piece.placeholder != Placeholder::digits) continue;
+    const Derived wanted{piece.value, piece.increment, piece.placeholder == Placeholder::digits};
     const auto existing = std::ranges::find(derived_, wanted);
     piece.slot = static_cast<std::uint16_t>(kinds_.size() + static_cast<std::size_t>(existing - derived_.begin()));
     if (existing == derived_.end()) derived_.push_back(wanted);
@@ -111,11 +110,11 @@ void Form::make_room() {
   layouts_.resize(layouts_max);
 }
 
-// Places a gap at each marker value. The bytes in between are literal text.
-void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
+// Adds a placeholder for each marker value in `bytes`. The bytes in between are kept as literals.
+void Form::split_at_markers(std::span<const std::uint8_t> bytes, const Row& values) {
   auto text = bytes;
-  const auto gap = [&](Gap what, std::size_t size, std::size_t value, std::uint64_t plus = 0) {
-    add(text.first(text.size() - bytes.size()), what, value, plus);
+  const auto add_placeholder = [&](Placeholder what, std::size_t size, std::size_t value, std::uint64_t increment = 0) {
+    add_piece(text.first(text.size() - bytes.size()), what, value, increment);
     text = bytes = bytes.subspan(size);
     return true;
   };
@@ -126,39 +125,40 @@ void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
     if (bytes.size() < marker_bytes_min || !third_bytes[bytes[2]]) return false;
     for (std::size_t i = 0; i < values.size(); ++i) {
       const std::span value(slots_[i].data(), sizes_[i]);
-      if (begins_with(bytes, value)) return gap(Gap::value, value.size(), i);
-      if (values.kind(i) == As::text && begins_with(bytes, value.subspan(1))) return gap(Gap::inner, value.size() - 1, i);
+      if (begins_with(bytes, value)) return add_placeholder(Placeholder::value, value.size(), i);
+      if (values.kind(i) == As::text && begins_with(bytes, value.subspan(1)))
+        return add_placeholder(Placeholder::unprefixed_text, value.size() - 1, i);
       std::array<std::uint8_t, digits_max + 8> other;
       if (values.kind(i) == As::number && bytes.front() >= '0' && bytes.front() <= '9') {
         const std::span digits(other.data(), put_digits(values.number(i), other.data()));
-        if (begins_with(bytes, digits)) return gap(Gap::digits, digits.size(), i);
+        if (begins_with(bytes, digits)) return add_placeholder(Placeholder::digits, digits.size(), i);
       }
       if (values.kind(i) != As::count || std::memcmp(bytes.data() + 2, value.data() + 2, marker_bytes_min - 3) != 0) continue;
-      for (std::uint64_t plus = 1; plus <= counted_max; ++plus) {
-        const std::span sum(other.data(), put_varint(static_cast<std::uint64_t>(values.number(i)) + plus, other.data()));
-        if (begins_with(bytes, sum)) return gap(Gap::counted, sum.size(), i, plus);
+      for (std::uint64_t increment = 1; increment <= marker_increment_max; ++increment) {
+        const std::span sum(other.data(), put_varint(static_cast<std::uint64_t>(values.number(i)) + increment, other.data()));
+        if (begins_with(bytes, sum)) return add_placeholder(Placeholder::incremented_value, sum.size(), i, increment);
       }
     }
     return false;
   };
   while (!bytes.empty())
     if (!match_marker()) bytes = bytes.subspan(1);
-  if (!text.empty()) add(text, Gap::none);
+  if (!text.empty()) add_piece(text, Placeholder::none);
 }
 
-void Form::add(std::span<const std::uint8_t> text, Gap gap, std::size_t value, std::uint64_t plus) {
-  if (text.empty() && !pieces_.empty() && pieces_.back().gap == Gap::none) {
-    pieces_.back().gap = gap;
+void Form::add_piece(std::span<const std::uint8_t> text, Placeholder placeholder, std::size_t value, std::uint64_t increment) {
+  if (text.empty() && !pieces_.empty() && pieces_.back().placeholder == Placeholder::none) {
+    pieces_.back().placeholder = placeholder;
     pieces_.back().value = static_cast<std::uint8_t>(value);
-    pieces_.back().plus = static_cast<std::uint8_t>(plus);
+    pieces_.back().increment = static_cast<std::uint8_t>(increment);
     return;
   }
-  pieces_.push_back({static_cast<std::uint32_t>(text_.size()), static_cast<std::uint16_t>(text.size()), gap,
-                     static_cast<std::uint8_t>(value), static_cast<std::uint8_t>(plus)});
-  text_.insert(text_.end(), text.begin(), text.end());
+  pieces_.push_back({static_cast<std::uint32_t>(literals_.size()), static_cast<std::uint16_t>(text.size()), placeholder,
+                     static_cast<std::uint8_t>(value), static_cast<std::uint8_t>(increment)});
+  literals_.insert(literals_.end(), text.begin(), text.end());
 }
 
-void Form::store_values(const Row& row) {
+void Form::encode_values(const Row& row) {
   Slot* const slots = slots_.data();
   std::uint8_t* const sizes = sizes_.data();
   const std::size_t count = row.size();
@@ -166,41 +166,42 @@ void Form::store_values(const Row& row) {
 }
 
 // Encodes the derived values. Adding a constant changes only the first byte of a varint, unless its low seven bits carry.
-void Form::derive(const Row& row) {
+void Form::encode_derived_values(const Row& row) {
   Slot *const slots = slots_.data(), *slot = slots + kinds_.size();
   std::uint8_t *const sizes = sizes_.data(), *size = sizes + kinds_.size();
   for (const Derived derived : derived_) {
     std::uint8_t* const to = (slot++)->data();
     const auto number = static_cast<std::uint64_t>(row.number(derived.value));
-    if (!derived.digits && (number & 0x7F) + derived.plus < 0x80) {
+    if (!derived.digits && (number & 0x7F) + derived.increment < 0x80) {
       std::memcpy(to, slots[derived.value].data(), varint_size_max);
-      *to = static_cast<std::uint8_t>(slots[derived.value][0] + derived.plus);
+      *to = static_cast<std::uint8_t>(slots[derived.value][0] + derived.increment);
       *size++ = sizes[derived.value];
       continue;
     }
     const std::uint8_t* const end =
-        derived.digits ? put_digits(row.number(derived.value), to) : put_varint(number + derived.plus, to);
+        derived.digits ? put_digits(row.number(derived.value), to) : put_varint(number + derived.increment, to);
     *size++ = static_cast<std::uint8_t>(end - to);
   }
 }
 
+// Returns the cached byte layout for the current value sizes, and builds it on a cache miss.
 Form::Layout& Form::find_layout() {
   std::uint64_t hash = 0, word = 0;
   for (std::size_t i = 0; i < sizes_.size(); i += sizeof word) {
     std::memcpy(&word, &sizes_[i], sizeof word);
     hash = std::rotl(hash, 5) + word;
   }
-  last_ = hash * 0x9E37'79B9'7F4A'7C15 / (UINT64_MAX / layouts_max + 1);
-  Layout& layout = layouts_[last_];
-  if (layout.sizes != sizes_) lay_out(layout);
+  last_layout_ = hash * 0x9E37'79B9'7F4A'7C15 / (UINT64_MAX / layouts_max + 1);
+  Layout& layout = layouts_[last_layout_];
+  if (layout.sizes != sizes_) build_layout(layout);
   return layout;
 }
 
-void Form::lay_out(Layout& layout) const {
+void Form::build_layout(Layout& layout) const {
   layout.sizes = sizes_;
   layout.ends.clear();
   for (auto& copies : layout.copies) copies.clear();
-  layout.filled.resize(std::max(layout.filled.size(), text_.size() + pieces_.size() * (sizeof(Slot) + varint_size_max)));
+  layout.filled.resize(std::max(layout.filled.size(), literals_.size() + pieces_.size() * (sizeof(Slot) + varint_size_max)));
   std::uint8_t *const begin = layout.filled.data(), *to = begin;
   const auto copy = [&](std::size_t from, std::size_t size) {
     if (size == 0) return;
@@ -212,24 +213,24 @@ void Form::lay_out(Layout& layout) const {
   };
   for (std::size_t i = 0; i < pieces_.size(); ++i) {
     const Piece& piece = pieces_[i];
-    std::memcpy(to, text_.data() + piece.at, piece.size);
+    std::memcpy(to, literals_.data() + piece.at, piece.size);
     to += piece.size;
-    switch (piece.gap) {
-      case Gap::none:
-      case Gap::close:
+    switch (piece.placeholder) {
+      case Placeholder::none:
+      case Placeholder::payload_end:
         break;
-      case Gap::value:
-      case Gap::counted:
-      case Gap::digits:
+      case Placeholder::value:
+      case Placeholder::incremented_value:
+      case Placeholder::digits:
         copy(piece.slot * sizeof(Slot), sizes_[piece.slot]);
         break;
-      case Gap::inner:
+      case Placeholder::unprefixed_text:
         copy(piece.slot * sizeof(Slot) + 1, sizes_[piece.slot] - std::size_t{1});
         break;
-      case Gap::open:
-        to = put_varint(payload_from(i + 1), to);
+      case Placeholder::payload_length:
+        to = put_varint(payload_length_from(i + 1), to);
         break;
-      case Gap::end:
+      case Placeholder::entry_end:
         layout.ends.push_back(static_cast<std::uint32_t>(to - begin));
         break;
     }
@@ -237,14 +238,15 @@ void Form::lay_out(Layout& layout) const {
   layout.size = static_cast<std::size_t>(to - begin);
 }
 
-// The payload length from `piece` to its closing gap.
-std::size_t Form::payload_from(std::size_t piece) const {
+// Returns the number of bytes from `piece` to the end of the event's payload.
+std::size_t Form::payload_length_from(std::size_t piece) const {
   std::size_t length = 0;
   for (;; ++piece) {
     const Piece& part = pieces_[piece];
     length += part.size;
-    if (part.gap == Gap::close) return length;
-    if (part.gap != Gap::none) length += sizes_[part.slot] - std::size_t{part.gap == Gap::inner};
+    if (part.placeholder == Placeholder::payload_end) return length;
+    if (part.placeholder != Placeholder::none)
+      length += sizes_[part.slot] - std::size_t{part.placeholder == Placeholder::unprefixed_text};
   }
 }
 
@@ -255,15 +257,16 @@ bool Form::fits(const Row& row) const {
 }
 
 std::span<const std::byte> Form::fill(const Row& row) {
-  store_values(row);
-  derive(row);
+  encode_values(row);
+  encode_derived_values(row);
   Layout& layout = find_layout();
   std::uint8_t* const entries = layout.filled.data();
   const std::uint8_t* const values = slots_.front().data();
   const auto copy = [&](auto width) {
     for (const Copy block : layout.copies[std::bit_width(width()) - 1]) {
       std::memcpy(entries + block.to, values + block.from, width());
-      if (width() > 1) std::memcpy(entries + block.to + block.rest, values + block.from + block.rest, width());
+      if (width() > 1)
+        std::memcpy(entries + block.to + block.second_block_offset, values + block.from + block.second_block_offset, width());
     }
   };
   copy(std::integral_constant<std::size_t, 1>());
@@ -287,12 +290,12 @@ void Form::store(std::vector<std::byte>& out) const {
   put(pieces_.size());
   for (const Piece& piece : pieces_) {
     put(piece.size);
-    put(static_cast<std::uint64_t>(piece.gap));
+    put(static_cast<std::uint64_t>(piece.placeholder));
     put(piece.value);
-    put(piece.plus);
+    put(piece.increment);
   }
-  writer.reserve(text_.size());
-  writer.put_bytes(text_.data(), text_.size());
+  writer.reserve(literals_.size());
+  writer.put_bytes(literals_.data(), literals_.size());
   writer.append_to(out);
 }
 
@@ -309,28 +312,30 @@ Form Form::read(std::span<const std::byte> stored) {
     form.kinds_.push_back(static_cast<As>(read_at_most(3)));
   form.pieces_.resize(read_at_most(1 << 16));
   std::size_t size = 0;
-  bool open = false;
+  bool in_payload = false;
   for (Piece& piece : form.pieces_) {
     piece.at = static_cast<std::uint32_t>(size);
     piece.size = static_cast<std::uint16_t>(read_at_most(UINT16_MAX));
-    piece.gap = static_cast<Gap>(read_at_most(static_cast<std::uint64_t>(Gap::end)));
-    const bool holds_row_value = piece.gap >= Gap::value && piece.gap <= Gap::digits;
+    piece.placeholder = static_cast<Placeholder>(read_at_most(static_cast<std::uint64_t>(Placeholder::entry_end)));
+    const bool holds_row_value = piece.placeholder >= Placeholder::value && piece.placeholder <= Placeholder::digits;
     piece.value = static_cast<std::uint8_t>(read_at_most(holds_row_value ? form.kinds_.size() - 1 : 2));
-    piece.plus = static_cast<std::uint8_t>(read_at_most(UINT8_MAX));
+    piece.increment = static_cast<std::uint8_t>(read_at_most(UINT8_MAX));
     size += piece.size;
-    const bool fits = piece.gap == Gap::open    ? !open && piece.value > 0
-                      : piece.gap == Gap::close ? open
-                      : piece.gap == Gap::inner ? !form.kinds_.empty() && form.kinds_[piece.value] == As::text
-                                                : true;
+    const bool fits = piece.placeholder == Placeholder::payload_length ? !in_payload && piece.value > 0
+                      : piece.placeholder == Placeholder::payload_end  ? in_payload
+                      : piece.placeholder == Placeholder::unprefixed_text
+                          ? !form.kinds_.empty() && form.kinds_[piece.value] == As::text
+                          : true;
     if (!fits || (holds_row_value && form.kinds_.empty())) in.refuse("inconsistent entry template");
-    open = piece.gap == Gap::open || (open && piece.gap != Gap::close);
+    in_payload =
+        piece.placeholder == Placeholder::payload_length || (in_payload && piece.placeholder != Placeholder::payload_end);
   }
-  if (open) in.refuse("inconsistent entry template");
+  if (in_payload) in.refuse("inconsistent entry template");
   const auto text = in.take_bytes(size);
   const auto* const begin = reinterpret_cast<const std::uint8_t*>(text.data());
-  form.text_.assign(begin, begin + text.size());
+  form.literals_.assign(begin, begin + text.size());
   in.finish();
-  form.make_room();
+  form.allocate_slots();
   return form;
 }
 

@@ -9,7 +9,7 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-constexpr std::size_t numbers_max = 6;
+constexpr std::size_t numbers_max = 6;  // numeric values in a row, before the evidence texts
 
 bool shares_intent_template(const StrategyIntent& one, const StrategyIntent& other) {
   const auto has_same_name = [](const StrategyReading& a, const StrategyReading& b) { return a.name == b.name; };
@@ -20,14 +20,14 @@ bool shares_intent_template(const StrategyIntent& one, const StrategyIntent& oth
          one.run_id == other.run_id && std::ranges::equal(one.evidence, other.evidence, has_same_name);
 }
 
-bool fits(const Entry& entry, const StrategyIntent& intent) {
-  const auto fits = [](const StrategyReading& reading) { return reading.value.size() <= Row::text_max; };
+bool fits_intent_row(const Entry& entry, const StrategyIntent& intent) {
+  const auto is_short_enough = [](const StrategyReading& reading) { return reading.value.size() <= Row::text_max; };
   return !intent.tape && entry.at == intent.anchor_closed_at && entry.recorded_at == entry.at &&
          entry.correlation == entry.offset && intent.evidence.size() + numbers_max <= Row::values_max &&
-         std::ranges::all_of(intent.evidence, fits);
+         std::ranges::all_of(intent.evidence, is_short_enough);
 }
 
-void write(const Event& event, Offset offset, const StrategyIntent& intent, Row& row) {
+void fill_intent_row(const Event& event, Offset offset, const StrategyIntent& intent, Row& row) {
   row.clear();
   row.add(offset);
   row.add(event.stream_sequence);
@@ -40,17 +40,17 @@ void write(const Event& event, Offset offset, const StrategyIntent& intent, Row&
 
 }  // namespace
 
-std::optional<IntentRows::Said> IntentRows::row_of(const Entry& entry) {
+std::optional<IntentRows::EncodedEntry> IntentRows::row_of(const Entry& entry) {
   const auto* intent = entry.events.size() == 1 ? std::get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
-  if (!intent || !fits(entry, *intent)) return std::nullopt;
+  if (!intent || !fits_intent_row(entry, *intent)) return std::nullopt;
   std::vector<CachedTemplate>& candidates =
       templates_[std::uint64_t{intent->product.symbol().index()} << 2 | (intent->direction.value & 3)];
   auto cached =
       std::ranges::find_if(candidates, [&](const CachedTemplate& one) { return shares_intent_template(one.prototype, *intent); });
   if (cached == candidates.end()) cached = candidates.insert(candidates.end(), derive_template(entry, *intent));
   if (!cached->form) return std::nullopt;
-  write(entry.events.front(), entry.offset, *intent, row_);
-  return Said{*cached->form, row_};
+  fill_intent_row(entry.events.front(), entry.offset, *intent, row_);
+  return EncodedEntry{*cached->form, row_};
 }
 
 // Derives a template for intents like this one, by rebuilding the entry from unique marker values.
@@ -67,10 +67,10 @@ IntentRows::CachedTemplate IntentRows::derive_template(const Entry& entry, const
   if (marked.confidence) marked.confidence = Ratio::from_units(marker_base + 0x0606'0606'0606);
   for (std::size_t i = 0; i < marked.evidence.size(); ++i)
     marked.evidence[i].value = "~reading~" + std::to_string(1'000'000 + i) + '~';
-  write(event, sample.offset, marked, row_);
+  fill_intent_row(event, sample.offset, marked, row_);
   Form form({&sample, 1}, row_);
 
-  write(entry.events.front(), entry.offset, intent, row_);
+  fill_intent_row(entry.events.front(), entry.offset, intent, row_);
   std::vector<std::byte> stored;
   store_entry(entry, stored);
   return {intent, std::ranges::equal(form.fill(row_), stored) ? std::optional(std::move(form)) : std::nullopt};

@@ -10,12 +10,13 @@ namespace tally::backtest::fast_path {
 
 class IntentRows {
  public:
-  struct Said {  // an encoded entry
+  struct EncodedEntry {
     Form& form;
     const Row& row;
   };
-  // The entry as a form and a row, both valid until the next call. Returns none if the entry does not fit a form.
-  std::optional<Said> row_of(const Entry& entry);
+  using Said = EncodedEntry;  // name in earlier releases
+  // Encodes the entry as a form and a row, both valid until the next call. Returns nullopt if the entry does not fit a form.
+  std::optional<EncodedEntry> row_of(const Entry& entry);
 
  private:
   struct CachedTemplate {
