@@ -13,11 +13,12 @@ namespace {
 constexpr std::int64_t broker_days_per_year = 360;
 constexpr Ratio collateral_factor = Ratio::from_units(1'020'000'000);
 
-// Each holder's standalone amount, and the weights by which the difference to the broker's amount is shared.
+// The amount that each holder would get in a brokerage account of their own. If the broker's total differs, the difference is
+// shared by `difference_weights`.
 struct Entitlements {
-  std::vector<Money> own;
-  Weights bearers;
-  bool only_rounding = false;  // a difference of more than one unit means that a rate or a position is wrong
+  std::vector<Money> standalone;
+  Weights difference_weights;
+  bool differs_only_by_rounding = false;  // a difference of more than one unit means that a rate or a position is wrong
 };
 
 std::vector<Int128> weights_of(std::span<const FactHolder> holders) {
@@ -30,7 +31,7 @@ Money interest_on(Money balance, Ratio rate, std::int64_t span_ns, std::int64_t 
   return Money::from_units(prorated_units(at_rate(balance, rate).units(), span_ns, Int128{days_per_year} * ns_per_day));
 }
 
-Money per_position(const AccountFact& fact, Quantity position, Quantity net, Multiplier multiplier) {
+Money amount_for_position(const AccountFact& fact, Quantity position, Quantity net, Multiplier multiplier) {
   if (fact.per_unit) return prorated(*fact.per_unit, underlying_quantity(position, multiplier), Quantity::whole(1));
   if (fact.kind == FactKind::funding && fact.rate)
     return -at_rate(notional(fact.price.value_or(Price{}), position, multiplier), *fact.rate);
@@ -41,46 +42,48 @@ Entitlements entitlements_of(const AccountFact& fact, std::span<const FactHolder
   Entitlements result{std::vector<Money>(holders.size()), {}, false};
   const std::vector<Int128> positions = positions_of(holders);
   if (accrued) {
-    std::ranges::transform(holders, result.own.begin(), &FactHolder::weight);
-    result.bearers = net_side_of(weights_of(holders));
+    std::ranges::transform(holders, result.standalone.begin(), &FactHolder::weight);
+    result.difference_weights = net_side_of(weights_of(holders));
     return result;
   }
   switch (fact.kind) {
     case FactKind::withholding_tax:
-      result.bearers = side_of(positions, 1);
+      result.difference_weights = side_of(positions, 1);
       break;
     case FactKind::borrow_fee:
-      result.bearers = has_weight(weights_of(holders)) ? side_of(weights_of(holders), 1) : side_of(positions, -1);
+      result.difference_weights = has_weight(weights_of(holders)) ? side_of(weights_of(holders), 1) : side_of(positions, -1);
       break;
     case FactKind::lending_income:
-      result.bearers = side_of(has_weight(weights_of(holders)) ? weights_of(holders) : positions, 1);
+      result.difference_weights = side_of(has_weight(weights_of(holders)) ? weights_of(holders) : positions, 1);
       break;
     case FactKind::broker_fee:
-      result.bearers = net_side_of(positions);
+      result.difference_weights = net_side_of(positions);
       break;
     case FactKind::account_charge:
-      result.bearers = side_of(weights_of(holders), 1);
+      result.difference_weights = side_of(weights_of(holders), 1);
       break;
     case FactKind::interest:
-      result.bearers = net_side_of(weights_of(holders));
+      result.difference_weights = net_side_of(weights_of(holders));
       if (!fact.rate || !fact.period_from) break;
       for (std::size_t i = 0; i < holders.size(); ++i)
-        result.own[i] = interest_on(holders[i].weight, *fact.rate, fact.effective_at - *fact.period_from, broker_days_per_year);
+        result.standalone[i] =
+            interest_on(holders[i].weight, *fact.rate, fact.effective_at - *fact.period_from, broker_days_per_year);
       break;
     default:
       const Quantity net = net_position(holders);
-      for (std::size_t i = 0; i < holders.size(); ++i) result.own[i] = per_position(fact, holders[i].position, net, multiplier);
-      result.bearers = net_side_of(positions);
-      result.only_rounding = true;
+      for (std::size_t i = 0; i < holders.size(); ++i)
+        result.standalone[i] = amount_for_position(fact, holders[i].position, net, multiplier);
+      result.difference_weights = net_side_of(positions);
+      result.differs_only_by_rounding = true;
   }
   return result;
 }
 
 // Returns the broker's amount if the allocation rules can explain it, and otherwise the amount that the rules expect.
 Money explained_amount(const AccountFact& fact, const Entitlements& entitled, Money unit) {
-  const Money exact = total_of(entitled.own);
-  if (!fact.broker_amount || !has_weight(entitled.bearers)) return nearest_unit(exact, unit);
-  if (entitled.only_rounding && abs(*fact.broker_amount - exact) > unit) return nearest_unit(exact, unit);
+  const Money exact = total_of(entitled.standalone);
+  if (!fact.broker_amount || !has_weight(entitled.difference_weights)) return nearest_unit(exact, unit);
+  if (entitled.differs_only_by_rounding && abs(*fact.broker_amount - exact) > unit) return nearest_unit(exact, unit);
   return *fact.broker_amount;
 }
 
@@ -102,12 +105,13 @@ CashAllocation allocate_cash(const AccountFact& fact, std::span<const FactHolder
                              const AllocationTerms& terms) {
   const Entitlements entitled = entitlements_of(fact, holders, accrued, terms.multiplier);
   const Money gross = explained_amount(fact, entitled, terms.unit);
-  const std::vector<Money> difference_shares = shares_of(gross - total_of(entitled.own), entitled.bearers);
+  const std::vector<Money> difference_shares = shares_of(gross - total_of(entitled.standalone), entitled.difference_weights);
   CashAllocation result;
   if (!paid) {
-    const bool shares_difference = !entitled.only_rounding;  // the broker's rounding is shared on the pay date
+    const bool shares_difference = !entitled.differs_only_by_rounding;  // the broker's rounding is shared on the pay date
     for (std::size_t i = 0; i < holders.size(); ++i)
-      result.rows.push_back(unpaid_row(holders[i], entitled.own[i] + (shares_difference ? difference_shares[i] : Money{})));
+      result.rows.push_back(
+          unpaid_row(holders[i], entitled.standalone[i] + (shares_difference ? difference_shares[i] : Money{})));
     return result;
   }
 
@@ -117,14 +121,14 @@ CashAllocation allocate_cash(const AccountFact& fact, std::span<const FactHolder
   const std::vector<Money> taxes = shares_of(-tax, longs), issuer_parts = shares_of(from_issuer, longs);
   for (std::size_t i = 0; i < holders.size(); ++i) {
     CashRow row{holders[i].investor, holders[i].subscription, holders[i].position};
-    set_cash(row, entitled.own[i] + difference_shares[i] + taxes[i], terms.unit);
+    set_cash(row, entitled.standalone[i] + difference_shares[i] + taxes[i], terms.unit);
     row.tax = taxes[i];
-    row.rounding = entitled.only_rounding ? difference_shares[i] : Money{};
+    row.rounding = entitled.differs_only_by_rounding ? difference_shares[i] : Money{};
     row.from_issuer = issuer_parts[i];
     result.broker_cash += row.amount();
     result.rows.push_back(row);
   }
-  TALLY_ASSERT(!has_weight(entitled.bearers) || result.broker_cash == gross + total_of(taxes));
+  TALLY_ASSERT(!has_weight(entitled.difference_weights) || result.broker_cash == gross + total_of(taxes));
   result.unexplained = fact.broker_amount.value_or(gross) - tax - result.broker_cash;
   return result;
 }
@@ -137,8 +141,8 @@ std::vector<Money> daily_interest(std::span<const FactHolder> holders, const Int
   const Money paid = nearest_unit(one_day(net < Money{} ? net : std::max(net - terms.threshold, Money{})), unit);
   std::vector<Money> amounts;
   for (const FactHolder& holder : holders) amounts.push_back(one_day(holder.weight));
-  const std::vector<Money> rest = shares_of(paid - total_of(amounts), net_side_of(weights_of(holders)));
-  for (std::size_t i = 0; i < amounts.size(); ++i) amounts[i] += rest[i];
+  const std::vector<Money> shared_difference = shares_of(paid - total_of(amounts), net_side_of(weights_of(holders)));
+  for (std::size_t i = 0; i < amounts.size(); ++i) amounts[i] += shared_difference[i];
   return amounts;
 }
 

@@ -42,9 +42,10 @@ std::vector<Int128> round_to_steps(const AccountFact& fact, std::span<const Fact
   return steps;
 }
 
-// Sets each row's cash to its amount less its share of the broker's fee, which the net side bears.
-void pay_rows(const std::vector<Money>& amounts, Money fee, const Weights& bearers, Money unit, PositionAllocation& result) {
-  const std::vector<Money> fees = shares_of(fee, bearers);
+// Sets each row's cash to its amount minus its share of the broker's fee.
+void set_cash_after_fees(const std::vector<Money>& amounts, Money fee, const Weights& fee_weights, Money unit,
+                         PositionAllocation& result) {
+  const std::vector<Money> fees = shares_of(fee, fee_weights);
   result.unexplained -= fee - total_of(fees);
   for (std::size_t i = 0; i < amounts.size(); ++i) {
     const WholeUnits parts = whole_units(amounts[i] - fees[i], unit);
@@ -69,7 +70,8 @@ Money fee_with_rounding(const AccountFact& fact, Money exact, Money unit, Positi
   return fact.broker_fee.value_or(Money{}) - (abs(difference) > unit ? Money{} : difference);
 }
 
-// The account's position afterwards, in lots. `exact` and `step` are quantities times `old_shares`.
+// Returns the account's position after the corporate action, in lots. The broker's figure is used if it is within one lot of the
+// exact position. `exact` and the lot size `step` are scaled by `old_shares`, to keep them integers.
 Int128 broker_lots(const AccountFact& fact, Int128 exact, Int128 step, Quantity lot, PositionAllocation& result) {
   const Int128 truncated = exact / step;
   if (!fact.broker_position) return truncated;
@@ -80,8 +82,8 @@ Int128 broker_lots(const AccountFact& fact, Int128 exact, Int128 step, Quantity 
   return lots;
 }
 
-// The account's own cash in lieu. A fraction that the issuer rounded up is free. The broker sells a fraction later, at a price
-// that is plausible up to twice the value of a lot.
+// Returns the cash that the account receives in lieu of a fractional share. Nothing is paid if the issuer rounded up. The broker
+// sells the fraction later at another price, so its amount is accepted up to twice the value of a lot.
 Money cash_in_lieu(const AccountFact& fact, Money value, bool rounded_up, const AllocationTerms& terms,
                    PositionAllocation& result) {
   const Money expected = rounded_up ? Money{} : nearest_unit(value, terms.unit);
@@ -92,7 +94,8 @@ Money cash_in_lieu(const AccountFact& fact, Money value, bool rounded_up, const 
   return plausible ? *fact.broker_amount : expected;
 }
 
-// A fact with a quantity concerns a part of the position, which is allotted to one side in whole lots.
+// Returns each holder's affected quantity. If `fact.quantity` is set, that quantity is allotted in whole lots among the shorts
+// (for an option assignment) or the longs. Otherwise the full positions are affected.
 std::vector<Int128> affected_positions(const AccountFact& fact, std::span<const FactHolder> holders, Quantity lot) {
   std::vector<Int128> contracts = positions_of(holders);
   if (!fact.quantity) return contracts;
@@ -158,7 +161,7 @@ PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactH
   const std::vector<Money> rest = shares_of(paid - total_of(amounts), net_side_of(fractions));
   for (std::size_t i = 0; i < amounts.size(); ++i) amounts[i] += rest[i];
   add_cash_per_share(fact, positions, terms.unit, amounts);
-  pay_rows(amounts, fact.broker_fee.value_or(Money{}), net_side_of(positions), terms.unit, result);
+  set_cash_after_fees(amounts, fact.broker_fee.value_or(Money{}), net_side_of(positions), terms.unit, result);
   return result;
 }
 
@@ -174,7 +177,8 @@ PositionAllocation allocate_exercise(const AccountFact& fact, std::span<const Fa
     row.delivered = contract.kind == ContractKind::call ? shares : -shares;
     amounts.push_back(-notional(contract.strike, row.delivered));
   }
-  pay_rows(amounts, fee_with_rounding(fact, total_of(amounts), terms.unit, result), net_side_of(contracts), terms.unit, result);
+  set_cash_after_fees(amounts, fee_with_rounding(fact, total_of(amounts), terms.unit, result), net_side_of(contracts), terms.unit,
+                      result);
   return result;
 }
 
@@ -188,7 +192,7 @@ PositionAllocation allocate_settlement(const AccountFact& fact, std::span<const 
     amounts.push_back(notional(fact.price.value_or(Price{}), Quantity::from_units(settled[i]), terms.multiplier));
   }
   const Money fee = margined ? fact.broker_fee.value_or(Money{}) : fee_with_rounding(fact, total_of(amounts), terms.unit, result);
-  pay_rows(amounts, fee, net_side_of(settled), terms.unit, result);
+  set_cash_after_fees(amounts, fee, net_side_of(settled), terms.unit, result);
   return result;
 }
 
@@ -202,7 +206,7 @@ PositionAllocation allocate_fee_asset(Quantity quantity, Price mark, std::span<c
     result.rows[i].after -= Quantity::from_units(sold[i]);
     amounts.push_back(notional(mark, Quantity::from_units(sold[i]), terms.multiplier));
   }
-  pay_rows(amounts, Money{}, longs, terms.unit, result);
+  set_cash_after_fees(amounts, Money{}, longs, terms.unit, result);
   std::erase_if(result.rows, [](const ConvertedRow& row) { return row.before == row.after; });
   return result;
 }

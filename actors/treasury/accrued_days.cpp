@@ -72,7 +72,8 @@ void merge_balance_rows(std::vector<PeriodChange>& rows, const std::vector<Perio
     if (sum.quantity != Quantity{} || sum.cash != Money{}) rows.push_back(sum);
 }
 
-AccruedDay ended_day(const TreasuryState& books, Time end) {
+// Builds a day's ledger record: its prices, its rates, and the balance changes since the previous day.
+AccruedDay build_accrued_day(const TreasuryState& books, Time end) {
   AccruedDay day{.end = end, .interest = books.interest, .bookings = books.bookings.count};
   const std::vector<PeriodChange>& before = books.facts.accrued.balances;
   day.changes.reserve(before.size());
@@ -110,7 +111,7 @@ AccruedDay ended_day(const TreasuryState& books, Time end) {
 
 // Whether to record the day in the accrual ledger. A month that began accruing under an earlier rules version finishes without
 // it.
-bool records_ended_day(const TreasuryState& books) {
+bool uses_accrual_ledger(const TreasuryState& books) {
   const auto has_rate = [](const auto& market) { return market.second.terms.borrow_rate.has_value(); };
   return keeps_accrued_days(books.rules) &&
          (books.facts.accrued.began ||
@@ -133,7 +134,7 @@ void drop_old_month(TreasuryState& state) {
   ledger.from = until;
 }
 
-void keep_accrued_day(TreasuryState& state, const AccruedDay& day) {
+void store_accrued_day(TreasuryState& state, const AccruedDay& day) {
   AccrualLedger& ledger = state.facts.accrued;
   if (!ledger.began) {
     ledger.from = accruals_fixed_until(state, day.end + -1);
@@ -167,7 +168,7 @@ void add_open_accruals(const TreasuryState& state, const AccrualKey& key, Time a
 }
 
 void accrue_holding_costs(const TreasuryState& books, Time day_end, TreasuryDraft& draft) {
-  if (records_ended_day(books)) draft(AccrualsRecorded{draft.now(), {ended_day(books, day_end)}});
+  if (uses_accrual_ledger(books)) draft(AccrualsRecorded{draft.now(), {build_accrued_day(books, day_end)}});
   compute_accruals(books, [&](const AccrualKey& key, const std::vector<FactHolder>& amounts) {
     add_open_accruals(books, key, day_end, amounts, draft);
   });
@@ -241,7 +242,7 @@ std::optional<Time> accruals_fixed_until(const TreasuryState& state, Time now) {
 
 void Treasury::evolve(State& state, const AccrualsRecorded& recorded) {
   AccrualLedger& ledger = state.facts.accrued;
-  for (const AccruedDay& day : recorded.days) keep_accrued_day(state, day);
+  for (const AccruedDay& day : recorded.days) store_accrued_day(state, day);
   for (const AccrualSpan& span : recorded.spans) {
     ledger.spans.erase(span.fact);
     if (span.from < span.to) ledger.spans.emplace(span.fact, span);

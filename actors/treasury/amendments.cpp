@@ -1,6 +1,5 @@
-// Amendments of the books (AmendBooks): backdated deposits and withdrawals ("flows"), their move to another investor or date
-// ("rebooking"), and corrections of opening balances and fee terms. A plan_ function validates a command and prepares its
-// booking.
+// Amendments of the books (AmendBooks): backdating a deposit or withdrawal, moving one to another investor or date, and
+// correcting opening balances and fee terms. Each plan_ function validates a command and prepares its booking.
 #include "actors/treasury/amendments.hpp"
 
 #include <algorithm>
@@ -71,21 +70,22 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
       later_flows += booking.rows.begin()->second.amount;
   // Until it is booked, the withdrawal may look like a deposit that has not arrived, or like another withdrawal.
   const InvestorSolvency solvency = solvency_of(state, event.at)[index->second];
-  const Money doubted = std::max({awaited_deposits(state), hidden_deficit(state), suspense_of(state)});
-  const Money held = state.proof.doubt ? solvency.suspense + solvency.pending_deposits : doubted;
+  const Money unverified_cash = std::max({awaited_deposits(state), hidden_deficit(state), suspense_of(state)});
+  const Money held = state.proof.doubt ? solvency.suspense + solvency.pending_deposits : unverified_cash;
   const Money explained =
-      !event.rebooked && state.cash_check.missing + doubted >= -event.amount ? std::min(held, -event.amount) : Money{};
+      !event.rebooked && state.cash_check.missing + unverified_cash >= -event.amount ? std::min(held, -event.amount) : Money{};
   const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later_flows, Money{}));
-  const Money free = std::min(unallotted_cash(state, state.accounts[index->second]), equity) + refund;
-  const Money covered = -whole_units(-free, state.minimum_unit).whole;  // the fees' fractions are not booked
-  if (-event.amount <= (fees.corrections.empty() ? free : covered)) return std::nullopt;
+  const Money available_cash = std::min(unallotted_cash(state, state.accounts[index->second]), equity) + refund;
+  const Money covered = -whole_units(-available_cash, state.minimum_unit).whole;  // the fees' fractions are not booked
+  if (-event.amount <= (fees.corrections.empty() ? available_cash : covered)) return std::nullopt;
   if (solvency.held_back() > explained && -event.amount > equity + refund)
     return FactRefusal{payout_rule::funds_held_back,
                        recorded_money_text(solvency.held_back()) + " of " + name +
                            "'s equity is held back. See `tally statement` for the cause, and `tally investor release-reserve`"};
   return FactRefusal{
       Code::INSUFFICIENT_CASH,
-      name + " can cover only " + recorded_money_text(std::max(free, Money{})) + " of the " + recorded_money_text(-event.amount) +
+      name + " can cover only " + recorded_money_text(std::max(available_cash, Money{})) + " of the " +
+          recorded_money_text(-event.amount) +
           " from free cash that they owned on that date. Check the date, or release the rest with `tally subscription release`"};
 }
 
@@ -116,7 +116,8 @@ std::optional<FactRefusal> check_is_new_payment(const TreasuryState& state, cons
   return std::nullopt;
 }
 
-std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const BooksAmended& event, Money moved_amount = {}) {
+std::optional<FactRefusal> check_backdated_transfer(const TreasuryState& state, const BooksAmended& event,
+                                                    Money moved_amount = {}) {
   if (event.investor.empty()) return invalid_amendment("the command names no investor");
   if (auto refused = check_value_date(state, event)) return refused;
   if (auto refused = event.rebooked ? std::nullopt : check_is_new_payment(state, event)) return refused;
@@ -133,7 +134,7 @@ std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const Bo
 
 // Books a backdated deposit or withdrawal. The extra fee assessment extends the investor's fee history to the present, so that
 // the fee replay covers the whole period.
-void book_dated_flow(BooksAmended event, TreasuryDraft& draft) {
+void book_backdated_transfer(BooksAmended event, TreasuryDraft& draft) {
   if (event.value_at == event.at) event.value_at.reset();
   draft(event);
   if (!event.value_at || draft.base().fees.terms.empty()) return;
@@ -141,7 +142,7 @@ void book_dated_flow(BooksAmended event, TreasuryDraft& draft) {
   assess_fees_now(event.investor, draft);
 }
 
-std::optional<FactRefusal> plan_dated_flow(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan) {
+std::optional<FactRefusal> plan_backdated_transfer(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan) {
   const Money amount = command.amount;
   if (amount <= Money{} || amount > boundary::amount_max || whole_units(amount, state.minimum_unit).residual != Money{})
     return invalid_amendment("the amount must be above zero, and a whole number of the currency's minimum units");
@@ -152,8 +153,8 @@ std::optional<FactRefusal> plan_dated_flow(const TreasuryState& state, const Ame
   plan.event.amount = is_deposit ? amount : -amount;
   plan.event.title = (is_deposit ? "the deposit of " : "the paid withdrawal of ") + recorded_money_text(amount) + " by " +
                      std::string(command.investor.text()) + value_date_text(state, plan.event.value_at);
-  plan.book = book_dated_flow;
-  return check_dated_flow(state, plan.event);
+  plan.book = book_backdated_transfer;
+  return check_backdated_transfer(state, plan.event);
 }
 
 std::optional<FactRefusal> plan_rebooking(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan) {
@@ -185,10 +186,10 @@ std::optional<FactRefusal> plan_rebooking(const TreasuryState& state, const Amen
   // The credit comes first, so that nobody is overdrawn in between.
   plan.book = [reversed](const BooksAmended& amended, TreasuryDraft& draft) {
     if (amended.kind == BookingKind::withdrawal) draft(reversed);
-    book_dated_flow(amended, draft);
+    book_backdated_transfer(amended, draft);
     if (amended.kind == BookingKind::deposit) draft(reversed);
   };
-  return check_dated_flow(state, event, row.investor == event.investor ? -row.amount : Money{});
+  return check_backdated_transfer(state, event, row.investor == event.investor ? -row.amount : Money{});
 }
 
 std::optional<FactRefusal> plan_amendment(const TreasuryState& state, const AmendBooks& command, Time now, AmendmentPlan& plan) {
@@ -205,7 +206,7 @@ std::optional<FactRefusal> plan_amendment(const TreasuryState& state, const Amen
   if (command.reason.empty() && (command.number != 0 || command.kind == BookingKind::opening))
     return FactRefusal{Code::REASON_MISSING, "a correction needs a reason"};
   if (command.kind == BookingKind::deposit || command.kind == BookingKind::withdrawal)
-    return (command.number == 0 ? plan_dated_flow : plan_rebooking)(state, command, plan);
+    return (command.number == 0 ? plan_backdated_transfer : plan_rebooking)(state, command, plan);
   if (command.number != 0 || command.kind == BookingKind::fact || command.kind == BookingKind::drift)
     return invalid_amendment("only a deposit or a withdrawal can be moved. Reverse any other booking, and book it again");
   if (command.kind == BookingKind::opening) return plan_opening_correction(state, command, plan);

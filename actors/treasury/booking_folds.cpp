@@ -1,5 +1,5 @@
-// Event handlers that maintain the treasury's register of recent bookings, with the data needed to reverse each one. An "opening"
-// is an investor's imported opening balance. A "fact" is a corporate action or a payment that is not a trade.
+// Event handlers that maintain the treasury's register of recent bookings, with the data needed to reverse each one. Corporate
+// actions and non-trade payments are bookings of the kind `fact`.
 #include "actors/treasury/booking_folds.hpp"
 
 #include <algorithm>
@@ -23,8 +23,8 @@
 namespace tally {
 namespace {
 
-BookedRow& note_position_row(TreasuryState& state, Booking& booking, const CashPlace& place, ProductId product, Quantity change,
-                             Time at) {
+BookedRow& record_position_change(TreasuryState& state, Booking& booking, const CashPlace& place, ProductId product,
+                                  Quantity change, Time at) {
   const HeldMarket& market = state.markets[product];
   const auto found = market.holders.find(place.second);
   const ProductHolder holder = found == market.holders.end() ? ProductHolder{} : found->second;
@@ -41,7 +41,7 @@ BookedRow& note_position_row(TreasuryState& state, Booking& booking, const CashP
   return row;
 }
 
-void note_mark_before(TreasuryState& state, Booking& booking, ProductId product) {
+void record_price_before_booking(TreasuryState& state, Booking& booking, ProductId product) {
   const HeldMarket& market = state.markets[product];
   BookedMark mark{market.price, market.priced_at, market.marked_at};
   if (market.last_jump) {
@@ -52,27 +52,28 @@ void note_mark_before(TreasuryState& state, Booking& booking, ProductId product)
   booking.marks.try_emplace(product, mark);
 }
 
-Booking* opening_of(BookingRegister& bookings, InvestorId investor) {
+Booking* mutable_opening_balance(BookingRegister& bookings, InvestorId investor) {
   const Booking* opening = standing_opening(bookings, investor);
   return opening ? kept_booking(bookings, opening->id) : nullptr;
 }
 
-void note_opening_lots(TreasuryState& state, const PositionsConverted& event) {
+void record_imported_lots(TreasuryState& state, const PositionsConverted& event) {
   const ConvertedRow& row = event.rows.at(0);
-  Booking* opening = opening_of(state.bookings, row.investor);
+  Booking* opening = mutable_opening_balance(state.bookings, row.investor);
   if (!opening) return;
   if (event.corrected_lot) {
     for (ImportedLot& imported : opening->lots)
       if (imported.name == *event.corrected_lot) imported.lot = event.lots.back();
     return;
   }
-  note_position_row(state, *opening, {row.investor, row.subscription}, event.product, row.after - row.before, event.effective_at)
+  record_position_change(state, *opening, {row.investor, row.subscription}, event.product, row.after - row.before,
+                         event.effective_at)
       .amount += row.cash;
   for (std::size_t i = 0; i < event.lots.size(); ++i)
     opening->lots.push_back({imported_lot_name(event, i), row.subscription, event.product, event.lots[i]});
 }
 
-std::uint32_t held_digest(const BookingHeld& held) {
+std::uint32_t approval_request_digest(const BookingHeld& held) {
   if (held.reverses) return reversal_digest(*held.reverses);
   if (held.instructions) return instruction_digest(*held.instructions);
   if (held.plan) return plan_digest(*held.plan);
@@ -82,9 +83,9 @@ std::uint32_t held_digest(const BookingHeld& held) {
   return held.amendment ? amendment_digest(*held.amendment) : charge_digest(*held.charge);
 }
 
-void note_opening_cash(BookingRegister& bookings, const CashAttributed& cash) {
+void record_imported_cash(BookingRegister& bookings, const CashAttributed& cash) {
   for (const CashRow& row : cash.rows)
-    if (Booking* opening = opening_of(bookings, row.investor); opening && cash.currency.empty())
+    if (Booking* opening = mutable_opening_balance(bookings, row.investor); opening && cash.currency.empty())
       booked_row(bookings, *opening, {row.investor, row.subscription}).converted += row.cash;
 }
 
@@ -104,7 +105,8 @@ const Booking* standing_opening(const BookingRegister& bookings, InvestorId inve
 }
 
 void note_booking(TreasuryState& state, const InvestorOpened& opened) {
-  if (Booking* opening = opening_of(state.bookings, opened.investor)) opening->high_water_mark = opened.balance.high_water_mark;
+  if (Booking* opening = mutable_opening_balance(state.bookings, opened.investor))
+    opening->high_water_mark = opened.balance.high_water_mark;
 }
 
 void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved) {
@@ -167,7 +169,7 @@ void note_booking(TreasuryState& state, const DriftResolved& resolved) {
   if (resolved.kind == DriftKind::cash)
     booked_row(bookings, *booking, place).amount += resolved.amount;
   else
-    note_position_row(state, *booking, place, resolved.product, resolved.quantity, resolved.at).amount -=
+    record_position_change(state, *booking, place, resolved.product, resolved.quantity, resolved.at).amount -=
         notional(resolved.price, resolved.quantity, multiplier_of(resolved));
 }
 
@@ -190,7 +192,7 @@ void note_booking(TreasuryState& state, const FactRecorded& recorded) {
 
 void note_booking(TreasuryState& state, const CashAttributed& cash) {
   if (is_fee(cash.kind)) return note_fee_payments(state, cash);
-  if (cash.kind == FactKind::conversion) return note_opening_cash(state.bookings, cash);
+  if (cash.kind == FactKind::conversion) return record_imported_cash(state.bookings, cash);
   const bool ends_day = state.day_end == cash.effective_at || state.waiting.ends.contains(cash.effective_at);
   if (cash.fact == 0 && cash.kind == FactKind::interest && cash.currency.empty() && ends_day && !state.facts.accrued.began)
     note_interest_day(state, cash.effective_at);
@@ -201,17 +203,18 @@ void note_booking(TreasuryState& state, const CashAttributed& cash) {
 }
 
 void note_booking(TreasuryState& state, const PositionsConverted& event) {
-  if (event.kind == FactKind::opening_balance) return note_opening_lots(state, event);
+  if (event.kind == FactKind::opening_balance) return record_imported_lots(state, event);
   Booking* booking = event.reversal ? nullptr : kept_booking(state.bookings, {BookingKind::fact, event.fact});
   if (!booking) return;
   booking->currency = event.currency;
-  note_mark_before(state, *booking, event.product);
-  if (!event.into.empty()) note_mark_before(state, *booking, event.into);
+  record_price_before_booking(state, *booking, event.product);
+  if (!event.into.empty()) record_price_before_booking(state, *booking, event.into);
   for (const ConvertedRow& row : event.rows) {
-    BookedRow* paid = &note_position_row(state, *booking, {row.investor, row.subscription}, event.product, row.after - row.before,
-                                         event.effective_at);
+    BookedRow* paid = &record_position_change(state, *booking, {row.investor, row.subscription}, event.product,
+                                              row.after - row.before, event.effective_at);
     if (!row.receiver.empty())
-      paid = &note_position_row(state, *booking, {row.investor, row.receiver}, event.into, row.delivered, event.effective_at);
+      paid =
+          &record_position_change(state, *booking, {row.investor, row.receiver}, event.into, row.delivered, event.effective_at);
     paid->amount += row.cash + row.residual;
     paid->fee += row.fee;
   }
@@ -221,10 +224,10 @@ void note_booking(TreasuryState& state, const PositionsSettled& event) {
   Booking* booking = kept_booking(state.bookings, {BookingKind::fact, event.fact});
   if (!booking) return;
   booking->currency = event.currency;
-  note_mark_before(state, *booking, event.product);
+  record_price_before_booking(state, *booking, event.product);
   for (const SettledRow& row : event.rows) {
-    BookedRow& paid =
-        note_position_row(state, *booking, {row.investor, row.subscription}, event.product, row.quantity, event.effective_at);
+    BookedRow& paid = record_position_change(state, *booking, {row.investor, row.subscription}, event.product, row.quantity,
+                                             event.effective_at);
     paid.amount += row.cash + row.residual;
     paid.fee += row.fee;
   }
@@ -300,14 +303,15 @@ void Treasury::evolve(State& state, const BookingReversed& reversed) {
 
 void Treasury::evolve(State& state, const BooksAmended& amended) {
   if (amended.amount != Money{}) open_account(state, amended.investor);
-  if (amended.high_water_mark) opening_of(state.bookings, amended.investor)->high_water_mark = *amended.high_water_mark;
+  if (amended.high_water_mark)
+    mutable_opening_balance(state.bookings, amended.investor)->high_water_mark = *amended.high_water_mark;
   const std::uint64_t key = fingerprint_of(amended.key.text());
   if (!state.bookings.keys.find(key)) state.bookings.keys.add(key, static_cast<std::uint32_t>(amended.digest));
 }
 
 void Treasury::evolve(State& state, const BookingHeld& held) {
   state.bookings.held.push_back(held);
-  state.bookings.keys.add(fingerprint_of(held.key.text()), held_digest(held));
+  state.bookings.keys.add(fingerprint_of(held.key.text()), approval_request_digest(held));
 }
 
 void Treasury::evolve(State& state, const BookingReleased& released) {

@@ -1,7 +1,7 @@
 // Decides how much of each investor's equity is held back from withdrawal after a cash reconciliation, and when payouts stop.
 //
-// Pending transfers give a range of expected broker balances. The "suspense" is the amount that the account may have lost, given
-// the actual balance. CashDoubt holds both. A "drift" is a reconciliation break.
+// Pending transfers give a range of expected broker balances. The suspense amount is the cash that the account may have lost,
+// given the actual balance.
 #include "actors/treasury/cash_doubt.hpp"
 
 #include <algorithm>
@@ -14,7 +14,7 @@
 namespace tally {
 namespace {
 
-constexpr Int128 equity_per_tolerated_loss = 100;
+constexpr Int128 equity_per_tolerated_loss = 100;        // payouts stop if more than 1 % of the equity is missing
 constexpr std::int64_t fee_accrual_ns = 5 * ns_per_day;  // from a trade to the charge of its fee, across a long weekend
 
 InvestorAmounts pending_deposits(const CashRange& range) {
@@ -31,12 +31,12 @@ bool has_uncovered_deposit(const TreasuryState& state) {
 }
 
 // Whether some combination of pending transfers puts the balance `distance` below the upper bound of its expected range.
-bool explains_distance(const std::vector<PendingTransfer>& transfers, Money distance, Money tolerance) {
+bool transfers_explain_gap(const std::vector<PendingTransfer>& transfers, Money distance, Money tolerance) {
   return match_transfers(transfers, high_end(transfers) - distance, tolerance).match != BalanceMatch::none;
 }
 
 // The new loss may affect money deposited since the hold began, so those deposits are no longer exempt from the suspense.
-void note_larger_suspense(CashDoubt& doubt) {
+void end_deposit_exemptions(CashDoubt& doubt) {
   std::erase_if(doubt.flows, [](const auto& flow) { return flow.second > Money{}; });
 }
 
@@ -94,10 +94,11 @@ void hold_back_accrued_fees(const TreasuryState& state, Solvencies& solvencies) 
   for (const InvestorIndex trader : traders) hold_back(solvencies[trader], range.accrued_fees);
 }
 
-// The suspense may consist of amounts that are already held back from their owners, so those amounts absorb their share first.
+// Holds back the suspense amount from all investors pro rata. Unconfirmed income and pending deposits may be its cause, and are
+// already held back from their owners, so their share is deducted first.
 void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, Solvencies& solvencies) {
   const CashDoubt& doubt = *state.proof.doubt;
-  Money suspense = suspense_of(state), doubtful, total;
+  Money suspense = suspense_of(state), already_held_back, total;
   Money uncovered = uncovered_deposits;
   const bool includes_deposits = doubt.range.match == BalanceMatch::none && suspense > missing_cash(state);
   // Unconfirmed income explains the missing cash, but its owner may no longer be able to cover it.
@@ -114,9 +115,11 @@ void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, So
     const Money flow = found == doubt.flows.end() ? Money{} : found->second;
     weights[i] = std::max(solvencies[i].available - flow + std::clamp(flow, Money{}, solvencies[i].pending_deposits), Money{});
     total += weights[i];
-    doubtful += solvencies[i].unconfirmed + (includes_deposits ? solvencies[i].pending_deposits : Money{});
+    already_held_back += solvencies[i].unconfirmed + (includes_deposits ? solvencies[i].pending_deposits : Money{});
   }
-  if (doubtful > Money{}) suspense -= std::min(doubtful, proportion_of(suspense, doubtful.units(), (doubtful + total).units()));
+  if (already_held_back > Money{})
+    suspense -=
+        std::min(already_held_back, proportion_of(suspense, already_held_back.units(), (already_held_back + total).units()));
   hold_back_pro_rata(includes_deposits ? std::max(suspense, uncovered) : suspense + uncovered, std::move(weights),
                      &InvestorSolvency::suspense, solvencies);
 
@@ -154,20 +157,22 @@ void note_range(TreasuryState& state, const ReconciliationCompleted& completed) 
 
   if (range.suspense == Money{}) doubt.income = {};
   const auto& transfers = range.match == BalanceMatch::none ? range.pending : std::vector<PendingTransfer>();
-  if (doubt.income > Money{} && explains_distance(transfers, range.suspense - doubt.income, state.minimum_unit))
+  if (doubt.income > Money{} && transfers_explain_gap(transfers, range.suspense - doubt.income, state.minimum_unit))
     range.suspense = {};
-  if (range.suspense > before) note_larger_suspense(doubt);
+  if (range.suspense > before) end_deposit_exemptions(doubt);
 }
 
-// The cash effect of unassigned trades is only an estimate, so only pending deposits may explain the rest of the gap. Those
-// deposits stay held back.
+// Updates the suspense amount while position drifts (reconciliation breaks) are open, and returns the missing cash. The cash
+// effect of their trades is only an estimate, so only pending deposits may explain the rest of the gap. Those deposits stay held
+// back.
 Money note_suspense_beside_drifts(TreasuryState& state, Money gap_min, Money proceeds, Money gap_max) {
   CashDoubt& doubt = *state.proof.doubt;
   std::vector<PendingTransfer> deposits = doubt.range.pending;
   std::erase_if(deposits, [](const PendingTransfer& transfer) { return transfer.kind == PendingKind::payout; });
   const Money radius = Money::from_units((gap_max - gap_min - proceeds).units() / 2);
-  if (gap_min < state.minimum_unit || explains_distance(deposits, gap_max - radius, radius + state.minimum_unit)) gap_min = {};
-  if (gap_min > suspense_of(state)) note_larger_suspense(doubt);
+  if (gap_min < state.minimum_unit || transfers_explain_gap(deposits, gap_max - radius, radius + state.minimum_unit))
+    gap_min = {};
+  if (gap_min > suspense_of(state)) end_deposit_exemptions(doubt);
   doubt.beside_drifts = gap_min;
   return gap_min - high_end(doubt.range.pending) + low_end(doubt.range.pending);
 }
@@ -190,6 +195,7 @@ void note_missing_cash(TreasuryState& state, Money missing_before) {
   if (!doubt.flows.empty() && suspense_of(state) + missing == Money{} && !has_uncovered_deposit(state)) doubt.flows.clear();
 }
 
+// Records a deposit or withdrawal during a hold, so that it does not change the investor's share of the suspense amount.
 void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved) {
   const bool is_withdrawal = moved.reason == LedgerReason::withdrawal;
   if (!state.proof.doubt) return;

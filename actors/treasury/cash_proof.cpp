@@ -1,6 +1,5 @@
-// The "cash proof": the reconciliation with the broker's cash that must precede a payout. Income that the broker has not reported
-// stays unconfirmed until a balance shows it. CashProof's `requested`, `answered`, `compared` and `before_booking` are
-// reconciliation request numbers.
+// Tracks the reconciliation with the broker's cash that must precede a payout (the cash proof). Income that the broker has not
+// reported stays unconfirmed until a balance shows it.
 #include "actors/treasury/cash_proof.hpp"
 
 #include <algorithm>
@@ -18,7 +17,7 @@ namespace {
 // Records the part of a cash deficit that unassigned trades (position drifts) cannot explain. A trade may have an unreported fee
 // of 1 %, and a purchase without a price may have cost 10 % more than its market value. The cash of a foreign-currency trade is
 // not in `deficit`, but the broker may have converted it.
-void note_deficit_beside_drifts(TreasuryState& state, Money deficit) {
+void record_deficit_during_drifts(TreasuryState& state, Money deficit) {
   Money deficit_max = deficit;  // upper bound: assumes no fees, and prices that were 10 % better
   Money proceeds;               // from sales without a known price, at 10 % below their market value
   for (const auto& [number, drift] : state.drifts) {
@@ -57,12 +56,13 @@ Money missing_cash(const TreasuryState& state) {
   return missing;
 }
 
-// Returns the reconciliation to wait for, or nullopt if it is complete or not needed.
+// Returns the reconciliation to wait for, or nullopt if it is complete or not needed. It must have been requested after both
+// `requested_after` and the last manual booking. All values compared here are reconciliation request numbers.
 std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::uint64_t requested_after) {
   const CashProof& proof = state.proof;
-  const std::uint64_t too_early = std::max(requested_after, proof.before_booking);
-  if (!proves_cash(state.rules) || !state.balance_reported || proof.compared > too_early) return std::nullopt;
-  return BrokerDoubt{{}, proof.requested > std::max(too_early, proof.answered) ? proof.requested : 0};
+  const std::uint64_t last_outdated_request = std::max(requested_after, proof.before_booking);
+  if (!proves_cash(state.rules) || !state.balance_reported || proof.compared > last_outdated_request) return std::nullopt;
+  return BrokerDoubt{{}, proof.requested > std::max(last_outdated_request, proof.answered) ? proof.requested : 0};
 }
 
 // Income booked since the last reconciliation is excluded, because another reconciliation precedes any payout. A reversal reduces
@@ -93,7 +93,9 @@ void note_in_proof(TreasuryState& state, const ReconciliationCompleted& complete
   if (completed.cash_skipped) return;
   proof.compared = completed.request;
   if (completed.range) note_range(state, completed);
-  note_deficit_beside_drifts(state, completed.cash ? Money{} : completed.range ? completed.range->suspense : completed.unproven);
+  record_deficit_during_drifts(state, completed.cash    ? Money{}
+                                      : completed.range ? completed.range->suspense
+                                                        : completed.unproven);
   const bool confirms = completed.cash || completed.clean;
   for (const auto& [investor, amount] : std::exchange(proof.new_income, {}))
     proof.doubted_income[investor] += confirms ? std::min(amount, completed.unproven) : amount;

@@ -1,6 +1,6 @@
 // Margin close-out per investor. The broker sees only the pooled account, so the treasury itself warns and liquidates an investor
-// whose equity no longer covers their short or leveraged positions. A "doubted" price may be an error or a stock split, and
-// causes no close-out until it is confirmed.
+// whose equity no longer covers their short or leveraged positions. A price jump may be an error or a stock split, so it causes
+// no close-out until it is confirmed.
 #include "actors/treasury/close_out.hpp"
 
 #include "actors/price_jump.hpp"
@@ -14,7 +14,7 @@ namespace tally {
 namespace {
 
 // The largest price move between two margin checks. It is well below any jump factor, so a gradual move never looks like a jump.
-constexpr Ratio margin_room_max = Ratio::from_units(100'000'000);
+constexpr Ratio unchecked_move_max = Ratio::from_units(100'000'000);
 // Hysteresis: a warning clears this far above its level, so that a price near the level does not repeat it.
 constexpr Ratio margin_recovery = Ratio::from_units(50'000'000);
 // A gap is a move below the jump factor that may still be a split, such as 6 for 5.
@@ -46,7 +46,7 @@ bool gap_may_be_split(const TreasuryState& state, ProductId product, const HeldM
   return std::max(before, after) < scaled(std::min(before, after), split_gap_tolerance, Ratio::whole(1), Rounding::up);
 }
 
-const DoubtedPrice* open_price_doubt(const TreasuryState& state, ProductId product, const HeldMarket& market) {
+const DoubtedPrice* unconfirmed_price_of(const TreasuryState& state, ProductId product, const HeldMarket& market) {
   const auto found = state.instructions.doubts.find(product);
   if (found == state.instructions.doubts.end()) return nullptr;
   const DoubtedPrice& doubt = found->second;
@@ -65,7 +65,7 @@ const DoubtedPrice* open_price_doubt(const TreasuryState& state, ProductId produ
 struct MarginValuation {
   InvestorMargin margin;
   Money gross{};  // absolute value of all holdings that depend on a price or an FX rate
-  bool has_doubt = false;
+  bool has_unconfirmed_price = false;
   bool has_rates = false;
 };
 
@@ -84,8 +84,8 @@ MarginValuation value_margin(const TreasuryState& state, InvestorIndex investor,
     const HeldMarket& market = state.markets.at(book.product);
     if (!market.price) continue;
     Price price = *market.price;
-    if (const DoubtedPrice* doubt = open_price_doubt(state, book.product, market)) {
-      valued.has_doubt = true;
+    if (const DoubtedPrice* doubt = unconfirmed_price_of(state, book.product, market)) {
+      valued.has_unconfirmed_price = true;
       if (doubt->is_jump) valued.margin.doubted = book.product;
       if (!doubt->is_jump || !counts_jumps) price = doubt->trusted;
       valued.margin.equity += equity(stake, price) - equity(stake, *market.price);
@@ -108,12 +108,12 @@ Money equity_above(const InvestorMargin& margin, Ratio level) {
 
 // Returns the relative price move that cannot use up `distance`. A move by the fraction f changes the equity by at most f x
 // gross, and a threshold by less than 2 f x requirement. If FX rates move too, (1 + f)^2 - 1 < 3 f replaces f.
-Ratio margin_room(const MarginValuation& valued, Money distance) {
+Ratio safe_price_move(const MarginValuation& valued, Money distance) {
   const Money exposed = valued.gross + valued.margin.requirement + valued.margin.requirement;
-  if (valued.has_doubt || exposed == Money{}) return {};
+  if (valued.has_unconfirmed_price || exposed == Money{}) return {};
   const Money one = Money::from_units(Ratio::whole(1).units() / (valued.has_rates ? 3 : 1));
   const Money room = proportion_of(one, std::min(distance, exposed).units(), exposed.units());
-  return std::min(Ratio::from_units(static_cast<std::int64_t>(room.units())), margin_room_max);
+  return std::min(Ratio::from_units(static_cast<std::int64_t>(room.units())), unchecked_move_max);
 }
 
 MarginStatus recorded_margin_status(const TreasuryState& state, InvestorId investor) {
@@ -135,7 +135,7 @@ std::optional<InvestorMargin> assess_margin(const TreasuryState& state, Investor
     const bool confirmed = equity_above(value_margin(state, investor, false).margin, levels.level) < Money{};
     margin.status = confirmed ? MarginStatus::closed_out : MarginStatus::awaits_price;
   }
-  margin.room = margin_room(valued, std::min(abs(to_close_out), abs(to_warning)));
+  margin.room = safe_price_move(valued, std::min(abs(to_close_out), abs(to_warning)));
   return std::move(margin);
 } catch (const DecimalError&) {  // the risk authority reports a market value that overflows
   return std::nullopt;
@@ -144,8 +144,8 @@ std::optional<InvestorMargin> assess_margin(const TreasuryState& state, Investor
 }  // namespace
 
 std::vector<InvestorMargin> investor_margins(const TreasuryState& state) {
-  std::vector<bool> concerned(state.accounts.size());
-  for (const auto& [investor, status] : state.instructions.warned) concerned[state.account_index.at(investor)] = true;
+  std::vector<bool> needs_check(state.accounts.size());
+  for (const auto& [investor, status] : state.instructions.warned) needs_check[state.account_index.at(investor)] = true;
   for (const auto& [product, market] : state.markets) {
     if (market.open == 0) continue;
     for (const auto& [subscription, holder] : market.holders) {
@@ -153,12 +153,12 @@ std::vector<InvestorMargin> investor_margins(const TreasuryState& state) {
       if (holder.position < Quantity{} || market.terms.margin || state.accounts[holder.investor].cash < Money{} ||
           state.subscriptions[holder.book].leverage_max > Ratio::whole(1) ||
           state.instructions.entry_leverage.contains(subscription))
-        concerned[holder.investor] = true;
+        needs_check[holder.investor] = true;
     }
   }
   std::vector<InvestorMargin> margins;
-  for (InvestorIndex investor = 0; investor < concerned.size(); ++investor)
-    if (concerned[investor] && !state.opening.contains(state.accounts[investor].investor))
+  for (InvestorIndex investor = 0; investor < needs_check.size(); ++investor)
+    if (needs_check[investor] && !state.opening.contains(state.accounts[investor].investor))
       if (auto margin = assess_margin(state, investor)) margins.push_back(*std::move(margin));
   return margins;
 }
@@ -214,7 +214,7 @@ void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket
   InstructionRegister& margin_state = state.instructions;
   if (!margin_state.live_clock && !margin_state.in_force.close_out.enabled) return;
   if (!market.price || market.open == 0) return void(margin_state.doubts.erase(product));
-  const DoubtedPrice* open = open_price_doubt(state, product, market);
+  const DoubtedPrice* open = unconfirmed_price_of(state, product, market);
   const Price trusted = open ? open->trusted : *market.price;
   const Time newest = open ? std::max(open->at, market.priced_at) : market.priced_at;
   const bool has_jumped = open && open->is_jump;

@@ -1,5 +1,5 @@
-// The checks that precede every treasury command: the status ("standing") of its idempotency key, its operator, and whether an
-// entity that it depends on is stopped after a failure. A "fact" is a corporate action or a payment that is not a trade.
+// The checks that precede every treasury command: the status of its idempotency key, its operator, and whether an entity that it
+// depends on is stopped after a failure. BookFact books a corporate action or a payment that is not a trade.
 #include "actors/treasury/command_gate.hpp"
 
 #include <algorithm>
@@ -69,11 +69,11 @@ std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const
   return std::nullopt;
 }
 
-bool passes_gate(TreasuryCommand command, KeyStanding standing, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
+bool passes_gate(TreasuryCommand command, KeyStanding key_status, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
                  std::string_view earlier_use) {
-  if (standing == KeyStanding::reused)
+  if (key_status == KeyStanding::reused)
     deny(key, Code::KEY_REUSED, "this idempotency key was already used " + std::string(earlier_use), draft);
-  if (standing != KeyStanding::fresh) return false;
+  if (key_status != KeyStanding::fresh) return false;
   const auto refused =
       by.empty() ? FactRefusal{Code::OPERATOR_MISSING, "the command names no operator"} : check_stopped_entities(command, draft);
   if (refused) draft(CommandDenied{key, refused->rule, refused->reason});

@@ -33,7 +33,7 @@ std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const
 
 // Returns false if the command was denied or is a retry. A retry emits no event. `earlier_use` ends the denial message for a
 // reused key.
-bool passes_gate(TreasuryCommand command, KeyStanding standing, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
+bool passes_gate(TreasuryCommand command, KeyStanding key_status, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
                  std::string_view earlier_use = "for another command");
 
 }  // namespace tally

@@ -18,7 +18,8 @@ Time period_day_end(const CostPeriod& period, std::uint32_t day) {
   return period.from + static_cast<std::int64_t>(Int128{period.to - period.from} * (day + 1) / period.days);
 }
 
-// A broker may post several lines for one period on one day, and its debit and credit interest some days apart.
+// Returns the time of the previous period's posting. Nearby postings are skipped, because a broker may post several lines for one
+// period on one day, and its debit and credit interest some days apart.
 std::optional<Time> previous_posting(const TreasuryState& state, const AccountFact& fact) {
   std::optional<Time> previous;
   find_fact(state.facts, fact.product, [&](const FactRecord& record) {

@@ -29,7 +29,7 @@ namespace {
 // An internal cross records only the time of its mid price. The cross is assumed to happen at most this much later.
 constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
 
-void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
+void update_market_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
   record_ended_days(state, at);
   if (at < market.marked_at && market.marked_at != Time{}) return;  // a backtest may begin before 1970
   note_margin_price(state, product, market, price, at);
@@ -46,22 +46,23 @@ void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Pri
   market.priced_at = at;
 }
 
-void take_rate(TreasuryState& state, const std::string& currency, const ExchangeRate& rate) {
+void update_exchange_rate(TreasuryState& state, const std::string& currency, const ExchangeRate& rate) {
   if (currency.empty() || rate.price <= Price{}) return;
   ExchangeRate& stored = state.rates[currency];
   if (newest_of(stored.at, rate.at) == rate.at) stored = rate;
 }
 
-void take_mark(TreasuryState& state, ProductId product, Price price, Time at, const std::optional<ExchangeRate>& rate) {
+void update_market_mark(TreasuryState& state, ProductId product, Price price, Time at, const std::optional<ExchangeRate>& rate) {
   if (price == Price{} && at == Time{}) return;
   HeldMarket& market = state.markets[product];
-  take_price(state, product, market, price, at);
+  update_market_price(state, product, market, price, at);
   market.marked_at = newest_of(market.marked_at, at);
-  if (rate) take_rate(state, market.terms.currency, *rate);
+  if (rate) update_exchange_rate(state, market.terms.currency, *rate);
 }
 
-// A trade may arrive between the effective time of a scheduled fact and its deadline. It must not count for that fact.
-void keep_holders_of_due_facts(TreasuryState& state, ProductId product, Time traded_at) {
+// Saves the current holders for each scheduled fact that is effective but not booked yet, so that a later trade does not count
+// for it.
+void snapshot_holders_of_due_facts(TreasuryState& state, ProductId product, Time traded_at) {
   const auto listed = state.facts.by_product.find(product);
   if (listed == state.facts.by_product.end()) return;
   for (const auto& [effective_at, number] : listed->second.scheduled) {
@@ -77,12 +78,12 @@ void keep_holders_of_due_facts(TreasuryState& state, ProductId product, Time tra
 template <class Trade>
 void book_trade(TreasuryState& state, const Trade& trade, Price price, Time at, Time traded_by) {
   const ProductId product = trade.batch.product;
-  keep_holders_of_due_facts(state, product, at);
+  snapshot_holders_of_due_facts(state, product, at);
   HeldMarket& market = state.markets[product];
   market.multiplier = multiplier_of(trade);
-  take_price(state, product, market, price, at);
+  update_market_price(state, product, market, price, at);
   if (!trade.base_currency.empty() && !state.rates.contains(trade.base_currency))
-    take_rate(state, trade.base_currency, {price, "fill", at});
+    update_exchange_rate(state, trade.base_currency, {price, "fill", at});
   HolderLedger ledger(state, product, traded_by, trade.currency);
   for (const SplitRow& row : trade.rows) ledger.book(row.intent.subscription, row.investor, row.quantity, row.cash, row.residual);
 }
@@ -96,7 +97,7 @@ void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subs
 }
 
 // Adds to `drift.payable` the amount that each investor would pay if `amount` were allocated pro rata now.
-void note_payables(const HeldMarket& market, Money amount, ProRataBasis basis, UnassignedDrift& drift) {
+void add_drift_payables(const HeldMarket& market, Money amount, ProRataBasis basis, UnassignedDrift& drift) {
   Quantity longs, shorts;
   for (const auto& [subscription, holder] : market.holders) (holder.position > Quantity{} ? longs : shorts) += holder.position;
   const Quantity net = longs + shorts;
@@ -112,23 +113,23 @@ void note_payables(const HeldMarket& market, Money amount, ProRataBasis basis, U
 
 // If positions have changed since a payment that longs and shorts share, the allocation is unknown and unbounded. Each holder's
 // payable is then set to the maximum.
-void note_unknown_payables(const HeldMarket& market, Time at, UnassignedDrift& drift) {
+void mark_payables_unknown(const HeldMarket& market, Time at, UnassignedDrift& drift) {
   if (market.holders.size() < 2) return;
   for (const auto& [subscription, holder] : market.holders)
     if (holder.held_since(at)) drift.payable[holder.investor] = boundary::amount_max;
 }
 
 // A late trade report changes who held the product at each later payment.
-void note_late_trade(TreasuryState& state, ProductId product, Time traded_at) {
+void invalidate_shares_after_late_trade(TreasuryState& state, ProductId product, Time traded_at) {
   if (!doubts_shares_after_late_fill(state.rules)) return;
   for (auto& [number, drift] : state.drifts)
     if (drift.shared_by_both_sides && drift.product == product && traded_at < drift.origin.last_at)
-      note_unknown_payables(state.markets.at(product), drift.origin.first_at, drift);
+      mark_payables_unknown(state.markets.at(product), drift.origin.first_at, drift);
 }
 
 // The worst-case P&L (<= 0) of the trades behind a position drift that has no price. It becomes the drift's `amount`. The net
 // quantity is not enough, because buys and sells cancel out while their losses remain.
-Money worst_drift_result(const TreasuryState& state, const UnassignedDrift& before, UnassignedDrift change) {
+Money worst_case_drift_pnl(const TreasuryState& state, const UnassignedDrift& before, UnassignedDrift change) {
   change.quantity -= before.quantity;
   const auto worst = [&] {
     Money earlier = before.origin.cash ? *before.origin.cash + value_of_drift(state, before) : before.amount;
@@ -140,12 +141,12 @@ Money worst_drift_result(const TreasuryState& state, const UnassignedDrift& befo
 }
 
 // The cash drift inherits the worst-case P&L of the position drift that is about to close.
-void note_unknown_result(const TreasuryState& state, UnassignedDrift& cash) {
+void inherit_worst_case_pnl(const TreasuryState& state, UnassignedDrift& cash) {
   for (const auto& [number, trades] : state.drifts) {
     if (trades.kind != DriftKind::position || trades.product != cash.product) continue;
     UnassignedDrift closed = trades;
     closed.quantity = {};
-    cash.charges = std::min(cash.charges - worst_drift_result(state, trades, std::move(closed)), boundary::amount_max);
+    cash.charges = std::min(cash.charges - worst_case_drift_pnl(state, trades, std::move(closed)), boundary::amount_max);
     cash.quantity = trades.quantity;
   }
 }
@@ -200,7 +201,9 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
     if (boundary::is_future(market.marked_at, started.at)) market.marked_at = market.priced_at = {};
 }
 
-void Treasury::evolve(State& state, const MarkCaptured& mark) { take_mark(state, mark.product, mark.price, mark.at, mark.rate); }
+void Treasury::evolve(State& state, const MarkCaptured& mark) {
+  update_market_mark(state, mark.product, mark.price, mark.at, mark.rate);
+}
 
 void Treasury::evolve(State& state, const DeadlineReached& reached) {
   record_ended_days(state, reached.at);
@@ -210,7 +213,7 @@ void Treasury::evolve(State& state, const DeadlineReached& reached) {
 void Treasury::evolve(State& state, const MarketHoursReported& hours) { state.markets[hours.product].closure = hours.closure; }
 
 void Treasury::evolve(State& state, const PriceReached& reached) {
-  take_mark(state, reached.product, reached.price, reached.at, reached.rate);
+  update_market_mark(state, reached.product, reached.price, reached.at, reached.rate);
 }
 
 void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
@@ -278,7 +281,7 @@ void Treasury::evolve(State& state, const TransferPolicyApplied& applied) {
 
 void Treasury::evolve(State& state, const FillSplit& fill) {
   book_trade(state, fill, fill.price, fill.at, fill.at);
-  note_late_trade(state, fill.batch.product, fill.at);
+  invalidate_shares_after_late_trade(state, fill.batch.product, fill.at);
 }
 
 void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
@@ -291,7 +294,8 @@ void Treasury::evolve(State& state, const FillCorrected& corrected) {
   HolderLedger ledger(state, corrected.product, corrected.at, corrected.currency);
   for (const CorrectedRow& row : corrected.rows)
     ledger.book(row.intent.subscription, row.investor, corrected.change_of(row.quantity), row.cash);
-  if (corrected.change_of(corrected.quantity) != Quantity{}) note_late_trade(state, corrected.product, Time{INT64_MIN});
+  if (corrected.change_of(corrected.quantity) != Quantity{})
+    invalidate_shares_after_late_trade(state, corrected.product, Time{INT64_MIN});
 }
 
 void Treasury::evolve(State& state, const ReportMismatched& report) {
@@ -314,18 +318,18 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
     drift.shared_by_both_sides = before.mapped().shared_by_both_sides;
     if (found.kind == DriftKind::cash) drift.quantity = before.mapped().quantity;
     if (tracks_unknown_results(state.rules) && found.kind == DriftKind::position && !origin.cash)
-      drift.amount = worst_drift_result(state, before.mapped(), drift);
+      drift.amount = worst_case_drift_pnl(state, before.mapped(), drift);
   }
-  if (found.cause == unknown_result_cause) note_unknown_result(state, drift);
+  if (found.cause == unknown_result_cause) inherit_worst_case_pnl(state, drift);
   const auto market = state.markets.find(found.product);
   const bool by_position = found.kind == DriftKind::cash && found.currency.empty() && market != state.markets.end();
   if (by_position && added < Money{}) drift.charges -= added;
   const ProRataBasis basis = basis_named_by(found.cause).value_or(ProRataBasis::net_side);
-  if (by_position) note_payables(market->second, added, basis, drift);
+  if (by_position) add_drift_payables(market->second, added, basis, drift);
   if (by_position && basis == ProRataBasis::all_holders) {
     drift.shared_by_both_sides = true;
     const auto traded_since = [&](const auto& holder) { return holder.second.traded_at > origin.last_at; };
-    if (std::ranges::any_of(market->second.holders, traded_since)) note_unknown_payables(market->second, origin.last_at, drift);
+    if (std::ranges::any_of(market->second.holders, traded_since)) mark_payables_unknown(market->second, origin.last_at, drift);
   }
   state.drifts.insert_or_assign(found.drift, std::move(drift));
 }

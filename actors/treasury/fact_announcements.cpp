@@ -67,12 +67,12 @@ std::uint64_t announcement_of_posting(const TreasuryState& state, const AccountF
     const AccountFact& recorded = record.fact;
     if (!is_booked(record) || !is_announced_dividend(recorded, state.rules) || recorded.currency != posting.currency) continue;
     // A posting without a pay date is dated by its payment.
-    const std::int64_t ex_dates_apart = posting.pay_at ? std::abs(recorded.effective_at - posting.effective_at) : 0;
-    const bool may_pay = posting.pay_at ? ex_dates_apart <= ex_dates_apart_max_ns
+    const std::int64_t ex_date_distance = posting.pay_at ? std::abs(recorded.effective_at - posting.effective_at) : 0;
+    const bool may_pay = posting.pay_at ? ex_date_distance <= ex_dates_apart_max_ns
                                         : !record.paid && recorded.effective_at <= posting.effective_at &&
                                               sign(announced_amount(state, record)) == sign(*posting.broker_amount);
     if (!may_pay) continue;
-    const std::tuple rank(ex_dates_apart, !has_announced_rate(state, record, posting),
+    const std::tuple rank(ex_date_distance, !has_announced_rate(state, record, posting),
                           std::abs(*recorded.pay_at - posting.pay_at.value_or(posting.effective_at)), number);
     if (!best || rank < *best) best = rank;
   }

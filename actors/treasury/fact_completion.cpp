@@ -95,7 +95,7 @@ std::optional<Price> past_mark(const TreasuryState& state, const FactRecord& rec
 }
 
 // A charge dated before the first deposit is allocated to the current investors.
-void take_period_holders(const TreasuryState& state, FactRecord& record) {
+void set_holders_from_period(const TreasuryState& state, FactRecord& record) {
   if (record.period->assumed) record.fact.period_from = period_start(state, record.fact, *record.period);
   record.holders = period_holders(state, record.fact, *record.period);
   if (record.fact.kind == FactKind::account_charge && record.holders->empty()) record.holders.reset();
@@ -266,7 +266,7 @@ std::optional<FactRefusal> complete_fact(const TreasuryState& state, FactRecord&
   AccountFact& fact = record.fact;
   if (record.accrued) return std::nullopt;
   if (fact.kind == FactKind::account_charge && state.charges_to && record.status == FactStatus::scheduled) record.period.reset();
-  if (record.period && is_period_cost(fact)) take_period_holders(state, record);
+  if (record.period && is_period_cost(fact)) set_holders_from_period(state, record);
   if (fact.product.empty()) {
     record.holders = account_holders(state, record);
     return std::nullopt;

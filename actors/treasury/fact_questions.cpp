@@ -1,5 +1,4 @@
-// Plausibility warnings ("questions") for a split or dividend that may be mistyped. Each check returns its warning, or an empty
-// string.
+// Plausibility warnings for a split or dividend that may be mistyped. Each check returns its warning, or an empty string.
 #include "actors/treasury/fact_questions.hpp"
 
 #include <algorithm>
@@ -81,22 +80,23 @@ std::string repeated_dividend(const TreasuryState& state, const AccountFact& div
 
 }  // namespace
 
-std::vector<std::string> questions_about(const TreasuryState& state, AccountFact fact, const std::optional<MarkCaptured>& mark) {
+std::vector<std::string> plausibility_warnings_for(const TreasuryState& state, AccountFact fact,
+                                                   const std::optional<MarkCaptured>& mark) {
   if (!may_be_questioned(fact.kind) || validate_fact(state, fact) || same_fact(state.facts, fact) != 0) return {};
   const HeldMarket& market = state.markets.at(fact.product);
   const MarkCaptured newest = mark && mark->at >= market.priced_at
                                   ? *mark
                                   : MarkCaptured{fact.product, market.price.value_or(Price{}), {}, market.priced_at, {}};
-  std::vector<std::string> questions;
+  std::vector<std::string> warnings;
   try {
     if (fact.kind == FactKind::split)
-      questions = {split_against_price(state, fact, newest), split_against_broker(state, fact)};
+      warnings = {split_against_price(state, fact, newest), split_against_broker(state, fact)};
     else
-      questions = {dividend_against_price(state, fact, newest.price), repeated_dividend(state, fact)};
+      warnings = {dividend_against_price(state, fact, newest.price), repeated_dividend(state, fact)};
   } catch (const DecimalError&) {  // the treasury denies amounts that are out of range
   }
-  std::erase(questions, "");
-  return questions;
+  std::erase(warnings, "");
+  return warnings;
 }
 
 }  // namespace tally

@@ -11,6 +11,7 @@ constexpr bool may_be_questioned(FactKind kind) {
 
 // Returns the warnings. `fact` must have its effective time set. `mark` is the product's current price, which may be newer than
 // the treasury's.
-std::vector<std::string> questions_about(const TreasuryState& state, AccountFact fact, const std::optional<MarkCaptured>& mark);
+std::vector<std::string> plausibility_warnings_for(const TreasuryState& state, AccountFact fact,
+                                                   const std::optional<MarkCaptured>& mark);
 
 }  // namespace tally

@@ -14,7 +14,7 @@ TransferFeeOwner reported_fee_owner(const TreasuryState& state, const AccountFac
   if (!fact.currency.empty()) return {};  // transfers are booked in the account's currency
   const Money transferred = Money::parse(fact.symbol.substr(transfer_fee_prefix.size()));
   TransferFee fee{*fact.broker_amount, fact.effective_at, sign(transferred)};
-  if (transferred != Money{}) fee.beside.push_back(transferred);
+  if (transferred != Money{}) fee.transfer_amounts.push_back(transferred);
   std::vector<BookedTransfer> booked;
   for (const auto& [serial, booking] : state.bookings.kept) {
     const bool is_transfer = booking.id.kind == BookingKind::deposit || booking.id.kind == BookingKind::withdrawal;

@@ -38,7 +38,8 @@ FactRefusal fact_conflict(std::uint64_t number, const AccountFact& recorded, con
 
 // A statement lists the tax of a dividend on a line of its own. If the dividend was booked with a tax rate, that line is the
 // broker's amount for the same tax.
-std::optional<FactAmendment> tax_of_dividend(const TreasuryState& state, const BookFact& command, const AccountFact& tax) {
+std::optional<FactAmendment> match_tax_with_dividend(const TreasuryState& state, const BookFact& command,
+                                                     const AccountFact& tax) {
   const std::uint64_t number = taxed_dividend(state, tax);
   if (number == 0 || *tax.broker_amount >= Money{}) return std::nullopt;
   const FactRecord& dividend = state.facts.records.at(number);
@@ -55,7 +56,8 @@ std::optional<FactAmendment> tax_of_dividend(const TreasuryState& state, const B
   return amendment;
 }
 
-std::optional<FactAmendment> fraction_of_split(const TreasuryState& state, const AccountFact& payment) {
+// Matches a cash-in-lieu payment with the split, share exchange or spin-off that left the fractional share.
+std::optional<FactAmendment> match_cash_in_lieu(const TreasuryState& state, const AccountFact& payment) {
   for (auto kept = state.facts.records.rbegin(); kept != state.facts.records.rend(); ++kept) {
     const auto& [number, record] = *kept;
     const AccountFact& split = record.fact;
@@ -164,7 +166,7 @@ void choose_funding_holders(const TreasuryState& state, const BookFact& command,
 
 // A dividend known only from its payment was allocated to the holders on the pay date. A later announcement supplies the ex-date
 // and the correct holders.
-std::optional<FactRefusal> take_ex_date(const TreasuryState& state, const BookFact& command, FactRecord& record) {
+std::optional<FactRefusal> apply_announced_ex_date(const TreasuryState& state, const BookFact& command, FactRecord& record) {
   AccountFact& recorded = record.fact;
   const AccountFact& report = *command.fact;
   const bool is_announcement =
@@ -248,9 +250,9 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
   if (const std::uint64_t number = same_fact(state.facts, fact); number != 0 && !state.facts.accrued.spans.contains(number))
     amendment = {number, fact};
   else if (fact.kind == FactKind::withholding_tax)
-    amendment = tax_of_dividend(state, command, fact);
+    amendment = match_tax_with_dividend(state, command, fact);
   else if (fact.kind == FactKind::cash_in_lieu)
-    amendment = fraction_of_split(state, fact);
+    amendment = match_cash_in_lieu(state, fact);
   if (!amendment && fact.kind == FactKind::cash_in_lieu)
     return FactRefusal{Code::UNKNOWN_FACT, "the " + fact_title(fact) + " belongs to no booked split. Book the split first"};
 
@@ -261,7 +263,7 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
     add_broker_amounts(change.after.fact, fact);
     choose_funding_holders(state, command, change.after);
   }
-  if (auto refused = take_ex_date(state, command, change.after)) return refused;
+  if (auto refused = apply_announced_ex_date(state, command, change.after)) return refused;
   const bool is_posting = change.after.accrued && command.period;
   auto refused = amend_fact(state, std::move(change), amendment->report, draft);
   if (!refused && is_posting) restate_accruals(amendment->number, *command.period, draft);
@@ -296,10 +298,10 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   const std::uint64_t digest = command_digest(command);
   // Under rules version 7, only hold_large_charge() checks the key of an approval request.
   const bool is_unrecorded = !state.facts.keys.find(fingerprint_of(command.key.text())) && !fact_of_report(state.facts, digest);
-  const KeyStanding standing =
+  const KeyStanding key_status =
       !gates_treasury_commands(moment.rules) && is_unrecorded ? KeyStanding::fresh : standing_of(state, command);
   const OperatorId by = command.from_broker ? venue_as_operator : command.by;
-  if (!passes_gate(TreasuryCommand::fact, standing, command.key, by, draft, "for another fact")) return;
+  if (!passes_gate(TreasuryCommand::fact, key_status, command.key, by, draft, "for another fact")) return;
   if (hold_large_charge(state, command, draft)) return;
 
   std::optional<FactRefusal> refused;

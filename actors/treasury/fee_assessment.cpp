@@ -33,26 +33,26 @@ class InvestorAssessment {
  public:
   InvestorAssessment(const TreasuryState& state, const FeeRequest& request, InvestorId investor, FeeAssessment::Rows& rows)
       : state_(state),
-        valued_(request.at_close && !state.waiting.revalued.contains(investor) ? *request.at_close : state),
+        valuation_books_(request.at_close && !state.waiting.revalued.contains(investor) ? *request.at_close : state),
         request_(request),
         investor_(investor),
         rows_(rows),
         unit_(state.minimum_unit) {
     if (const auto existing = state.fees.balances.find(investor); existing != state.fees.balances.end()) fees_ = existing->second;
-    if (&valued_ != &state) later_deposits_ = deposits_since(state.waiting, investor, request.effective_at);
+    if (&valuation_books_ != &state) later_deposits_ = deposits_since(state.waiting, investor, request.effective_at);
     if (const auto existing = state.fees.delayed.find(investor); existing != state.fees.delayed.end())
       delayed_ = existing->second;
-    before_ = fees_.lines;
+    original_lines_ = fees_.lines;
     list_sources();
   }
 
   std::vector<FeeBalance> run() {
     for (FeeLine& line : fees_.lines) line.balance.charged = {};
     if (request_.occasion == FeeOccasion::reversal)
-      correct(request_.corrections);
+      apply_corrections(request_.corrections);
     else
       assess_lines();
-    for (const FactKind kind : fee_order) book(kind);
+    for (const FactKind kind : fee_order) book_fee(kind);
     return changed_balances();
   }
 
@@ -61,11 +61,11 @@ class InvestorAssessment {
     return delays_changed_ ? std::optional(delayed_) : std::nullopt;
   }
   const std::vector<FeeBasis>& bases() const { return bases_; }
-  const std::vector<FeeBasisRecorded>& restated_bases() const { return released_.bases; }
+  const std::vector<FeeBasisRecorded>& restated_bases() const { return delayed_charges_.bases; }
 
  private:
-  Money whole(Money amount) const { return whole_units(amount, unit_).whole; }
-  Money payable_of(const FeeBalance& balance) const { return balance.due + whole(balance.accrued); }
+  Money round_down_cash(Money amount) const { return whole_units(amount, unit_).whole; }
+  Money payable_of(const FeeBalance& balance) const { return balance.due + round_down_cash(balance.accrued); }
 
   Money payable_on(SubscriptionId subscription) const {
     Money sum;
@@ -77,7 +77,7 @@ class InvestorAssessment {
   void list_sources() {
     const InvestorAccount& account = state_.accounts[state_.account_index.at(investor_)];
     const Money unallotted = unallotted_cash(state_, account) + payable_on({});
-    sources_.push_back({{}, {}, unallotted, whole(at_least_zero(unallotted))});
+    sources_.push_back({{}, {}, unallotted, round_down_cash(at_least_zero(unallotted))});
     for (const SubscriptionId subscription : account.subscriptions) {
       const SubscriptionBook& book = state_.book_of(subscription);
       Stake stake = stake_of(state_, book);
@@ -85,9 +85,10 @@ class InvestorAssessment {
       const Price mark = mark_of(state_, book);
       Money free = free_cash(stake, abs(stake.position), mark, book.leverage_max);
       if (!request_.may_borrow || !state_.allows_credit || book.leverage_max <= Ratio::whole(1)) free = std::min(free, book.cash);
-      Stake measured = &valued_ == &state_ ? stake : stake_of(valued_, valued_.book_of(subscription));
+      Stake measured = &valuation_books_ == &state_ ? stake : stake_of(valuation_books_, valuation_books_.book_of(subscription));
       measured.payable = stake.payable;
-      sources_.push_back({subscription, book.source, equity(measured, mark_of(valued_, book)), whole(at_least_zero(free))});
+      sources_.push_back(
+          {subscription, book.source, equity(measured, mark_of(valuation_books_, book)), round_down_cash(at_least_zero(free))});
     }
   }
 
@@ -105,13 +106,13 @@ class InvestorAssessment {
       if (!source.subscription.empty()) open_line(FactKind::provider_share, source.source);
   }
 
-  // Whether a withdrawal has left nothing but the fees. Their payables were brought up to date before it.
-  bool has_left(Money equity) const {
+  // Whether the investor has withdrawn everything except the fees owed. The fee payables were updated before the withdrawal.
+  bool has_withdrawn_all(Money equity) const {
     for (const FeeLine& line : fees_.lines) equity -= payable_of(line.balance);
     return request_.occasion == FeeOccasion::flow && request_.collects && equity < unit_;
   }
 
-  Money equity_following(SignalSourceId source) const {
+  Money equity_in_source(SignalSourceId source) const {
     Money sum;
     for (const FeeSource& candidate : sources_)
       if (!candidate.subscription.empty() && candidate.source == source) sum += candidate.equity;
@@ -131,10 +132,10 @@ class InvestorAssessment {
     return is_new ? FeeTermsChange::first : FeeTermsChange::changed;
   }
 
-  void delay(const FeeBalance& balance, Money measured) {
+  void delay_charge(const FeeBalance& balance, Money measured) {
     if (delayed_.empty() || delayed_.back().end != request_.effective_at) {
       if (delayed_.size() == delayed_periods_max) delayed_.erase(delayed_.begin());
-      delayed_.push_back({request_.effective_at, {}, positions_to_delay(valued_, investor_)});
+      delayed_.push_back({request_.effective_at, {}, positions_to_delay(valuation_books_, investor_)});
     }
     const Money basis = balance.kind == FactKind::management_fee ? balance.accrued : measured - balance.high_water_mark;
     delayed_.back().fees.push_back({balance.kind, balance.source, basis});
@@ -151,15 +152,15 @@ class InvestorAssessment {
       return {};
     delayed_.clear();
     delays_changed_ = true;
-    released_ = replay_fees(state_, {.released = investor_});
-    return correct(released_.corrections);
+    delayed_charges_ = replay_fees(state_, {.released = investor_});
+    return apply_corrections(delayed_charges_.corrections);
   }
 
   void assess_lines() {
     open_lines();
-    Money equity = equity_of(valued_, state_.account_index.at(investor_)) + later_deposits_;
+    Money equity = equity_of(valuation_books_, state_.account_index.at(investor_)) + later_deposits_;
     for (const FeeLine& line : fees_.lines) equity += payable_of(line.balance);
-    const bool leaves = has_left(equity);
+    const bool leaves = has_withdrawn_all(equity);
     equity += charge_delayed();
     for (const FactKind kind : fee_order)
       for (std::size_t i = 0; i < fees_.lines.size(); ++i)
@@ -167,19 +168,19 @@ class InvestorAssessment {
   }
 
   Money measured_equity(const FeeBalance& balance, Money equity) const {
-    if (balance.kind == FactKind::provider_share) return equity_following(balance.source);
+    if (balance.kind == FactKind::provider_share) return equity_in_source(balance.source);
     if (balance.kind == FactKind::performance_fee) return equity - balance.due;
     for (const FeeLine& line : fees_.lines)
       if (line.balance.kind != FactKind::provider_share) equity -= line.balance.due;
     return equity - later_deposits_;
   }
 
-  // `equity` is before this fee and the later ones. Returns the fee's payable.
+  // Assesses one fee, and returns the amount owed for it. `equity` is before deducting this fee and those that follow it.
   Money assess(std::size_t index, Money equity, bool leaves) {
     FeeLine& line = fees_.lines[index];
     FeeBalance& balance = line.balance;
     const bool is_doubted = request_.doubted.contains(investor_), period_ends = leaves || is_due(balance);
-    FeeTermsChange terms = adopt_terms(balance, index >= before_.size());
+    FeeTermsChange terms = adopt_terms(balance, index >= original_lines_.size());
     if (keeps_leavers_losses(state_.rules) && terms == FeeTermsChange::none && line.outflow > Money{} &&
         is_leaving(state_, investor_, request_.effective_at))
       terms = FeeTermsChange::leaves;
@@ -194,7 +195,7 @@ class InvestorAssessment {
     balance.accrued = fee.accrued;
     balance.charged += fee.charged;
     balance.due += fee.charged;
-    if (period_ends && is_doubted && balance.rate > Ratio{}) delay(balance, measured);
+    if (period_ends && is_doubted && balance.rate > Ratio{}) delay_charge(balance, measured);
     return payable_of(balance);
   }
 
@@ -232,7 +233,7 @@ class InvestorAssessment {
 
   // Applies fee corrections, and returns the change in the investor's cash. A refund first cancels any amount still due. A
   // balance has only one recipient, so a former recipient is settled in cash.
-  Money correct(const std::map<FeeScope, FeeCorrection>& corrections) {
+  Money apply_corrections(const std::map<FeeScope, FeeCorrection>& corrections) {
     std::vector<Money> paid;
     for (const FeeSource& source : sources_) {
       const auto place = request_.paid.find({investor_, source.subscription});
@@ -251,7 +252,7 @@ class InvestorAssessment {
         balance.charged += amount;
         balance.due += amount + cash;
         repaid += cash;
-        repay({investor_, balance.kind, balance.source, recipient, {}}, cash, paid);
+        refund_to_sources({investor_, balance.kind, balance.source, recipient, {}}, cash, paid);
       }
     }
     if (request_.reverses_deposit)
@@ -277,16 +278,16 @@ class InvestorAssessment {
       if (const auto fee = booking.fees.find({investor_, balance.kind, balance.source});
           fee != booking.fees.end() && !booking.reversed_by && fee->second.recipient == balance.recipient)
         paid += fee->second.charged;
-    const Money amount = whole(at_least_zero(std::min({paid, -cash_of(investor_), cash_of(balance.recipient)})));
+    const Money amount = round_down_cash(at_least_zero(std::min({paid, -cash_of(investor_), cash_of(balance.recipient)})));
     if (amount == Money{} || state_.payouts.contains(balance.recipient)) return {};
     balance.due += amount;
     transfer_cash(balance, sources_.front(), -amount);
     return amount;
   }
 
-  // Each subscription gets back what it has `paid`, and the unallotted cash gets the rest. A negative amount comes from free
-  // cash.
-  void repay(const FeeBalance& balance, Money amount, std::vector<Money>& paid) {
+  // Refunds `amount`. Each subscription gets back up to what it has `paid`, and the unallotted cash gets the rest. A negative
+  // amount is an additional charge, and is paid from free cash.
+  void refund_to_sources(const FeeBalance& balance, Money amount, std::vector<Money>& paid) {
     for (std::size_t i = sources_.size(); i-- > 0 && amount != Money{};) {
       const Money part = i == 0 ? amount : std::clamp(amount, -at_least_zero(sources_[i].free_cash), paid[i]);
       amount -= part;
@@ -298,7 +299,7 @@ class InvestorAssessment {
   // Distributes the fee's payable over the sources. An increase is spread in proportion to equity, so that it reduces both the
   // sizing capital and the withdrawable cash. A provider's share is carried by the subscriptions that earned it. A decrease is
   // spread in proportion to the existing payables.
-  void place_payable(FactKind kind, Money total) {
+  void distribute_payable(FactKind kind, Money total) {
     Money change = total;
     accounting::Weights placed, equities;
     for (const FeeSource& source : sources_) {
@@ -316,25 +317,27 @@ class InvestorAssessment {
       move_payable(kind, sources_[i].subscription, Money::from_units(units[i] * unit_.units()));
   }
 
-  void book(FactKind kind) {
+  void book_fee(FactKind kind) {
     Money total;
     for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
       FeeBalance& balance = fees_.lines[i].balance;
       if (balance.kind != kind) continue;
       if (request_.collects && !state_.payouts.contains(investor_)) pay(balance);
       total += payable_of(balance);
-      if (i < before_.size()) row_of(kind, before_[i].balance.recipient, {}, true).receivable -= payable_of(before_[i].balance);
+      if (i < original_lines_.size())
+        row_of(kind, original_lines_[i].balance.recipient, {}, true).receivable -= payable_of(original_lines_[i].balance);
       row_of(kind, balance.recipient, {}, true).receivable += payable_of(balance);
     }
-    place_payable(kind, total);
+    distribute_payable(kind, total);
   }
 
   // After a deposit, a withdrawal or a reversal, every balance is listed, because that event has moved the high-water marks.
   std::vector<FeeBalance> changed_balances() {
     std::vector<FeeBalance> changed;
     for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
-      if (i < before_.size()) before_[i].balance.charged = {};
-      const bool same = i < before_.size() && before_[i].balance == fees_.lines[i].balance && before_[i].outflow == Money{};
+      if (i < original_lines_.size()) original_lines_[i].balance.charged = {};
+      const bool same = i < original_lines_.size() && original_lines_[i].balance == fees_.lines[i].balance &&
+                        original_lines_[i].outflow == Money{};
       if (!same || request_.occasion == FeeOccasion::flow || request_.occasion == FeeOccasion::reversal)
         changed.push_back(fees_.lines[i].balance);
     }
@@ -342,18 +345,18 @@ class InvestorAssessment {
   }
 
   const TreasuryState& state_;
-  const TreasuryState& valued_;  // supplies the equity; payments come from the free cash in `state_`
+  const TreasuryState& valuation_books_;  // supplies the equity; payments come from the free cash in `state_`
   const FeeRequest& request_;
   InvestorId investor_;
   FeeAssessment::Rows& rows_;
   Money unit_;
   Money later_deposits_;  // deposits since the assessed time: in the high-water mark, but no management fee or hurdle yet
   InvestorFees fees_;
-  std::vector<FeeLine> before_;
+  std::vector<FeeLine> original_lines_;
   std::vector<DelayedPeriod> delayed_;
   bool delays_changed_ = false;
   std::vector<FeeBasis> bases_;
-  RestatedFees released_;
+  RestatedFees delayed_charges_;
   std::vector<FeeSource> sources_;  // in the order in which they pay
 };
 

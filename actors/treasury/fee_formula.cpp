@@ -14,7 +14,7 @@ Money fee_on_gain(Money gain, Ratio rate) { return scaled(std::max(gain, Money{}
 
 // Withdrawing a fraction of net equity crystallizes that fraction of the accrued fee, and shrinks the high-water mark and the
 // hurdle by the same fraction.
-void take_fee_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
+void crystallize_on_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
   const Money hurdle = std::exchange(fee.hurdle, {});  // stays zero if the investor withdraws everything
   if (basis.terms == FeeTermsChange::leaves && fee.high_water_mark > basis.equity + basis.outflow) {
     fee.high_water_mark -= basis.outflow;
@@ -41,7 +41,7 @@ FeeResult compute_gain_fee(const FeeBasis& basis, FeeOccasion occasion, Money un
   if (basis.terms == FeeTermsChange::changed) fee.high_water_mark = std::max(basis.carried, basis.equity);
   const bool continues_hurdle = basis.hurdle && basis.terms != FeeTermsChange::first && basis.terms != FeeTermsChange::changed;
   if (continues_hurdle) fee.hurdle = std::max(basis.hurdle->carried, Money{});
-  if (basis.outflow > Money{}) take_fee_outflow(basis, unit, fee);
+  if (basis.outflow > Money{}) crystallize_on_outflow(basis, unit, fee);
   if (continues_hurdle && occasion == FeeOccasion::day_end)
     fee.hurdle += daily_hurdle(std::max(fee.high_water_mark - basis.hurdle->later_deposits, Money{}), basis.hurdle->rate);
   fee.accrued = fee_on_gain(basis.equity - fee.charged - fee.high_water_mark - fee.hurdle, basis.rate);

@@ -1,5 +1,6 @@
-// Recomputes past fee assessments as if late information (FeeNews: backdated bookings, corrected prices or terms) had been known
-// at the time. Each recorded row is shifted by the differences so far and computed again, which yields the corrections to book.
+// Recomputes past fee assessments as if backdated bookings and corrected prices or terms had been known at the time. The recorded
+// inputs of each fee are adjusted by the differences so far, and the fee is computed again. The result is the corrections to
+// book.
 #include "actors/treasury/fee_replay.hpp"
 
 #include <algorithm>
@@ -20,8 +21,8 @@ struct EquityChange {
   std::map<SignalSourceId, Money> by_source{};
 };
 
-// One investor's differences between the replayed and the recorded assessments so far. A thinned day is one whose rows were
-// dropped (fee_history.hpp).
+// One investor's differences between the replayed and the recorded assessments so far. A day is thinned if its per-investor
+// inputs were dropped to save space (fee_history.hpp).
 struct ReplayedPayer {
   std::map<FeeScope, FeeCorrection> fees{};
   std::map<FeeScope, Money> payables{};  // change in accrued fees, in whole currency units
@@ -35,17 +36,17 @@ struct ReplayedPayer {
 
 class FeeReplay {
  public:
-  FeeReplay(const TreasuryState& state, const FeeNews& news) : state_(state), news_(news) {
-    if (!news.released.empty()) payers_.try_emplace(news.released);
-    for (const InvestorId investor : news.revision.payers) payers_.try_emplace(investor);
-    if (!news.reversed) return;
-    for (const auto& [scope, fee] : news.reversed->fees) payers_.try_emplace(scope.investor);
-    reversed_serial_ = state.bookings.serials.at(news.reversed->id);
-    if (news.reversed->id.kind != BookingKind::fee) return;
+  FeeReplay(const TreasuryState& state, const FeeNews& late_info) : state_(state), late_info_(late_info) {
+    if (!late_info.released.empty()) payers_.try_emplace(late_info.released);
+    for (const InvestorId investor : late_info.revision.payers) payers_.try_emplace(investor);
+    if (!late_info.reversed) return;
+    for (const auto& [scope, fee] : late_info.reversed->fees) payers_.try_emplace(scope.investor);
+    reversed_serial_ = state.bookings.serials.at(late_info.reversed->id);
+    if (late_info.reversed->id.kind != BookingKind::fee) return;
     // The period's end also reset the hurdles of investors who paid no fee.
     for (const auto& [number, basis] : state.fees.history.kept)
       for (const FeeBasis& row : basis.rows)
-        if (row.hurdle && row.charged_by == news.reversed->assessment) payers_.try_emplace(row.investor);
+        if (row.hurdle && row.charged_by == late_info.reversed->assessment) payers_.try_emplace(row.investor);
   }
 
   RestatedFees run() {
@@ -73,22 +74,23 @@ class FeeReplay {
     FeeBasisRecorded changed{basis.assessment, basis.occasion, basis.effective_at, basis.bookings, basis.only_accrues};
     EquityChanges equities;
     for (const auto& [recipient, amount] : earned_) equities[recipient] = {amount, amount};
-    if (basis.assessment <= news_.through) {
+    if (basis.assessment <= late_info_.through) {
       add_repricings(basis, changed.marks, equities);
       add_changes(basis, changed.marks, equities);
     }
     for (const auto& [investor, equity] : equities) payers_.try_emplace(investor);
     for (auto& [investor, payer] : payers_) {
       if (is_thinned(basis)) {
-        payer.equity_days += equities[investor].total - deducted(payer, FactKind::management_fee);
+        payer.equity_days += equities[investor].total - prior_fee_differences(payer, FactKind::management_fee);
         ++payer.days;
-        payer.revised_days += basis.effective_at > news_.revision.from ? 1 : 0;
+        payer.revised_days += basis.effective_at > late_info_.revision.from ? 1 : 0;
         add_thinned_hurdle(basis.effective_at, investor, equities[investor].flows, payer);
         continue;
       }
       const auto investor_rows = std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor);
       std::vector<FeeBasis> rows(investor_rows.begin(), investor_rows.end());
-      if (news_.revision.complete && news_.revision.payers.contains(investor)) news_.revision.complete(basis, investor, rows);
+      if (late_info_.revision.complete && late_info_.revision.payers.contains(investor))
+        late_info_.revision.complete(basis, investor, rows);
       for (const FeeBasis& row : rows) replay_row(basis, row, equities[investor], payer, changed);
     }
     return changed;
@@ -96,32 +98,33 @@ class FeeReplay {
 
   void replay_row(const FeeBasisRecorded& basis, const FeeBasis& row, EquityChange& equity, ReplayedPayer& payer,
                   FeeBasisRecorded& changed) {
-    FeeBasis replayed = with_differences(row, equity, payer);
+    FeeBasis replayed = adjusted_inputs(row, equity, payer);
     change_charges(basis, replayed);
-    if (news_.revision.payers.contains(row.investor)) {
-      news_.revision.revise(basis, replayed);
+    if (late_info_.revision.payers.contains(row.investor)) {
+      late_info_.revision.revise(basis, replayed);
       if (replayed.charged_by != 0 || replayed.outflow != Money{} || replayed.terms != FeeTermsChange::none)
         changed.only_accrues = false;
     }
     if (row.kind == FactKind::management_fee) add_thinned_days(basis, row, replayed, payer);
     if (row.kind == FactKind::performance_fee) settle_hurdle(basis, row, replayed, payer);
-    const Money cost = compare(row, replayed, basis.occasion, equity.flows, payer);
-    if (cost != Money{} && news_.released.empty()) earned_[replayed.recipient] += cost;
+    const Money cost = record_fee_difference(row, replayed, basis.occasion, equity.flows, payer);
+    if (cost != Money{} && late_info_.released.empty()) earned_[replayed.recipient] += cost;
     if (replayed != row || cost != Money{}) changed.rows.insert(changed.rows.end(), {row, replayed});
   }
 
   // ---- equity
 
-  // On a bar-driven clock, many events share a timestamp. The end of a day comes first, then a backdated fact, then the rest. A
-  // day that waited for its closing marks is assessed without the money that was withdrawn meanwhile.
+  // Whether the change takes effect before the assessment. If bars drive the clock, many events share a timestamp. The end of a
+  // day then comes first, followed by backdated corporate actions and payments, and then all other events. A day that waited for
+  // its closing prices is assessed without the money that was withdrawn meanwhile.
   bool precedes(const accounting::DatedChange& change, const FeeBasisRecorded& basis) const {
-    if (change.cause == ChangeCause::transfer && news_.dated) return change.at < basis.effective_at;
-    const bool was_booked = news_.reversed && basis.bookings >= reversed_serial_;
-    if (change.cause == ChangeCause::transfer && news_.reversed && news_.reversed->id.kind == BookingKind::withdrawal)
+    if (change.cause == ChangeCause::transfer && late_info_.dated) return change.at < basis.effective_at;
+    const bool was_booked = late_info_.reversed && basis.bookings >= reversed_serial_;
+    if (change.cause == ChangeCause::transfer && late_info_.reversed && late_info_.reversed->id.kind == BookingKind::withdrawal)
       return was_booked;
     if (change.at != basis.effective_at) return change.at < basis.effective_at;
     const bool is_fact = change.cause == ChangeCause::cash_fact || change.cause == ChangeCause::position_fact;
-    return basis.occasion != FeeOccasion::day_end && (was_booked || (is_fact && change.at < news_.booked_at));
+    return basis.occasion != FeeOccasion::day_end && (was_booked || (is_fact && change.at < late_info_.booked_at));
   }
 
   Money value_at(const PeriodMark& mark, Quantity position, Money balance) const {
@@ -148,7 +151,7 @@ class FeeReplay {
   }
 
   void add_repricings(const FeeBasisRecorded& basis, std::vector<PeriodMark>& repriced, EquityChanges& equities) const {
-    for (const Repricing& repricing : news_.prices) {
+    for (const Repricing& repricing : late_info_.prices) {
       const auto before = std::ranges::find(basis.marks, repricing.product, &PeriodMark::product);
       if (before == basis.marks.end()) continue;
       PeriodMark after = *before;
@@ -171,7 +174,7 @@ class FeeReplay {
   }
 
   void add_changes(const FeeBasisRecorded& basis, const std::vector<PeriodMark>& repriced, EquityChanges& equities) const {
-    for (const accounting::DatedChange& change : news_.changes) {
+    for (const accounting::DatedChange& change : late_info_.changes) {
       if (!precedes(change, basis) || is_unpriced_fill(change, basis, repriced)) continue;
       Money amount = change.cash + change.unpaid;
       if (!change.currency.empty() && change.currency != state_.currency)
@@ -185,7 +188,7 @@ class FeeReplay {
   // ---- fees
 
   // The manager's fees measure equity after all charges, and after the accruals of the fees that apply before them.
-  static Money deducted(const ReplayedPayer& payer, FactKind kind) {
+  static Money prior_fee_differences(const ReplayedPayer& payer, FactKind kind) {
     Money sum;
     for (const auto& [scope, fee] : payer.fees) sum += fee.total_charged();
     for (const auto& [scope, payable] : payer.payables)
@@ -193,9 +196,10 @@ class FeeReplay {
     return sum;
   }
 
-  static FeeBasis with_differences(FeeBasis row, EquityChange& equity, ReplayedPayer& payer) {
+  static FeeBasis adjusted_inputs(FeeBasis row, EquityChange& equity, ReplayedPayer& payer) {
     const FeeCorrection& fee = payer.fees[{row.investor, row.kind, row.source}];
-    row.equity += row.kind == FactKind::provider_share ? equity.by_source[row.source] : equity.total - deducted(payer, row.kind);
+    row.equity += row.kind == FactKind::provider_share ? equity.by_source[row.source]
+                                                       : equity.total - prior_fee_differences(payer, row.kind);
     if (row.kind != FactKind::management_fee) {
       row.carried += fee.high_water_mark + (row.kind == FactKind::performance_fee ? equity.flows : Money{});
       if (!row.hurdle && fee.hurdle != Money{}) row.hurdle.emplace();  // a revision may give it a rate
@@ -224,10 +228,10 @@ class FeeReplay {
     const FeeScope scope{investor, FactKind::performance_fee, {}};
     const DatedTerms* dated = fee_terms_at(state_.fees, scope, day_end + -1);
     if (!dated || dated->terms.hurdle_rate() == Ratio{} || dated->terms.recipient == investor) return;
-    if (news_.revision.payers.contains(investor) && news_.revision.withdrawn_at >= payer.performance_at) return;
+    if (late_info_.revision.payers.contains(investor) && late_info_.revision.withdrawn_at >= payer.performance_at) return;
     FeeCorrection& fee = payer.fees[scope];
     fee.hurdle += daily_hurdle(fee.high_water_mark + flows, dated->terms.hurdle_rate());
-    payer.revised_hurdle_days += day_end > news_.revision.from ? 1 : 0;
+    payer.revised_hurdle_days += day_end > late_info_.revision.from ? 1 : 0;
   }
 
   // If a revision stops the hurdle's accrual, that applies to the preceding thinned days too.
@@ -240,7 +244,7 @@ class FeeReplay {
   }
 
   bool is_delayed_charge_released(const FeeBasisRecorded& basis, const FeeBasis& row) const {
-    if (row.investor != news_.released || basis.occasion != FeeOccasion::day_end) return false;
+    if (row.investor != late_info_.released || basis.occasion != FeeOccasion::day_end) return false;
     const auto is_same = [&](const DelayedFee& fee) { return fee.kind == row.kind && fee.source == row.source; };
     return std::ranges::any_of(state_.fees.delayed.at(row.investor), [&](const DelayedPeriod& period) {
       return period.end == basis.effective_at && std::ranges::any_of(period.fees, is_same);
@@ -249,7 +253,7 @@ class FeeReplay {
 
   void change_charges(const FeeBasisRecorded& basis, FeeBasis& row) const {
     if (is_delayed_charge_released(basis, row)) row.charged_by = state_.fees.history.count + 1;
-    const Booking* reversed = news_.reversed;
+    const Booking* reversed = late_info_.reversed;
     if (!reversed || reversed->assessment == 0) return;
     if (row.charged_by == reversed->assessment && (reversed->id.kind == BookingKind::fee || basis.occasion == FeeOccasion::flow))
       row.charged_by = 0;
@@ -268,8 +272,9 @@ class FeeReplay {
     }
   }
 
-  // Returns the change of this assessment's cost.
-  Money compare(const FeeBasis& row, const FeeBasis& replayed, FeeOccasion occasion, Money flows, ReplayedPayer& payer) const {
+  // Stores the difference between the original and the replayed fee in `payer`, and returns the investor's additional cost.
+  Money record_fee_difference(const FeeBasis& row, const FeeBasis& replayed, FeeOccasion occasion, Money flows,
+                              ReplayedPayer& payer) const {
     const Money unit = state_.minimum_unit;
     const FeeResult original = compute_fee(row, occasion, unit), restated = compute_fee(replayed, occasion, unit);
     const FeeScope scope{row.investor, row.kind, row.source};
@@ -284,7 +289,7 @@ class FeeReplay {
   }
 
   const TreasuryState& state_;
-  const FeeNews& news_;
+  const FeeNews& late_info_;
   std::uint64_t reversed_serial_ = 0;
   std::map<InvestorId, ReplayedPayer> payers_;
   std::map<InvestorId, Money> earned_;  // change in earned fees by recipient, who may pay fees too
@@ -298,6 +303,6 @@ Money FeeCorrection::total_charged() const {
   return sum;
 }
 
-RestatedFees replay_fees(const TreasuryState& state, const FeeNews& news) { return FeeReplay(state, news).run(); }
+RestatedFees replay_fees(const TreasuryState& state, const FeeNews& late_info) { return FeeReplay(state, late_info).run(); }
 
 }  // namespace tally

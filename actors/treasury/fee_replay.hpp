@@ -56,6 +56,6 @@ struct RestatedFees {
   std::vector<FeeBasisRecorded> bases{};  // oldest first, with the changed marks, and each changed row before and after
 };
 
-RestatedFees replay_fees(const TreasuryState& state, const FeeNews& news);
+RestatedFees replay_fees(const TreasuryState& state, const FeeNews& late_info);
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// Corrects fees and high-water marks after a backdated booking or a reversal. It collects the late information (FeeNews), replays
-// the past fee assessments with it, and books the differences.
+// Corrects fees and high-water marks after a backdated booking or a reversal. It replays the past fee assessments with the
+// changes, and books the differences.
 #include "actors/treasury/fee_restatement.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace tally {
 namespace {
 
 // A late split or spin-off adjusts the earlier prices that were still in use after its effective time.
-void add_converted_prices(const TreasuryState& state, const PositionsConverted& event, FeeNews& news) {
+void add_converted_prices(const TreasuryState& state, const PositionsConverted& event, FeeNews& late_info) {
   const auto record = state.facts.records.find(event.fact);
   if (event.reversal || record == state.facts.records.end() || !record->second.holders) return;
   const auto convert = [&event](const FeeBasisRecorded& basis, PeriodMark& mark) {
@@ -25,11 +25,11 @@ void add_converted_prices(const TreasuryState& state, const PositionsConverted& 
     const Price remaining_price = mark.price - price_after_split(event.price, event.old_shares, event.new_shares);
     if (remaining_price > Price{}) mark.price = remaining_price;
   };
-  news.prices.push_back({event.product, convert, *record->second.holders});
+  late_info.prices.push_back({event.product, convert, *record->second.holders});
 }
 
 // Restores the prices that a reversed corporate action had set or adjusted.
-void add_restored_prices(const TreasuryState& state, const Booking& booking, FeeNews& news) {
+void add_restored_prices(const TreasuryState& state, const Booking& booking, FeeNews& late_info) {
   if (booking.marks.empty() || !state.facts.records.contains(booking.id.number)) return;
   const AccountFact& fact = state.facts.records.at(booking.id.number).fact;
   const std::uint64_t serial = state.bookings.serials.at(booking.id);
@@ -44,15 +44,15 @@ void add_restored_prices(const TreasuryState& state, const Booking& booking, Fee
           mark.price += price_after_split(fact.price.value_or(Price{}), fact.old_shares, fact.new_shares);
       }
     };
-    Repricing& repricing = news.prices.emplace_back(Repricing{product, restore});
+    Repricing& repricing = late_info.prices.emplace_back(Repricing{product, restore});
     for (const auto& [place, row] : booking.rows)
       if (row.product == product) repricing.holders.push_back({place.first, place.second, row.position_after});
   }
 }
 
 // The payment of a receivable changes no equity. A new deposit or withdrawal has an assessment of its own.
-bool changes_fee_basis(const accounting::DatedChange& change, const FeeNews& news) {
-  if (change.cause == ChangeCause::transfer) return news.reversed != nullptr || news.dated;
+bool changes_fee_basis(const accounting::DatedChange& change, const FeeNews& late_info) {
+  if (change.cause == ChangeCause::transfer) return late_info.reversed != nullptr || late_info.dated;
   return change.quantity != Quantity{} || change.cash + change.unpaid != Money{};
 }
 
@@ -67,7 +67,7 @@ std::map<CashPlace, Money> refundable_payments(const TreasuryState& state, std::
 }
 
 // Reversing an opening balance clears the investor's accrued fees and high-water marks, because they all derive from it.
-RestatedFees without_opening(const TreasuryState& state, InvestorId investor) {
+RestatedFees fees_without_opening_balance(const TreasuryState& state, InvestorId investor) {
   RestatedFees restated;
   if (const auto fees = state.fees.balances.find(investor); fees != state.fees.balances.end())
     for (const FeeLine& line : fees->second.lines)
@@ -76,47 +76,48 @@ RestatedFees without_opening(const TreasuryState& state, InvestorId investor) {
   return restated;
 }
 
-void add_reversal_revision(const TreasuryState& state, const Booking& booking, FeeNews& news) {
-  news.dated = booking.value_at.has_value();
+void add_reversal_revision(const TreasuryState& state, const Booking& booking, FeeNews& late_info) {
+  late_info.dated = booking.value_at.has_value();
   if (booking.id.kind == BookingKind::fee && dates_flows_for_fees(state.rules))
-    news.revision = reversed_fee_revision(state, booking);
+    late_info.revision = reversed_fee_revision(state, booking);
   if (booking.id.kind != BookingKind::withdrawal || !booking.value_at) return;
   const BookedRow& row = booking.rows.begin()->second;
-  news.revision = dated_withdrawal_revision(state, row.investor, *booking.value_at, row.amount);
+  late_info.revision = dated_withdrawal_revision(state, row.investor, *booking.value_at, row.amount);
 }
 
 }  // namespace
 
 std::vector<Repricing> changed_prices(const TreasuryState& state, std::span<const PositionsConverted> conversions,
                                       const Booking* reversed) {
-  FeeNews news;
-  for (const PositionsConverted& event : conversions) add_converted_prices(state, event, news);
-  if (reversed) add_restored_prices(state, *reversed, news);
-  return std::move(news.prices);
+  FeeNews late_info;
+  for (const PositionsConverted& event : conversions) add_converted_prices(state, event, late_info);
+  if (reversed) add_restored_prices(state, *reversed, late_info);
+  return std::move(late_info.prices);
 }
 
-void restate_fees(FeeNews news, const std::optional<InvestorLedgerUpdated>& flow, TreasuryDraft& draft) {
-  const Booking* reversed = news.reversed;
+void restate_fees(FeeNews late_info, const std::optional<InvestorLedgerUpdated>& flow, TreasuryDraft& draft) {
+  const Booking* reversed = late_info.reversed;
   if (draft.base().fees.balances.empty()) return;
   const TreasuryState& state = draft.state();
   if (reversed && reversed->id.kind == BookingKind::opening)
-    return book_restated_fees(without_opening(state, reversed->rows.begin()->second.investor), reversed, draft);
-  news.through = draft.base().fees.history.count;
+    return book_restated_fees(fees_without_opening_balance(state, reversed->rows.begin()->second.investor), reversed, draft);
+  late_info.through = draft.base().fees.history.count;
   if (reversed) {
-    add_reversal_revision(state, *reversed, news);
+    add_reversal_revision(state, *reversed, late_info);
   } else if (flow) {
-    news.dated = true;
-    news.revision = flow->amount > Money{} ? dated_deposit_revision(state, flow->investor, *flow->value_at)
-                                           : dated_withdrawal_revision(state, flow->investor, *flow->value_at, -flow->amount);
+    late_info.dated = true;
+    late_info.revision = flow->amount > Money{}
+                             ? dated_deposit_revision(state, flow->investor, *flow->value_at)
+                             : dated_withdrawal_revision(state, flow->investor, *flow->value_at, -flow->amount);
   }
-  std::erase_if(news.changes, [&](const accounting::DatedChange& change) { return !changes_fee_basis(change, news); });
-  if (news.changes.empty() && !reversed && news.revision.payers.empty()) return;
+  std::erase_if(late_info.changes, [&](const accounting::DatedChange& change) { return !changes_fee_basis(change, late_info); });
+  if (late_info.changes.empty() && !reversed && late_info.revision.payers.empty()) return;
   const std::optional<Time> dropped = state.fees.history.dropped;
-  if (dropped && std::ranges::any_of(news.changes, [&](const auto& change) { return change.at < *dropped; }))
+  if (dropped && std::ranges::any_of(late_info.changes, [&](const auto& change) { return change.at < *dropped; }))
     draft.alert(Code::FEES_NOT_RESTATED, Severity::warning, "fees",
                 "A booking is older than the fee history, so the fees up to " + local_date_text(state, *dropped) +
                     " stay as they were charged. It counts as a gain or a loss of the fee period after that date.");
-  book_restated_fees(replay_fees(state, news), reversed, draft);
+  book_restated_fees(replay_fees(state, late_info), reversed, draft);
 }
 
 void book_restated_fees(RestatedFees restated, const Booking* reversed, TreasuryDraft& draft) {
@@ -141,17 +142,18 @@ void book_restated_fees(RestatedFees restated, const Booking* reversed, Treasury
 }
 
 RestatedFees fees_without(const TreasuryState& state, const Booking& booking) {
-  FeeNews news{{}, booking.at, {}, &booking};
+  FeeNews late_info{{}, booking.at, {}, &booking};
   const bool is_fact = booking.id.kind == BookingKind::fact;
   const Time at = is_fact         ? state.facts.records.at(booking.id.number).fact.effective_at
                   : booking.drift ? booking.drift->origin.first_at
                                   : booking.value_at.value_or(booking.at);
   const ChangeCause cause = is_fact ? ChangeCause::cash_fact : booking.drift ? ChangeCause::drift : ChangeCause::transfer;
   for (const auto& [place, row] : booking.rows)
-    news.changes.push_back({at, place.first, place.second, row.product, booking.currency, -row.quantity, -row.amount, {}, cause});
-  add_restored_prices(state, booking, news);
-  add_reversal_revision(state, booking, news);
-  return replay_fees(state, news);
+    late_info.changes.push_back(
+        {at, place.first, place.second, row.product, booking.currency, -row.quantity, -row.amount, {}, cause});
+  add_restored_prices(state, booking, late_info);
+  add_reversal_revision(state, booking, late_info);
+  return replay_fees(state, late_info);
 }
 
 RestatedFees fees_with_withdrawal(const TreasuryState& state, InvestorId investor, Time value_at, Money amount) {

@@ -53,7 +53,7 @@ class PastTerms {
         changes_periods_(changes_periods),
         flows_(unreversed_flows(state)) {}
 
-  void complete(const FeeBasisRecorded& basis, InvestorId investor, std::vector<FeeBasis>& rows) {
+  void add_missing_rows(const FeeBasisRecorded& basis, InvestorId investor, std::vector<FeeBasis>& rows) {
     const std::optional<Money> equity = basis.effective_at < from_ ? std::nullopt : equity_at(basis, investor, rows);
     if (!equity) return;
     for (const FactKind kind : {FactKind::management_fee, FactKind::performance_fee}) {
@@ -63,9 +63,9 @@ class PastTerms {
       PreviousRow& previous = previous_rows_[scope];
       const bool has_joined = *equity != Money{} || flows_before(flows_[investor], basis).deposits != Money{};
       // A backdated deposit supplies no equity to fill a gap between recorded rows.
-      if (previous.mark && !previous.was_added && !equities_) continue;
-      if (!previous.was_added && (!has_joined || rate_for(investor, dated) == Ratio{})) continue;
-      previous.is_added = true;
+      if (previous.high_water_mark && !previous.previous_is_synthetic && !equities_) continue;
+      if (!previous.previous_is_synthetic && (!has_joined || rate_for(investor, dated) == Ratio{})) continue;
+      previous.next_is_synthetic = true;
       rows.insert(std::ranges::find(rows, FactKind::performance_fee, &FeeBasis::kind),
                   {investor, kind, {}, dated->terms.recipient, {}, *equity});
     }
@@ -75,27 +75,27 @@ class PastTerms {
     PreviousRow& previous = previous_rows_[{row.investor, row.kind, row.source}];
     const FlowSums flows = flows_before(flows_[row.investor], basis);
     if (basis.effective_at >= from_) apply_terms(basis, previous, row);
-    if (previous.was_added && row.terms == FeeTermsChange::first) row.terms = FeeTermsChange::none;
-    if (row.kind == FactKind::performance_fee && (previous.is_added || previous.was_added)) {
-      row.carried = previous.mark.value_or(Money{}) + flows.deposits - previous.flows.deposits;
+    if (previous.previous_is_synthetic && row.terms == FeeTermsChange::first) row.terms = FeeTermsChange::none;
+    if (row.kind == FactKind::performance_fee && (previous.next_is_synthetic || previous.previous_is_synthetic)) {
+      row.carried = previous.high_water_mark.value_or(Money{}) + flows.deposits - previous.flows.deposits;
       row.outflow = std::max(flows.withdrawals - previous.flows.withdrawals, Money{});
       // A fee's first terms set the high-water mark to the equity, unless the investor joined while they were in force.
-      if (!previous.mark &&
+      if (!previous.high_water_mark &&
           fee_terms_at(state_.fees, {row.investor, row.kind, {}}, basis.effective_at)->since >= basis.effective_at) {
         row.carried -= std::exchange(row.outflow, {});
         row.terms = flows.imports_loss ? FeeTermsChange::changed : FeeTermsChange::first;
       }
     }
-    previous = {compute_fee(row, basis.occasion, state_.minimum_unit).high_water_mark, flows, previous.is_added};
+    previous = {compute_fee(row, basis.occasion, state_.minimum_unit).high_water_mark, flows, previous.next_is_synthetic};
   }
 
  private:
   // The state carried over from a fee's previous row.
   struct PreviousRow {
-    std::optional<Money> mark{};  // the high-water mark; empty before the first row
+    std::optional<Money> high_water_mark{};  // empty before the first row
     FlowSums flows{};
-    bool was_added = false;
-    bool is_added = false;  // complete() added the row that is revised next
+    bool previous_is_synthetic = false;
+    bool next_is_synthetic = false;  // add_missing_rows() added the row that is revised next
   };
 
   static Ratio rate_for(InvestorId investor, const DatedTerms* dated) {
@@ -131,22 +131,22 @@ class PastTerms {
     const bool is_day = basis.occasion == FeeOccasion::day_end;
     const DatedTerms* next = fee_terms_at(state_.fees, scope, at);
     // The old terms are charged at the instant at which new ones begin.
-    const bool closes =
+    const bool ends_old_terms =
         next && next->since == at && (is_day || (at != from_ && basis.occasion == FeeOccasion::terms && row.charged_by != 0));
-    if (closes && at == from_) {
+    if (ends_old_terms && at == from_) {
       if (rate_for(row.investor, next) == row.rate && hurdle_for(row, *next) == row.hurdle) return;
       if (row.rate == Ratio{} && row.terms == FeeTermsChange::none) row.terms = FeeTermsChange::changed;
       if (row.charged_by == 0) row.charged_by = basis.assessment;
       return;
     }
-    const DatedTerms* dated = closes ? fee_terms_at(state_.fees, scope, at + -1) : next;
-    if (!dated || !(previous.is_added || (equities_ && dated->since == from_))) return;
-    if (is_day && (previous.is_added || changes_periods_ || row.recipient.empty()))
-      row.charged_by = closes || ends_period(at, dated->terms.period_months) ? basis.assessment : 0;
+    const DatedTerms* dated = ends_old_terms ? fee_terms_at(state_.fees, scope, at + -1) : next;
+    if (!dated || !(previous.next_is_synthetic || (equities_ && dated->since == from_))) return;
+    if (is_day && (previous.next_is_synthetic || changes_periods_ || row.recipient.empty()))
+      row.charged_by = ends_old_terms || ends_period(at, dated->terms.period_months) ? basis.assessment : 0;
     row.rate = rate_for(row.investor, dated);
     row.hurdle = hurdle_for(row, *dated);
     row.recipient = dated->terms.recipient;
-    if (basis.occasion == FeeOccasion::terms && !closes) row.charged_by = 0;  // that change of the terms is superseded
+    if (basis.occasion == FeeOccasion::terms && !ends_old_terms) row.charged_by = 0;  // that change of the terms is superseded
     if (row.terms == FeeTermsChange::changed) row.terms = FeeTermsChange::none;
   }
 
@@ -160,7 +160,8 @@ class PastTerms {
 
 FeeRevision past_terms_revision(std::set<InvestorId> payers, Time from, PastTerms terms) {
   const auto shared = std::make_shared<PastTerms>(std::move(terms));
-  return {std::move(payers), std::bind_front(&PastTerms::revise, shared), std::bind_front(&PastTerms::complete, shared), from};
+  return {std::move(payers), std::bind_front(&PastTerms::revise, shared), std::bind_front(&PastTerms::add_missing_rows, shared),
+          from};
 }
 
 }  // namespace
@@ -207,8 +208,8 @@ FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee
   return revision;
 }
 
-// The opening deposit is assessed before the high-water mark is imported. If the first fee terms came later, they started without
-// an imported mark.
+// Applies a correction of an imported high-water mark to the first assessment that used it. The opening deposit is assessed
+// before the import, so that assessment is skipped. If the first fee terms came later, the mark is rebuilt from the cash flows.
 FeeRevision opening_mark_revision(const TreasuryState& state, const Booking& opening, Money change) {
   const auto revise = [&state, serial = state.bookings.serials.at(opening.id), change](const FeeBasisRecorded& basis,
                                                                                        FeeBasis& row) mutable {

@@ -254,7 +254,7 @@ TEST_CASE("A split that contradicts the price or the broker is flagged, and so i
   UndoAccount a;
   a.hold({{"ann", "57"}});
   a.mark("100");
-  const auto questions = [&](const AccountFact& fact) { return questions_about(a.treasury(), fact, {}).size(); };
+  const auto questions = [&](const AccountFact& fact) { return plausibility_warnings_for(a.treasury(), fact, {}).size(); };
   const AccountFact right = a.split(10, 1), wrong = a.split(1, 10);
   CHECK(questions(right) == 0);
   a.mark("101");

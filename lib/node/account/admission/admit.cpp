@@ -24,7 +24,8 @@ namespace tally {
 namespace {
 
 constexpr std::size_t products_listed_bytes = 200;
-constexpr const char* not_yet_refusal = "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
+constexpr const char* cluster_upgrade_needed_error =
+    "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
 
 std::vector<ProductId> products_named_in(const Message& command) {
   if (const auto* add = std::get_if<AddSubscription>(&command)) return {add->product};
@@ -33,10 +34,10 @@ std::vector<ProductId> products_named_in(const Message& command) {
   return {};
 }
 
-// Runs the checks that do not need the journal. Like refusal_by_state(), returns an empty string if the command passes.
-std::string refusal_of_form(const Message& command, const AdmissionContext& context) {
+// Returns an error, or an empty string if the command passes. So does the next function.
+std::string check_command_without_journal(const Message& command, const AdmissionContext& context) {
   if (!is_command(command)) return std::string(text_of(Code::NOT_A_COMMAND));
-  if (!context.can_record(command)) return not_yet_refusal;
+  if (!context.can_record(command)) return cluster_upgrade_needed_error;
   if (const std::string field = too_long_text_in(command); !field.empty())
     return "TEXT_TOO_LONG: " + field + " is longer than " + std::to_string(command_text_max) + " bytes";
   if (context.products.empty()) return "";
@@ -51,7 +52,7 @@ std::string refusal_of_form(const Message& command, const AdmissionContext& cont
   return "";
 }
 
-std::string refusal_by_state(Message& command, AdmissionContext& context) {
+std::string check_command_against_state(Message& command, AdmissionContext& context) {
   if (!context.journal) return "";
   if (auto* correction = std::get_if<CorrectFill>(&command)) {
     if (!complete_correction(*correction, *context.journal, context.account))
@@ -66,7 +67,8 @@ std::string refusal_by_state(Message& command, AdmissionContext& context) {
 void add_fact_warnings(const AccountFact& fact, AdmissionContext& context) {
   if (!context.journal || !context.market || !may_be_questioned(fact.kind)) return;
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
-  std::ranges::move(questions_about(treasury, fact, context.market->mark(fact.product)), std::back_inserter(context.notes));
+  std::ranges::move(plausibility_warnings_for(treasury, fact, context.market->mark(fact.product)),
+                    std::back_inserter(context.notes));
 }
 
 }  // namespace
@@ -95,9 +97,9 @@ boundary::Context AdmissionContext::boundary_context() {
     };
   if (!journal) return checks;
   checks.held = [this](ProductId product) {
-    const auto& compared = reading().state<Reconciliation>(account).positions;
-    const auto held = compared.find(product);
-    return held == compared.end() ? Quantity{} : held->second.ours;
+    const auto& positions_by_product = reading().state<Reconciliation>(account).positions;
+    const auto held = positions_by_product.find(product);
+    return held == positions_by_product.end() ? Quantity{} : held->second.ours;
   };
   checks.drifted = [this](std::uint64_t number) {
     const auto& drifts = reading().state<Reconciliation>(account).drifts;
@@ -113,9 +115,9 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
   if (context.minimum_unit) write_minimum_unit(command, *context.minimum_unit);
   if (context.entry_expiry_ns) write_entry_window(command, context.now, *context.entry_expiry_ns);
   fit_to_format(command, context);
-  if (std::string why = refusal_of_form(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
+  if (std::string why = check_command_without_journal(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
   if (context.fetch_prices) context.fetch_prices(command);
-  if (std::string why = refusal_by_state(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
+  if (std::string why = check_command_against_state(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
   if (const auto why = boundary::refusal(command, context.boundary_context()))
     return AdmissionRefusal{why->text(), std::string(why->rule.text())};
 
@@ -123,10 +125,10 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
   fit_to_format(command, context);
   // Older rules versions ignore a partial offer's quantity, and would close every position.
   if (fact && accounting::is_partial_offer(*fact->fact) && !books_mixed_actions(rules_of_format(context.format)))
-    return AdmissionRefusal{not_yet_refusal};
+    return AdmissionRefusal{cluster_upgrade_needed_error};
   if (fact) complete_fact(*fact, context);
   if (fact) add_fact_warnings(*fact->fact, context);
-  if (!context.can_record(command)) return AdmissionRefusal{not_yet_refusal};
+  if (!context.can_record(command)) return AdmissionRefusal{cluster_upgrade_needed_error};
   return std::nullopt;
 }
 
