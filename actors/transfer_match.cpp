@@ -1,5 +1,4 @@
 // A bounded subset-sum search for the pending transfers that explain `excess`, the broker's cash balance minus the books.
-// high_end() is the largest excess that the transfers can cause. A transfer has `moved` if it has reached or left the broker.
 #include "actors/transfer_match.hpp"
 
 #include <algorithm>
@@ -11,9 +10,9 @@ namespace {
 
 constexpr std::size_t match_steps_max = 1U << 17;  // enough for every combination of 16 transfers
 
-// A transfer is lacking if its amount is not at the broker: a deposit that has not arrived, or a payout that has left.
-void set_lacking(PendingTransfer& transfer, bool is_lacking) {
-  transfer.moved = is_lacking == (transfer.kind == PendingKind::payout);
+// A transfer's money is absent from the broker's balance if it is a deposit that has not arrived, or a payout that has left.
+void set_money_absent(PendingTransfer& transfer, bool is_absent) {
+  transfer.moved = is_absent == (transfer.kind == PendingKind::payout);
 }
 
 Money excess_if_moved(const std::vector<PendingTransfer>& transfers) {
@@ -32,37 +31,38 @@ Money pending_total(const std::vector<PendingTransfer>& transfers, PendingKind k
   return total;
 }
 
-// Searches depth-first for a subset of lacking transfers whose sum is the gap between high_end() and `excess`.
+// high_end() is the excess if the money of every transfer is at the broker. This searches depth-first for the absent transfers
+// whose sum is the gap between that and `excess`.
 TransferMatch match_transfers(std::vector<PendingTransfer> transfers, Money excess, Money tolerance) {
   std::ranges::stable_sort(transfers, std::greater{}, &PendingTransfer::amount);
   std::vector<Money> sum_from(transfers.size() + 1);
   for (std::size_t i = transfers.size(); i-- > 0;) sum_from[i] = sum_from[i + 1] + transfers[i].amount;
 
-  Money distance = high_end(transfers) - excess;  // the gap that remains after subtracting the transfers in `lacking`
+  Money distance = high_end(transfers) - excess;  // the gap that remains after subtracting the transfers in `absent`
   Money closest = distance;
-  std::vector<std::size_t> lacking, best;
+  std::vector<std::size_t> absent, best;
   std::size_t matches = abs(distance) < tolerance ? 1 : 0, next = 0;
   bool is_complete = false;
   for (std::size_t steps = match_steps_max + 2 * transfers.size(); steps > 0 && matches < 2 && !is_complete; --steps) {
-    const Money reach = std::max(abs(closest), tolerance);
-    if (next < transfers.size() && distance > -tolerance && distance - sum_from[next] < reach) {
+    const Money pruning_bound = std::max(abs(closest), tolerance);
+    if (next < transfers.size() && distance > -tolerance && distance - sum_from[next] < pruning_bound) {
       distance -= transfers[next].amount;
-      lacking.push_back(next++);
+      absent.push_back(next++);
       if (abs(distance) < tolerance) ++matches;
       if (abs(distance) >= abs(closest)) continue;
       closest = distance;
-      best = lacking;
-    } else if (lacking.empty()) {
+      best = absent;
+    } else if (absent.empty()) {
       is_complete = true;
     } else {
-      distance += transfers[lacking.back()].amount;
-      next = lacking.back() + 1;
-      lacking.pop_back();
+      distance += transfers[absent.back()].amount;
+      next = absent.back() + 1;
+      absent.pop_back();
     }
   }
 
-  for (PendingTransfer& transfer : transfers) set_lacking(transfer, false);
-  for (const std::size_t i : best) set_lacking(transfers[i], true);
+  for (PendingTransfer& transfer : transfers) set_money_absent(transfer, false);
+  for (const std::size_t i : best) set_money_absent(transfers[i], true);
   TALLY_ASSERT(excess_if_moved(transfers) - closest == excess);
   const BalanceMatch match = matches == 0 ? BalanceMatch::none : is_complete ? BalanceMatch::one : BalanceMatch::several;
   return {match, -closest, std::move(transfers)};

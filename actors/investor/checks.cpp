@@ -1,5 +1,5 @@
-// Validation shared by the investor entity's commands. Each judge_ function returns the first reason to deny a command, or an
-// empty Denial. A "ceiling" is the operator's upper limit on a subscription's settings.
+// Validation shared by the investor entity's commands. A function that returns a Denial gives the first reason to deny the
+// command, or an empty Denial if it is valid. A ceiling is the operator's upper limit on a subscription's settings.
 #include "actors/investor/checks.hpp"
 
 #include <algorithm>
@@ -34,7 +34,7 @@ bool repeats(const State& state, const IdempotencyKey& key, const Content& conte
   return match != KeyMatch::no;
 }
 
-// An investor who has nothing at all is most likely a mistyped name, so that case has a text of its own.
+// Builds the denial for insufficient cash. If the investor owns nothing, the name is probably mistyped, and the text says so.
 Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
                            Money available) {
   if (state.holdings.empty() && state.unallotted == Money{})
@@ -49,6 +49,7 @@ Money debt_of(const State& state, const Investor::Holding& holding) {
   return std::max(-equity(holding.stake, flat ? Price{} : mark_of(state, holding.product)) - holding.buffer, Money{});
 }
 
+// The equity that a subscription lacks to hold delivered shares, such as the unpaid strike of exercised calls.
 Money unfunded_delivery(const State& state, const Investor::Holding& holding) {
   const Stake& stake = holding.stake;
   if (stake.position == Quantity{} || holding.source != delivery_source()) return {};
@@ -125,7 +126,7 @@ Denial judge_allotment(const State& state, SubscriptionId target, Money amount, 
   return covers_debts_first(moment.rules) ? judge_debts(state, target, amount) : Denial{};
 }
 
-// A level above the equity would close the subscription at once, which is more likely a typing error.
+// A loss limit above the current equity would close the subscription at once, so it is denied as a probable typing error.
 Denial judge_loss_limit(const std::optional<Money>& level, Money equity) {
   if (!level || (*level > Money{} && *level <= equity)) return {};
   return {Code::LOSS_LIMIT_OUT_OF_RANGE, "the loss limit must be above zero and at most the subscription's equity of " +

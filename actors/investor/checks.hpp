@@ -17,7 +17,7 @@ void deny(const IdempotencyKey& key, Denial denial, Outlet& out);
 // Whether the key was used before. A retry changes nothing, and other content under the same key is denied here.
 bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out);
 
-// A deposit that resembles a confirmed announcement may be a second payment, so it is not denied.
+// Raises an alert if the deposit resembles a recently confirmed one. It may be a second payment, so it is not denied here.
 void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& moment, Outlet& out);
 
 // A holding's negative equity, as a positive amount. The investor's free cash must cover it.

@@ -23,7 +23,7 @@ Money weighted_share(Money amount, Ratio weight) {
 }
 
 // Returns `wanted` if it is unused and short enough. Otherwise returns a prefix of it with a numeric suffix.
-std::string fitting_name(const std::string& wanted, std::size_t length_max, const auto& is_used) {
+std::string unique_short_name(const std::string& wanted, std::size_t length_max, const auto& is_used) {
   std::string name = wanted;
   for (std::uint64_t number = fingerprint_of(wanted); name.size() > length_max || is_used(name); ++number)
     name = wanted.substr(0, length_max - 10) + '-' + std::to_string(number % 1'000'000'000);
@@ -31,13 +31,13 @@ std::string fitting_name(const std::string& wanted, std::size_t length_max, cons
 }
 
 // Executes one step of a plan (a sale, a recall or an investment) for one investor.
-class Investing {
+class PlanStepExecutor {
  public:
   using Member = PlanPortfolio::Member;
   using Part = PlanPortfolio::Part;
 
-  Investing(const Investor::State& state, const InvestmentDue& due, const InvestmentRow& row, const Moment& moment,
-            Out<Investor::Events>& out)
+  PlanStepExecutor(const Investor::State& state, const InvestmentDue& due, const InvestmentRow& row, const Moment& moment,
+                   Out<Investor::Events>& out)
       : state_(state),
         due_(due),
         row_(row),
@@ -48,9 +48,9 @@ class Investing {
 
   void run() {
     if (due_.step == InvestmentStep::sale)
-      sell();
+      sell_overweight();
     else if (due_.step == InvestmentStep::recall)
-      recall();
+      recall_idle_cash();
     else if (!state_.insolvent)
       invest();
     if (!resizes_.empty())
@@ -59,7 +59,7 @@ class Investing {
   }
 
  private:
-  Money whole(Money amount) const { return whole_units(positive_part(amount), due_.minimum_unit).whole; }
+  Money round_down_cash(Money amount) const { return whole_units(positive_part(amount), due_.minimum_unit).whole; }
   static bool has_position(const Member& member) { return member.holding && member.holding->stake.position != Quantity{}; }
   static bool holds_slot(const Member& member) {
     return member.holding && member.holding->slot == SlotStatus::held && member.is_active();
@@ -72,7 +72,7 @@ class Investing {
     return cash > Money{} ? positive_part(cash - row_.reserved) : cash;
   }
 
-  // The equity to which the weights apply, apart from the free cash.
+  // The equity to which the plan's weights apply, excluding free cash.
   Money planned_equity() const {
     Money sum;
     for (const Part& part : portfolio_.parts) sum += positive_part(part.equity);
@@ -86,7 +86,7 @@ class Investing {
     return Money::from_units(weighted_share(total, part.planned->weight).units() / shares);
   }
 
-  void reduce(const Member& member, ResizeKind kind, Money capital) {
+  void request_reduction(const Member& member, ResizeKind kind, Money capital) {
     if (!has_position(member) && member.equity - capital < due_.minimum_unit) return;
     const auto& foreign = member.holding->stake.foreign;
     resizes_.push_back(
@@ -100,14 +100,14 @@ class Investing {
     if (const auto* held = member.holding; held && held->terms == terms && held->ceiling == ceiling &&
                                            held->entry == planned.entry && held->auto_convert == planned.auto_convert)
       return;
-    Investor::Holding model = member.holding ? *member.holding : Investor::Holding{};
-    model.source = planned.source;
-    model.product = member.product;
-    model.entry = planned.entry;
-    model.auto_convert = planned.auto_convert;
-    model.group = part.group;
+    Investor::Holding new_settings = member.holding ? *member.holding : Investor::Holding{};
+    new_settings.source = planned.source;
+    new_settings.product = member.product;
+    new_settings.entry = planned.entry;
+    new_settings.auto_convert = planned.auto_convert;
+    new_settings.group = part.group;
     if (!member.holding) member.subscription = new_subscription_name(part, member.product);
-    out_(investor_checks::next_version(key_, member.subscription, model, terms, ceiling, moment_));
+    out_(investor_checks::next_version(key_, member.subscription, new_settings, terms, ceiling, moment_));
   }
 
   std::string part_name(const Part& part) const {
@@ -116,12 +116,13 @@ class Investing {
 
   SubscriptionId new_subscription_name(const Part& part, ProductId product) {
     const std::string prefix = part.group ? std::string(part.group->text()) + '.' : part_name(part) + '-';
-    return SubscriptionId(fitting_name(prefix + std::string(product.text()), Symbol::length_max, [&](const std::string& name) {
-      return state_.holdings.contains(SubscriptionId(name)) || !created_.emplace(name).second;
-    }));
+    return SubscriptionId(
+        unique_short_name(prefix + std::string(product.text()), Symbol::length_max, [&](const std::string& name) {
+          return state_.holdings.contains(SubscriptionId(name)) || !created_.emplace(name).second;
+        }));
   }
 
-  void retire(const Member& member) {
+  void deactivate_and_close(const Member& member) {
     if (!member.is_retired()) {
       SubscriptionTerms terms = member.holding->terms;
       terms.active = false;
@@ -130,10 +131,11 @@ class Investing {
       updated.loss_limit.reset();
       out_(std::move(updated));
     }
-    reduce(member, ResizeKind::shrink, {});
+    request_reduction(member, ResizeKind::shrink, {});
   }
 
-  void sell() {
+  // The first step of a rebalance: reduces overweight subscriptions, and closes those that the plan has dropped.
+  void sell_overweight() {
     const Money spare = spare_cash();
     const Money owed = positive_part(row_.amount - spare);
     Money total = planned_equity() + spare - weighted_share(owed, sale_cost_allowance);
@@ -150,45 +152,46 @@ class Investing {
     if (plan_covers_debts)
       for (Money* amount : {&total, &movable}) *amount -= outside_fees;
     // An inactive part may hold more than its weight. Its excess cannot be moved, so the other targets are scaled down.
-    const Money level = weighted_share(total, weights) > positive_part(movable)
-                            ? scaled(positive_part(movable), Ratio::whole(1), weights, Rounding::down)
-                            : total;
+    const Money equity_to_distribute = weighted_share(total, weights) > positive_part(movable)
+                                           ? scaled(positive_part(movable), Ratio::whole(1), weights, Rounding::down)
+                                           : total;
     for (Part& part : portfolio_.parts) {
-      const Money target = member_target(part, level);
+      const Money target = member_target(part, equity_to_distribute);
       for (Member& member : part.members) {
         if (member.is_dropped()) {
-          retire(member);
+          deactivate_and_close(member);
         } else if (member.holding && !member.holding->terms.active) {
           unweighted.push_back(&member);
         } else if (member.holding && member.holding->source != delivery_source()) {
           if (member.is_listed) apply_terms(part, member);
-          reduce(member, ResizeKind::shrink, target);
+          request_reduction(member, ResizeKind::shrink, target);
         }
       }
     }
     for (const Member& other : portfolio_.others) {
       if (other.is_dropped())
-        retire(other);
+        deactivate_and_close(other);
       else
         unweighted.push_back(&other);
     }
-    if (owed > Money{} && !plan_covers_debts) trim(unweighted, positive_part(-movable));
+    if (owed > Money{} && !plan_covers_debts) sell_to_repay_debt(unweighted, positive_part(-movable));
   }
 
   // Subscriptions without a weight sell only to repay a debt. Each raises its own fees, plus a part of `missing` pro rata to
   // equity.
-  void trim(const std::vector<const Member*>& members, Money missing) {
+  void sell_to_repay_debt(const std::vector<const Member*>& members, Money missing) {
     Money total;
     for (const Member* member : members) total += positive_part(member->equity);
     for (const Member* member : members) {
-      const Money own = positive_part(member->equity);
-      reduce(*member, ResizeKind::trim, missing < total ? proportion_of(total - missing, own.units(), total.units()) : Money{});
+      const Money member_value = positive_part(member->equity);
+      request_reduction(*member, ResizeKind::trim,
+                        missing < total ? proportion_of(total - missing, member_value.units(), total.units()) : Money{});
     }
   }
 
   // Takes idle cash back from subscriptions to cover overdrawn free cash, as after a reversed deposit. Overweight subscriptions
   // give first, because the deposit went to them.
-  void recall() {
+  void recall_idle_cash() {
     Money missing = -whole_units(std::min(state_.unallotted - row_.reserved, Money{}), due_.minimum_unit).whole;
     const Money total = planned_equity() - missing;
     boost::container::flat_map<SubscriptionId, Money> recalled;
@@ -200,11 +203,12 @@ class Investing {
           const Stake& stake = member.holding->stake;
           const Money idle =
               free_cash(stake, stake.position, mark_of(state_, member.product), member.holding->terms.leverage_max);
-          Money& own = recalled[member.subscription];
-          const Money amount = std::min(missing, whole(std::min(idle, member.equity - target) - own));
-          own += amount;
+          Money& recalled_so_far = recalled[member.subscription];
+          const Money amount = std::min(missing, round_down_cash(std::min(idle, member.equity - target) - recalled_so_far));
+          recalled_so_far += amount;
           missing -= amount;
-          if (!only_surplus && own > Money{}) reduce(member, ResizeKind::release, member.equity - own);
+          if (!only_surplus && recalled_so_far > Money{})
+            request_reduction(member, ResizeKind::release, member.equity - recalled_so_far);
         }
       }
   }
@@ -224,7 +228,7 @@ class Investing {
                       moment_.now, after.same_open});
   }
 
-  // A rebalance divides the groups' pools again, together with the free cash.
+  // Distributes free cash among the underweight parts. A rebalance also redistributes the groups' cash pools.
   void invest() {
     const bool rebalances = due_.step == InvestmentStep::purchase;
     const Money spare = spare_cash();
@@ -236,27 +240,29 @@ class Investing {
         amount += pool;
       }
     boost::container::small_vector<WeightedPart, 8> shares;
-    const auto recycled = [&](const Part& part) { return rebalances && part.is_active ? whole(part.pool) : Money{}; };
+    const auto redistributed_pool = [&](const Part& part) {
+      return rebalances && part.is_active ? round_down_cash(part.pool) : Money{};
+    };
     for (const Part& part : portfolio_.parts) {
-      amount += recycled(part);
-      shares.push_back({part.is_active ? part.planned->weight : Ratio{}, part.equity - recycled(part)});
+      amount += redistributed_pool(part);
+      shares.push_back({part.is_active ? part.planned->weight : Ratio{}, part.equity - redistributed_pool(part)});
       cash.weight -= shares.back().weight;
       if (!part.is_active) cash.equity += part.equity;
     }
     shares.push_back(cash);
-    fill_by_weight({shares.data(), shares.size()}, whole(amount), due_.minimum_unit);
+    fill_by_weight({shares.data(), shares.size()}, round_down_cash(amount), due_.minimum_unit);
     for (const bool reducing : {true, false})  // reductions first, so that the pools never exceed the unallotted cash
       for (std::size_t i = 0; i < portfolio_.parts.size(); ++i) {
         Part& part = portfolio_.parts[i];
-        const Money change = shares[i].added - recycled(part);
+        const Money change = shares[i].added - redistributed_pool(part);
         if (part.is_active && reducing == (change < Money{}) && (change > Money{} || (rebalances && part.equity > Money{})))
           fund(part, change);
       }
     for (const Member& other : portfolio_.others)
-      if (due_.plan.name.empty() && has_position(other) && other.holding->terms.active) grow(other);
+      if (due_.plan.name.empty() && has_position(other) && other.holding->terms.active) request_increase(other);
   }
 
-  void grow(const Member& member) {
+  void request_increase(const Member& member) {
     resizes_.push_back({member.subscription, member.product, member.is_retired() ? ResizeKind::rejoin : ResizeKind::grow});
   }
 
@@ -278,14 +284,14 @@ class Investing {
     if (part.group)
       fund_slots(part, part.pool + amount);
     else
-      grow(part.members.front());
+      request_increase(part.members.front());
   }
 
   GroupId new_group_name(const Part& part) const {
     std::size_t longest = 0;
     for (const Member& member : part.members) longest = std::max(longest, member.product.text().size());
     const auto is_used = [&](const std::string& name) { return state_.groups.contains(GroupId(name)); };
-    return GroupId(fitting_name(part_name(part), Symbol::length_max - 1 - longest, is_used));
+    return GroupId(unique_short_name(part_name(part), Symbol::length_max - 1 - longest, is_used));
   }
 
   // Each slot has the same weight. The capital for free slots stays in the pool until a member opens a position.
@@ -298,13 +304,13 @@ class Investing {
       if (!holds_slot(member)) free_slots.equity += member.equity;
     }
     shares.push_back(free_slots);
-    fill_by_weight(shares, whole(pool), due_.minimum_unit);
+    fill_by_weight(shares, round_down_cash(pool), due_.minimum_unit);
     for (std::size_t i = 0; i < part.members.size(); ++i) {
       const Member& member = part.members[i];
       allot(member, shares[i].added);
       if (holds_slot(member) ? shares[i].added > Money{} || due_.step == InvestmentStep::purchase
                              : member.is_listed && member.is_active() && free_slots.weight > Ratio{})
-        grow(member);
+        request_increase(member);
     }
   }
 
@@ -330,7 +336,7 @@ void Investor::decide(const State&, const PlanFollowed& followed, const Moment& 
 void Investor::decide(const State& state, const InvestmentDue& due, Row row, const Moment& moment, Out<Events>& out) {
   const bool withdraws = state.withdrawal && !(due.step == InvestmentStep::recall && state.withdrawal->clearing);
   if (withdraws || state.closing || (due.step == InvestmentStep::sale && moment.since < moment.now)) return;
-  Investing(state, due, due.rows.at(row.index), moment, out).run();
+  PlanStepExecutor(state, due, due.rows.at(row.index), moment, out).run();
 }
 
 }  // namespace tally

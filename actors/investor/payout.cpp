@@ -16,7 +16,8 @@ namespace payout {
 namespace {
 
 // Takes `amount` from the investor's rounding buffer, drawing on each subscription's share in order of name.
-BufferAdjusted from_buffer(const Investor::State& state, const IdempotencyKey& key, const Moment& moment, Money amount) {
+BufferAdjusted draw_from_rounding_buffer(const Investor::State& state, const IdempotencyKey& key, const Moment& moment,
+                                         Money amount) {
   BufferAdjusted adjusted{key, InvestorId(moment.self), {}};
   for (const auto& [subscription, holding] : state.holdings) {
     const Money part = std::min(holding.buffer, amount);
@@ -27,29 +28,31 @@ BufferAdjusted from_buffer(const Investor::State& state, const IdempotencyKey& k
   return adjusted;
 }
 
-// The amounts that the subscriptions must still release. `payable` is already free, and `equity` caps the total. A first request
-// for more than the equity closes everything, because the positions may fetch more than their marks.
-std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Investor::Withdrawal& due, Money payable,
-                                         Money equity, bool capped, const Moment& moment) {
-  const Money equity_cap = whole_units(std::max(equity, Money{}), due.minimum_unit).whole;
-  const Money missing = (capped ? std::min(due.asked, equity_cap) : due.asked) - payable;
-  if (missing <= Money{} || due.requests >= Investor::withdrawal_requests_max) return {};
+// Plans how much cash each subscription must still release. `payable` is the cash that is already free. If `capped`, the total is
+// limited to `equity`. A first request is normally not capped, because the positions may sell for more than their marks.
+std::vector<WithdrawalRow> plan_cash_releases(const Investor::State& state, const Investor::Withdrawal& pending, Money payable,
+                                              Money equity, bool capped, const Moment& moment) {
+  const Money equity_cap = whole_units(std::max(equity, Money{}), pending.minimum_unit).whole;
+  const Money missing = (capped ? std::min(pending.asked, equity_cap) : pending.asked) - payable;
+  if (missing <= Money{} || pending.requests >= Investor::withdrawal_requests_max) return {};
   // A charge or a reversed deposit may have overdrawn the free cash, which the releases refill first.
-  const Money overdraft = pays_leavers(moment.rules) ? -withdrawable(state, due.minimum_unit, equity, true) : Money{};
-  return plan_withdrawal(state, missing + whole_units(std::max(overdraft, Money{}), due.minimum_unit).whole, due.minimum_unit);
+  const Money overdraft = pays_leavers(moment.rules) ? -withdrawable(state, pending.minimum_unit, equity, true) : Money{};
+  return plan_withdrawal(state, missing + whole_units(std::max(overdraft, Money{}), pending.minimum_unit).whole,
+                         pending.minimum_unit);
 }
 
 // Builds release requests that make subscriptions repay foreign currency debts. Before a subscription releases cash, it repays
 // any such debt that its remaining equity would not cover.
-std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Investor::Withdrawal& due, const Moment& moment) {
+std::vector<WithdrawalRow> plan_currency_repayments(const Investor::State& state, const Investor::Withdrawal& pending,
+                                                    const Moment& moment) {
   std::vector<WithdrawalRow> rows;
-  if (due.requests >= Investor::withdrawal_requests_max) return rows;
+  if (pending.requests >= Investor::withdrawal_requests_max) return rows;
   for (const auto& [subscription, holding] : state.holdings) {
     const Price mark = mark_of(state, holding.product);
-    Money amount = due.minimum_unit;
+    Money amount = pending.minimum_unit;
     if (pays_leavers(moment.rules) && state.closing)  // it may have kept cash for another subscription's debt
-      amount = std::max(amount, whole_units(equity(holding.stake, mark), due.minimum_unit).whole);
-    if (!due.exhausted.contains(subscription) && must_repay_currency(holding.stake, mark, amount))
+      amount = std::max(amount, whole_units(equity(holding.stake, mark), pending.minimum_unit).whole);
+    if (!pending.exhausted.contains(subscription) && must_repay_currency(holding.stake, mark, amount))
       rows.push_back({subscription, amount, mark});
   }
   return rows;
@@ -60,12 +63,13 @@ bool empties_buffer(const Investor::State& state, const Moment& moment) {
   return pays_fractions_at_closing(moment.rules) && state.closing && state.buffer > Money{};
 }
 
-Money payable_from(const Investor::State& state, const Investor::Withdrawal& due, Money equity, const Moment& moment) {
+Money payable_cash(const Investor::State& state, const Investor::Withdrawal& pending, Money equity, const Moment& moment) {
   std::optional<Investor::State> with_buffer_merged;
   if (empties_buffer(state, moment))
-    Investor::evolve(with_buffer_merged.emplace(state), from_buffer(state, due.key, moment, state.buffer));
-  const Money cash = withdrawable(with_buffer_merged ? *with_buffer_merged : state, due.minimum_unit, equity, due.immediate);
-  return whole_units(std::max(Money{}, cash), due.minimum_unit).whole;
+    Investor::evolve(with_buffer_merged.emplace(state), draw_from_rounding_buffer(state, pending.key, moment, state.buffer));
+  const Money cash =
+      withdrawable(with_buffer_merged ? *with_buffer_merged : state, pending.minimum_unit, equity, pending.immediate);
+  return whole_units(std::max(Money{}, cash), pending.minimum_unit).whole;
 }
 
 // Removes the prices from a repeated request. After a round of releases, each subscription has a newer price than the investor.
@@ -87,27 +91,28 @@ std::vector<Price> rates_by_row(const Investor::State& state, const std::vector<
   return rates;
 }
 
-PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& moment, bool raised = false) {
-  return {due.key, InvestorId(moment.self), due.asked, due.minimum_unit, due.immediate, false, raised};
+PayoutRequested clearance_request(const Investor::Withdrawal& pending, const Moment& moment, bool raised = false) {
+  return {pending.key, InvestorId(moment.self), pending.asked, pending.minimum_unit, pending.immediate, false, raised};
 }
 
 // Raises an alert when a delayed withdrawal is booked, because its command may have returned long ago. The Transfers entity does
 // this for the withdrawals that it tracks.
-void announce_untracked(const Investor::State& state, const Investor::Withdrawal& due, Money paid, const Moment& moment,
-                        Out<Investor::Events>& out) {
-  const bool is_tracked = state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(due.key);
-  if (!tracks_delayed_withdrawals(moment.rules) || !due.waited || is_tracked || paid == Money{}) return;
+void alert_untracked_withdrawal(const Investor::State& state, const Investor::Withdrawal& pending, Money paid,
+                                const Moment& moment, Out<Investor::Events>& out) {
+  const bool is_tracked =
+      state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(pending.key);
+  if (!tracks_delayed_withdrawals(moment.rules) || !pending.waited || is_tracked || paid == Money{}) return;
   const std::string name(moment.self.text());
   out(AlertTriggered{Code::WITHDRAWAL_BOOKED, Severity::info, name,
                      "A withdrawal of " + recorded_money_text(paid) + " by " + name + " is booked (key " +
-                         std::string(due.key.text()) + "). Send the money, unless you already have.",
+                         std::string(pending.key.text()) + "). Send the money, unless you already have.",
                      moment.now});
 }
 
-// Explains why a payout is less than requested although equity remains. Empty if no equity remains.
-std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& due, Money paid, Money held_back) {
+// Explains why a payout is less than requested although equity remains. Returns an empty string if no equity remains.
+std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& pending, Money paid, Money held_back) {
   // The free cash, the buffer and each subscription may keep a fraction of the minimum unit.
-  const Money fractions = Money::from_units(due.minimum_unit.units() * static_cast<Int128>(state.holdings.size() + 2));
+  const Money fractions = Money::from_units(pending.minimum_unit.units() * static_cast<Int128>(state.holdings.size() + 2));
   Money rest = virtual_capital(state) - paid;
   std::string causes;
   const auto explain = [&](Money amount, const char* cause) {
@@ -118,91 +123,94 @@ std::string shortage_cause(const Investor::State& state, const Investor::Withdra
   explain(held_back, "A part of the equity is held back.");
   explain(receivables(state), "A part of the equity is income that has not been paid yet.");
   explain(currency_reserve(state), "A part of the equity must cover a debt in another currency.");
-  explain(rest, due.immediate ? "A position could not be sold, or its proceeds could not be released."
-                              : "The free cash has fallen since the request.");
+  explain(rest, pending.immediate ? "A position could not be sold, or its proceeds could not be released."
+                                  : "The free cash has fallen since the request.");
   return causes;
 }
 
 // Raises an alert if less was paid than requested. Account closures and loss limits are exempt, as they request no fixed amount.
-void report_reduction(const Investor::State& state, const Investor::Withdrawal& due, Money paid, Money held_back,
+void report_reduction(const Investor::State& state, const Investor::Withdrawal& pending, Money paid, Money held_back,
                       const Moment& moment, Out<Investor::Events>& out) {
-  const bool closes = state.closing && state.closing->key == due.key;
-  if (!reports_reduced_payouts(moment.rules) || paid == due.asked || closes || is_loss_limit_withdrawal(due.key)) return;
+  const bool closes = state.closing && state.closing->key == pending.key;
+  if (!reports_reduced_payouts(moment.rules) || paid == pending.asked || closes || is_loss_limit_withdrawal(pending.key)) return;
   const std::string name(moment.self.text());
-  const std::string cause = shortage_cause(state, due, paid, held_back);
+  const std::string cause = shortage_cause(state, pending, paid, held_back);
   out(AlertTriggered{Code::WITHDRAWAL_REDUCED, cause.empty() ? Severity::info : Severity::warning, name,
                      "A withdrawal by " + name + " paid " + recorded_money_text(paid) + " of the " +
-                         recorded_money_text(due.asked) + " requested." +
+                         recorded_money_text(pending.asked) + " requested." +
                          (cause.empty() ? " No equity remains." : cause + " The rest needs a new withdrawal."),
                      moment.now});
 }
 
-void start_queued(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
-  if (state.queued) out(clearance_for(*state.queued, moment));
+void start_queued_withdrawal(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
+  if (state.queued) out(clearance_request(*state.queued, moment));
 }
 
 }  // namespace
 
-void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, Money paid, bool immediate, const Moment& moment,
-         Out<Investor::Events>& out) {
+void pay(const Investor::State& state, const IdempotencyKey& key, Money requested, Money paid, bool immediate,
+         const Moment& moment, Out<Investor::Events>& out) {
   const InvestorId self(moment.self);
   const Money cash = state.unallotted - state.payable - (immediate ? Money{} : pooled_cash(state));
   if (empties_buffer(state, moment))
-    out(from_buffer(state, key, moment, state.buffer));
+    out(draw_from_rounding_buffer(state, key, moment, state.buffer));
   else if (paid > Money{} && paid > cash)
-    out(from_buffer(state, key, moment, paid - cash));
+    out(draw_from_rounding_buffer(state, key, moment, paid - cash));
   if (paid > Money{}) out(InvestorLedgerUpdated{key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
-  out(WithdrawalSettled{key, self, asked, paid, immediate, moment.now});
+  out(WithdrawalSettled{key, self, requested, paid, immediate, moment.now});
 }
 
 void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal, Money paid, const Moment& moment,
             Out<Investor::Events>& out) {
   pay(state, withdrawal.key, withdrawal.asked, paid, withdrawal.immediate, moment, out);
-  announce_untracked(state, withdrawal, paid, moment, out);
-  start_queued(state, moment, out);
+  alert_untracked_withdrawal(state, withdrawal, paid, moment, out);
+  start_queued_withdrawal(state, moment, out);
 }
 
 }  // namespace payout
 
 void Investor::decide(const State& state, const CapitalReleased&, const Moment& moment, Out<Events>& out) {
   if (!state.withdrawal || !state.withdrawal->awaited.empty() || state.withdrawal->clearing) return;
-  const Withdrawal& due = *state.withdrawal;
-  if (clears_payouts(moment.rules)) return out(payout::clearance_for(due, moment));
-  const Money payable = std::max(Money{}, withdrawable(state, due.minimum_unit));
+  const Withdrawal& pending = *state.withdrawal;
+  if (clears_payouts(moment.rules)) return out(payout::clearance_request(pending, moment));
+  const Money payable = std::max(Money{}, withdrawable(state, pending.minimum_unit));
   if (sells_again_for_payout(moment.rules))
-    if (auto rows = payout::rows_to_raise(state, due, payable, virtual_capital(state), true, moment); !rows.empty())
-      return out(payout::without_marks({due.key, InvestorId(moment.self), due.asked, std::move(rows), due.minimum_unit, {}}));
-  payout::pay(state, due.key, due.asked, std::min(due.asked, payable), true, moment, out);
+    if (auto rows = payout::plan_cash_releases(state, pending, payable, virtual_capital(state), true, moment); !rows.empty())
+      return out(payout::without_marks(
+          {pending.key, InvestorId(moment.self), pending.asked, std::move(rows), pending.minimum_unit, {}}));
+  payout::pay(state, pending.key, pending.asked, std::min(pending.asked, payable), true, moment, out);
 }
 
 void Investor::decide(const State& state, const PayoutCleared& cleared, const Moment& moment, Out<Events>& out) {
   if (!state.withdrawal || !state.withdrawal->clearing || state.withdrawal->key != cleared.key) return;
-  const Withdrawal& due = *state.withdrawal;
-  if (moment.since < moment.now) return out(payout::clearance_for(due, moment));  // a queued clearance may be stale
+  const Withdrawal& pending = *state.withdrawal;
+  if (moment.since < moment.now) return out(payout::clearance_request(pending, moment));  // a queued clearance may be stale
 
   const Money equity = virtual_capital(state) - cleared.held_back;
-  const Money payable = payout::payable_from(state, due, equity, moment);
-  const Money covered =
-      guards_currency_debts(moment.rules) ? payout::payable_from(state, due, equity - currency_reserve(state), moment) : payable;
-  const bool first = due.requests == 0;
+  const Money payable = payout::payable_cash(state, pending, equity, moment);
+  const Money covered = guards_currency_debts(moment.rules)
+                            ? payout::payable_cash(state, pending, equity - currency_reserve(state), moment)
+                            : payable;
+  const bool first = pending.requests == 0;
   std::vector<WithdrawalRow> rows;
-  if (due.immediate)
-    rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{}, moment);
+  if (pending.immediate)
+    rows = payout::plan_cash_releases(state, pending, payable, equity - receivables(state), !first || cleared.held_back > Money{},
+                                      moment);
   // A departing investor must repay currency debts, or the others would bear the exchange rate risk. Held-back equity does not
   // count as cover.
   const bool lacks_cover = virtual_capital(state) < receivables(state) || (cleared.held_back > Money{} && payable == Money{});
   const bool leaves_debt = pays_leavers(moment.rules) && state.closing && lacks_cover;
-  if (due.immediate && rows.empty() && (leaves_debt || covered < std::min(due.asked, payable)))
-    rows = payout::rows_to_repay(state, due, moment);
-  if (rows.empty() && cleared.sales_only) return out(payout::clearance_for(due, moment, true));
+  if (pending.immediate && rows.empty() && (leaves_debt || covered < std::min(pending.asked, payable)))
+    rows = payout::plan_currency_repayments(state, pending, moment);
+  if (rows.empty() && cleared.sales_only) return out(payout::clearance_request(pending, moment, true));
   if (rows.empty()) {
-    const Money paid = std::min(due.asked, covered);
-    payout::report_reduction(state, due, paid, cleared.held_back, moment, out);
-    return payout::settle(state, due, paid, moment, out);
+    const Money paid = std::min(pending.asked, covered);
+    payout::report_reduction(state, pending, paid, cleared.held_back, moment, out);
+    return payout::settle(state, pending, paid, moment, out);
   }
-  WithdrawalRequested request{due.key, cleared.investor, due.asked, std::move(rows), due.minimum_unit, moment.now};
+  WithdrawalRequested request{pending.key, cleared.investor, pending.asked, std::move(rows), pending.minimum_unit, moment.now};
   request.rates = payout::rates_by_row(state, request.rows);
-  out(first || due.waited ? std::move(request) : payout::without_marks(std::move(request)));
+  out(first || pending.waited ? std::move(request) : payout::without_marks(std::move(request)));
 }
 
 void Investor::decide(const State& state, const PayoutHeld& held, const Moment& moment, Out<Events>& out) {
@@ -213,11 +221,11 @@ void Investor::decide(const State& state, const PayoutHeld& held, const Moment& 
   }
   if (held.action != PayoutHoldAction::deny) return;
   out(CommandDenied{held.key, held.rule, held.reason});
-  if (!state.withdrawal) payout::start_queued(state, moment, out);
+  if (!state.withdrawal) payout::start_queued_withdrawal(state, moment, out);
 }
 
 void Investor::decide(const State& state, const LossLimitClosed&, const Moment& moment, Out<Events>& out) {
-  if (!state.withdrawal) payout::start_queued(state, moment, out);
+  if (!state.withdrawal) payout::start_queued_withdrawal(state, moment, out);
 }
 
 }  // namespace tally

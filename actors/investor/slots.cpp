@@ -29,29 +29,30 @@ std::optional<GroupId> group_of_deadline(std::string_view name) {
   return GroupId(name.substr(group_deadline_prefix.size()));
 }
 
-struct GroupSurvey {
+struct GroupCapacity {
   std::int64_t slots_in_use = 0;
   std::vector<ProductId> exiting;
-  Money usable;  // the part of the pool that may be allotted
+  Money usable_cash;  // the part of the pool that may be allotted
 };
 
-// The pool first covers the fees and slippage that overdrew members without leverage, and whatever else the investor owes.
-GroupSurvey survey_group(const Investor::State& state, GroupId name) {
-  GroupSurvey survey;
+// Counts a group's occupied slots and usable cash. The pool must first cover the investor's debts, including unleveraged members
+// that fees and slippage have overdrawn.
+GroupCapacity capacity_of_group(const Investor::State& state, GroupId name) {
+  GroupCapacity capacity;
   Money pool = state.groups.at(name).pool;
   Money unclaimed = state.unallotted - state.payable - (state.withdrawal ? state.withdrawal->asked : Money{});
   for (const auto& [subscription, holding] : state.holdings) {
     unclaimed -= investor_checks::debt_of(state, holding) + investor_checks::unfunded_delivery(state, holding);
     if (holding.group != name) continue;
     const bool in_use = holding.slot == SlotStatus::held || holding.slot == SlotStatus::exiting;
-    survey.slots_in_use += in_use && holding.is_member_of(name) ? 1 : 0;
-    if (holding.slot == SlotStatus::exiting) survey.exiting.push_back(holding.product);
+    capacity.slots_in_use += in_use && holding.is_member_of(name) ? 1 : 0;
+    if (holding.slot == SlotStatus::exiting) capacity.exiting.push_back(holding.product);
     const Stake& stake = holding.stake;
     const bool may_borrow = stake.position != Quantity{} && holding.terms.leverage_max > Ratio::whole(1);
     if (!may_borrow) pool += std::min(stake.cash + (stake.foreign ? converted(stake, stake.foreign->cash) : Money{}), Money{});
   }
-  survey.usable = std::max(std::min(pool, unclaimed), Money{});
-  return survey;
+  capacity.usable_cash = std::max(std::min(pool, unclaimed), Money{});
+  return capacity;
 }
 
 Money equal_share(Money amount, std::int64_t parts, Money unit) {
@@ -63,28 +64,29 @@ Money member_equity(const Investor::State& state, SubscriptionId member) {
   return equity(holding.stake, mark_of(state, holding.product));
 }
 
-// Grants the `entries` oldest requests and refuses the others. A member may still own receivables or foreign cash, or have a
-// debt.
-void assign_slots(const Investor::State& state, GroupId name, std::int64_t entries, Money usable, const Moment& moment,
+// Grants the oldest `grant_count` slot requests and refuses the others. Equity that a member already has (receivables, foreign
+// cash or a debt) counts towards its capital.
+void assign_slots(const Investor::State& state, GroupId name, std::int64_t grant_count, Money usable_cash, const Moment& moment,
                   Out<Investor::Events>& out) {
   const Investor::Group& group = state.groups.at(name);
   const InvestorId self(moment.self);
   const Money unit = group.minimum_unit;
-  Money cash = usable;
-  for (std::int64_t i = 0; i < entries; ++i)
+  Money cash = usable_cash;
+  for (std::int64_t i = 0; i < grant_count; ++i)
     cash += std::max(member_equity(state, group.requests[static_cast<std::size_t>(i)].subscription), Money{});
   const Money capital = std::min(equal_share(group_equity(state, name), group.slots, unit),
-                                 equal_share(cash, std::max<std::int64_t>(entries, 1), unit));
+                                 equal_share(cash, std::max<std::int64_t>(grant_count, 1), unit));
   Money pool_remaining = whole_units(group.pool, unit).whole;
   for (const auto& [member, number] : group.requests) {
-    const bool granted = entries-- > 0;
+    const bool granted = grant_count-- > 0;
     const Money existing_equity = member_equity(state, member);
-    const Money allotment_max = std::min(pool_remaining, whole_units(usable - std::min(existing_equity, Money{}), unit).whole);
+    const Money allotment_max =
+        std::min(pool_remaining, whole_units(usable_cash - std::min(existing_equity, Money{}), unit).whole);
     const Money amount =
         granted ? std::clamp(whole_units(capital - existing_equity, unit).whole, Money{}, std::max(allotment_max, Money{}))
                 : Money{};
     pool_remaining -= amount;
-    usable -= std::max(amount + std::min(existing_equity, Money{}), Money{});
+    usable_cash -= std::max(amount + std::min(existing_equity, Money{}), Money{});
     if (amount > Money{})
       out(CapitalAllotted{IdempotencyKey("slot-" + std::to_string(number)), self, member, amount, moment.now});
     const Investor::Holding& holding = state.holdings.at(member);
@@ -106,13 +108,13 @@ Time exit_wait_end(const Investor::State& state, const Investor::Group& group, P
 }
 
 // Whether every slot is held by an exit whose product has had no price since the requests were made.
-bool has_only_ended_slots(const Investor::State& state, const Investor::Group& group, const GroupSurvey& survey) {
-  const auto has_ended = [&](ProductId product) {
+bool are_all_slots_stuck(const Investor::State& state, const Investor::Group& group, const GroupCapacity& capacity) {
+  const auto has_no_new_price = [&](ProductId product) {
     const auto priced = state.priced_at.find(product);
     return priced == state.priced_at.end() || priced->second <= *group.window_end;
   };
-  return group.timing.exit_wait_ms >= GroupTiming{}.exit_wait_ms && survey.slots_in_use >= group.slots &&
-         std::ranges::count_if(survey.exiting, has_ended) >= survey.slots_in_use;
+  return group.timing.exit_wait_ms >= GroupTiming{}.exit_wait_ms && capacity.slots_in_use >= group.slots &&
+         std::ranges::count_if(capacity.exiting, has_no_new_price) >= capacity.slots_in_use;
 }
 
 AlertTriggered unfilled_exit_alert(GroupId name, ProductId product, bool entries_wait, const Moment& moment) {
@@ -123,7 +125,7 @@ AlertTriggered unfilled_exit_alert(GroupId name, ProductId product, bool entries
           moment.now};
 }
 
-void forget_request(Investor::Group& group, SubscriptionId member) {
+void remove_slot_request(Investor::Group& group, SubscriptionId member) {
   std::erase_if(group.requests, [&](const Investor::SlotRequest& request) { return request.subscription == member; });
   if (!group.requests.empty()) return;
   group.window_end.reset();
@@ -159,23 +161,24 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
       survives_clock_setback(moment.rules) && *group.window_end - moment.now > group.timing.window_ms * ns_per_ms;
   if (moment.now < *group.window_end && !clock_set_back) return;  // the deadline belongs to earlier requests
 
-  const GroupSurvey survey = survey_group(state, *name);
+  const GroupCapacity capacity = capacity_of_group(state, *name);
   const auto requests = static_cast<std::int64_t>(group.requests.size());
-  const std::int64_t entries = std::clamp<std::int64_t>(group.slots - survey.slots_in_use, 0, requests);
-  const bool suffices = entries == requests && equal_share(survey.usable, requests, group.minimum_unit) >=
-                                                   equal_share(group_equity(state, *name), group.slots, group.minimum_unit);
+  const std::int64_t grant_count = std::clamp<std::int64_t>(group.slots - capacity.slots_in_use, 0, requests);
+  const bool has_slots_and_cash =
+      grant_count == requests && equal_share(capacity.usable_cash, requests, group.minimum_unit) >=
+                                     equal_share(group_equity(state, *name), group.slots, group.minimum_unit);
   if (group.same_open) out(group_deadline(*name, *group.window_end + closed_market_wait_ns, moment, same_open_deadline_prefix));
-  if (!suffices && !survey.exiting.empty() && !clock_set_back) {
+  if (!has_slots_and_cash && !capacity.exiting.empty() && !clock_set_back) {
     Time wait_end = moment.now;
-    for (const ProductId product : survey.exiting) wait_end = std::max(wait_end, exit_wait_end(state, group, product, moment));
+    for (const ProductId product : capacity.exiting) wait_end = std::max(wait_end, exit_wait_end(state, group, product, moment));
     if (moment.now < wait_end) return out(group_deadline(*name, wait_end, moment));
     if (groups_await_delayed_exits(moment.rules) && group.timing.exit_wait_ms > 0) {
-      const bool entries_wait = has_only_ended_slots(state, group, survey);
-      out(unfilled_exit_alert(*name, survey.exiting.front(), entries_wait, moment));
+      const bool entries_wait = are_all_slots_stuck(state, group, capacity);
+      out(unfilled_exit_alert(*name, capacity.exiting.front(), entries_wait, moment));
       if (entries_wait) return;
     }
   }
-  assign_slots(state, *name, entries, survey.usable, moment, out);
+  assign_slots(state, *name, grant_count, capacity.usable_cash, moment, out);
 }
 
 void Investor::evolve(State& state, const SlotUpdated& updated) {
@@ -185,14 +188,14 @@ void Investor::evolve(State& state, const SlotUpdated& updated) {
   holding.slot = updated.status;
   if (updated.mark != Price{}) state.marks[holding.product] = updated.mark;
   see_rate(holding.stake, updated.rate);
-  forget_request(group, updated.subscription);
+  remove_slot_request(group, updated.subscription);
   if (updated.status == SlotStatus::requested) group.requests.push_back({updated.subscription, updated.number});
 }
 
 void Investor::evolve(State& state, const SlotAssigned& assigned) {
   Holding& holding = state.holdings.at(assigned.subscription);
   holding.slot = assigned.granted ? SlotStatus::held : SlotStatus::free;
-  forget_request(state.groups.at(*holding.group), assigned.subscription);
+  remove_slot_request(state.groups.at(*holding.group), assigned.subscription);
 }
 
 void Investor::evolve(State& state, const DeadlineSet& set) {

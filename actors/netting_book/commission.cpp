@@ -12,7 +12,7 @@ namespace {
 constexpr Money proportional_fee_tolerance =
     Money::from_units(1'000'000'000);  // 1e-9 allows for the rounding of a percentage fee
 
-Money part_of_fee(Money fee, Money part, Money whole) {
+Money prorated_fee(Money fee, Money part, Money whole) {
   const Money size = proportion_of(abs(fee), part.units(), whole.units());
   return fee < Money{} ? -size : size;
 }
@@ -25,15 +25,15 @@ class FillRounding {
 
   Money total() const { return total_; }
 
-  Money take_share(Money traded) {
+  Money allocate_next(Money traded) {
     if (total_ == Money{}) return {};
-    const Money before = part_of_fee(total_, taken_, abs(cost_));
-    taken_ += traded;
-    return part_of_fee(total_, taken_, abs(cost_)) - before;
+    const Money before = prorated_fee(total_, allocated_notional_, abs(cost_));
+    allocated_notional_ += traded;
+    return prorated_fee(total_, allocated_notional_, abs(cost_)) - before;
   }
 
  private:
-  Money cost_, total_, taken_;
+  Money cost_, total_, allocated_notional_;
 };
 
 }  // namespace
@@ -47,7 +47,7 @@ void record_costs(Batch& batch, const FillSplit& split) {
     while (batch.members.at(member_index).wish.intent != row.intent) ++member_index;
     const Money traded = abs(row.cash + row.residual + row.fee);
     batch.costs[member_index].notional += traded;
-    batch.costs[member_index].fee += row.fee - rounding.take_share(traded);
+    batch.costs[member_index].fee += row.fee - rounding.allocate_next(traded);
     batch.cost.notional += traded;
   }
   batch.cost.fee += split.fee - rounding.total();
@@ -62,17 +62,17 @@ bool reallocate_commission(const Batch& batch, const OrderFilled& fill, std::spa
   FillRounding rounding(batch, fill.last_price, fill.change());
   const Money commission = fill.fee - rounding.total();
   const FilledCost order{batch.cost.notional + traded(fill.last_quantity), batch.cost.fee + commission};
-  if (abs(commission - part_of_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_fee_tolerance)
+  if (abs(commission - prorated_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_fee_tolerance)
     return false;
 
-  // Differences of running shares add up to the whole exactly.
-  FilledCost before;
+  // Each share is the difference of two cumulative amounts, so the rounded shares add up to the total exactly.
+  FilledCost cumulative;
   for (std::size_t i = 0; i < lots.size(); ++i) {
     const Money member_notional = traded(quantity_of(lots[i], batch.lot));
-    before.notional += batch.costs[i].notional + member_notional;
-    const Money running = part_of_fee(order.fee, before.notional, order.notional);
-    fees[i] = running - before.fee - batch.costs[i].fee + rounding.take_share(member_notional);
-    before.fee = running;
+    cumulative.notional += batch.costs[i].notional + member_notional;
+    const Money running = prorated_fee(order.fee, cumulative.notional, order.notional);
+    fees[i] = running - cumulative.fee - batch.costs[i].fee + rounding.allocate_next(member_notional);
+    cumulative.fee = running;
   }
   return true;
 }

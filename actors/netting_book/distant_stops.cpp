@@ -1,3 +1,4 @@
+// Defers protective stops that the broker has rejected as too far from the price, and sends them again later.
 #include "actors/netting_book/distant_stops.hpp"
 
 #include <algorithm>
@@ -10,7 +11,8 @@
 namespace tally::netting {
 namespace {
 
-// A band may follow an average price, so it can reach the level while the price stands still.
+// A deferral also ends after this time. The broker's allowed price band may follow a moving average, so it can come to include
+// the stop level even if the price does not move.
 constexpr std::int64_t deferral_ns = 900 * ns_per_s;
 constexpr int approach_divisor = 100;  // a move of 1 % towards the level ends the deferral
 

@@ -12,22 +12,22 @@
 namespace tally::netting {
 namespace {
 
-// A subscription retries an exit within this much open-market time. Otherwise a newer signal has cancelled the exit.
+// A subscription retries an exit within this much open-market time. If it does not, a newer signal has cancelled the exit.
 constexpr std::int64_t exit_retry_ns_max = 180 * ns_per_s;
 constexpr std::int64_t halted_exit_retry_ns_max = 1'020 * ns_per_s;
 
 constexpr const char* hold_deadline = "hold";
 
-struct ExitPart {
-  std::uint64_t age = 0;
+struct MatchedExit {
+  std::uint64_t age = 0;  // the exit's sequence number. Lower is older
   SubscriptionId subscription{};
   Quantity size{};                 // > 0
-  const Member* member = nullptr;  // null between two attempts
+  const Member* member = nullptr;  // null while the exit waits for a retry
   const Batch* batch = nullptr;    // null if it is in no batch
 };
 
 // The exit part of an intent's unfilled quantity `rest`. An intent's exit is filled before its entry, and returned after it.
-Quantity exit_within(const Member& member, Quantity rest) {
+Quantity unfilled_exit_quantity(const Member& member, Quantity rest) {
   return abs(rest) > abs(member.wish.open) ? rest - member.wish.open : Quantity{};
 }
 
@@ -36,10 +36,11 @@ bool is_still_retried(const NettingBook::State& state, const NettingBook::Return
   return open_time_between(exit.tried_at, now, state.closure) <= (halted ? halted_exit_retry_ns_max : exit_retry_ns_max);
 }
 
-std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
-  std::vector<ExitPart> parts;
+// Matches the drift with the exits in its direction, oldest first, and returns the matched quantity of each exit.
+std::vector<MatchedExit> matched_exits(const NettingBook::State& state, Time now) {
+  std::vector<MatchedExit> parts;
   if (state.drift == Quantity{} || state.lot == Quantity{} || !state.base_currency.empty()) return parts;
-  const auto add = [&](ExitPart part) {
+  const auto add = [&](MatchedExit part) {
     if (sign(part.size) != sign(state.drift)) return;
     part.size = abs(part.size);
     parts.push_back(part);
@@ -49,20 +50,20 @@ std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
   for (const Batch& batch : state.open)
     for (std::size_t i = 0; i < batch.members.size() && !batch.voided; ++i) {
       const Member& member = batch.members[i];
-      add({member.age, member.wish.intent.subscription, exit_within(member, unfilled(batch, i)), &member, &batch});
+      add({member.age, member.wish.intent.subscription, unfilled_exit_quantity(member, unfilled(batch, i)), &member, &batch});
     }
   std::set<SubscriptionId> exiting;  // a held part is retried only after the rest of its exit
-  for (const ExitPart& part : parts) exiting.insert(part.subscription);
+  for (const MatchedExit& part : parts) exiting.insert(part.subscription);
   for (const auto& [subscription, exit] : state.returned_exits)
     if (exiting.contains(subscription) || is_still_retried(state, exit, now)) add({exit.age, subscription, exit.quantity});
-  std::ranges::stable_sort(parts, {}, [](const ExitPart& part) { return std::pair(part.age, part.member != nullptr); });
+  std::ranges::stable_sort(parts, {}, [](const MatchedExit& part) { return std::pair(part.age, part.member != nullptr); });
   Quantity unmatched = abs(state.drift);
-  for (ExitPart& part : parts) {
+  for (MatchedExit& part : parts) {
     if (part.size > unmatched) part.size = Quantity::from_units(unmatched.units() - unmatched.units() % state.lot.units());
     if (part.size < state.lot) part.size = {};
     unmatched -= part.size;
   }
-  std::erase_if(parts, [](const ExitPart& part) { return part.size == Quantity{}; });
+  std::erase_if(parts, [](const MatchedExit& part) { return part.size == Quantity{}; });
   return parts;
 }
 
@@ -77,7 +78,7 @@ std::string held_exit_reason(const NettingBook::State& state) {
 
 std::vector<HeldExit> held_exits(const NettingBook::State& state, Time now) {
   std::vector<HeldExit> held;
-  for (const ExitPart& part : matched_exits(state, now)) {
+  for (const MatchedExit& part : matched_exits(state, now)) {
     if (held.empty() || held.back().subscription != part.subscription) held.push_back({part.subscription, {}});
     held.back().quantity += with_sign_of_drift(state, part.size);
   }
@@ -108,15 +109,15 @@ std::string assignment_command(const NettingBook::State& state, Time now) {
 
 bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment) {
   if (state.drift == Quantity{} || !holds_back_exits(moment.rules)) return false;
-  return std::ranges::count(matched_exits(state, moment.now), &batch, &ExitPart::batch) > 0;
+  return std::ranges::count(matched_exits(state, moment.now), &batch, &MatchedExit::batch) > 0;
 }
 
 std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& state, const Moment& moment, Output& out) {
   if (!holds_back_exits(moment.rules)) return std::nullopt;
-  const std::vector<ExitPart> parts = matched_exits(state, moment.now);
+  const std::vector<MatchedExit> parts = matched_exits(state, moment.now);
   if (parts.empty()) return std::nullopt;
   Quantity excess = abs(state.drift);
-  for (const ExitPart& part : parts) excess -= part.size;
+  for (const MatchedExit& part : parts) excess -= part.size;
   const std::string remedy = state.drift_cash && excess < state.lot
                                  ? "If it is, assign the trade with `" + assignment_command(state, moment.now) + "`."
                                  : "`tally status` shows how to book it.";
@@ -126,8 +127,8 @@ std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& stat
                            held_exit_reason(state) + ". " + remedy,
                        moment.now});
   std::map<const Member*, Quantity> sizes;
-  for (const ExitPart& part : parts) sizes[part.member] = part.size;
-  std::optional<NettingBook::State> after;
+  for (const MatchedExit& part : parts) sizes[part.member] = part.size;
+  std::optional<NettingBook::State> updated_state;
   const auto hold = [&](BatchKind kind, const NettingBook::Lane& lane, const RuleId& why, const std::string& reason) {
     IntentsReturned returned{{ProductId(moment.self), kind, 0}, why, reason, {}, lane.returns + 1, OrderCause::unassigned_trade};
     for (const Member& member : lane.waiting)
@@ -135,17 +136,17 @@ std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& stat
         returned.rows.push_back({member.wish.intent, member.wish.open + with_sign_of_drift(state, size->second)});
     if (returned.rows.empty()) return;
     std::ranges::sort(returned.rows, {}, &ReturnedRow::intent);
-    if (!after) after = state;
-    NettingBook::evolve(*after, returned);
+    if (!updated_state) updated_state = state;
+    NettingBook::evolve(*updated_state, returned);
     out(std::move(returned));
   };
   hold(BatchKind::shared, state.shared, drift_open, held_exit_reason(state));
   hold(BatchKind::withdrawal, state.withdrawals, given_back::order_unfilled, "DRIFT_OPEN: " + held_exit_reason(state));
-  if (!after) return after;
-  DeadlineSet lapse{{NettingBook::kind, moment.self}, hold_deadline, moment.now + exit_retry_ns_max + 1};
-  NettingBook::evolve(*after, lapse);
-  out(std::move(lapse));
-  return after;
+  if (!updated_state) return updated_state;
+  DeadlineSet hold_expiry{{NettingBook::kind, moment.self}, hold_deadline, moment.now + exit_retry_ns_max + 1};
+  NettingBook::evolve(*updated_state, hold_expiry);
+  out(std::move(hold_expiry));
+  return updated_state;
 }
 
 void record_exit_age(NettingBook::State& state, Member& created) {
@@ -157,7 +158,7 @@ void record_exit_age(NettingBook::State& state, Member& created) {
 
 // `tried_at` is unset if the quantity was held back instead of being ordered.
 void record_returned_exit(NettingBook::State& state, const Member& member, Quantity unfilled, std::optional<Time> tried_at) {
-  const Quantity quantity = exit_within(member, unfilled);
+  const Quantity quantity = unfilled_exit_quantity(member, unfilled);
   if (abs(quantity) < state.lot) return;
   NettingBook::ReturnedExit& exit = state.returned_exits[member.wish.intent.subscription];
   exit = {member.age, exit.quantity + quantity, tried_at.value_or(exit.tried_at), exit.held || !tried_at};

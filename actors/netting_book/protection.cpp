@@ -13,7 +13,7 @@ namespace {
 
 Quantity in_direction(Quantity quantity, Direction direction) { return direction.value > 0 ? quantity : -quantity; }
 
-Quantity unassigned_against(const NettingBook::State& state, Direction direction) {
+Quantity unassigned_reduction(const NettingBook::State& state, Direction direction) {
   return std::max(-in_direction(state.drift, direction), Quantity{});
 }
 
@@ -30,7 +30,7 @@ void for_each_open_intent(const NettingBook::State& state, bool with_waiting, co
 }
 
 // The part of `lots` that the venue accepts in one stop order.
-std::int64_t lots_that_may_rest(const NettingBook::State& state, std::int64_t lots, Price level) {
+std::int64_t stop_lots_within_venue_limits(const NettingBook::State& state, std::int64_t lots, Price level) {
   if (!state.bounds) return lots;
   const InstrumentReported& venue = *state.bounds;
   if (venue.quantity_max > Quantity{} && quantity_of(lots, state.lot) > venue.quantity_max)
@@ -49,15 +49,15 @@ void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, 
   std::int64_t weight = 0;
   for (const auto& [subscription, holder] : state.protection->holders) {
     if (!is_protected_by(state, holder, *wanted.stop)) continue;
-    Quantity kept = abs(holder.position);
+    Quantity not_exiting = abs(holder.position);
     if (const auto intent = intents.find(subscription); intent != intents.end())
-      kept += std::min(in_direction(intent->second, direction), Quantity{});
-    if (kept < state.lot) continue;
-    shares.push_back({whole_lots(kept, state.lot), 0, tie_of(wanted.level.text(), subscription.text())});
+      not_exiting += std::min(in_direction(intent->second, direction), Quantity{});
+    if (not_exiting < state.lot) continue;
+    shares.push_back({whole_lots(not_exiting, state.lot), 0, tie_of(wanted.level.text(), subscription.text())});
     weight += shares.back().weight;
     wanted.rows.push_back({{subscription, 0}, holder.investor, holder.source, {}, {}});
   }
-  const std::int64_t lots = lots_that_may_rest(state, std::min(weight, whole_lots(capacity, state.lot)), wanted.level);
+  const std::int64_t lots = stop_lots_within_venue_limits(state, std::min(weight, whole_lots(capacity, state.lot)), wanted.level);
   std::vector<std::int64_t> parts(shares.size());
   if (lots > 0) allot(shares, weight, lots, parts);
   for (std::size_t i = 0; i < parts.size(); ++i) wanted.rows[i].close = quantity_of(-direction.value * parts[i], state.lot);
@@ -66,7 +66,7 @@ void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, 
 }
 
 // Explains why the node watches a stop level itself. Investors see the text, so it omits broker messages and account totals.
-const char* why_watched(const NettingBook::State& state, const SourceStop& stop) {
+const char* why_not_at_broker(const NettingBook::State& state, const SourceStop& stop) {
   const StopBook& book = *state.protection;
   const StopOrder* order = open_stop_order(book, stop.source);
   const Direction direction = stop.terms.direction;
@@ -85,7 +85,7 @@ const char* why_watched(const NettingBook::State& state, const SourceStop& stop)
 }
 
 // Whether a stop was placed at the broker but is now missing, for a quantity that has no open exit either.
-bool is_lost(const NettingBook::State& state, const SourceStop& stop) {
+bool is_missing_at_broker(const NettingBook::State& state, const SourceStop& stop) {
   const StopBook& book = *state.protection;
   if (!stop.was_placed || stop.triggered) return false;
   if (!book.unsupported && !stop.deferred) return stop.unrested_since.has_value();
@@ -152,12 +152,12 @@ Quantity held_under(const NettingBook::State& state, const SourceStop& stop) {
 }
 
 Quantity net_position(const NettingBook::State& state, Direction direction) {
-  return std::max(in_direction(state.position, direction) - unassigned_against(state, direction), Quantity{});
+  return std::max(in_direction(state.position, direction) - unassigned_reduction(state, direction), Quantity{});
 }
 
 // Unassigned trades are deducted in full. They may have closed a protected position, even if unprotected ones could absorb them.
 Quantity stop_capacity(const NettingBook::State& state, Direction direction) {
-  Quantity sum = -unassigned_against(state, direction);
+  Quantity sum = -unassigned_reduction(state, direction);
   for (const SourceStop& stop : state.protection->stops)
     if (stop.terms.direction == direction && stop.terms.level) sum += held_under(state, stop);
   return std::clamp(sum, Quantity{}, net_position(state, direction));
@@ -207,7 +207,7 @@ std::vector<ProtectedPosition> protected_positions(const NettingBook::State& sta
   if (!state.protection) return rows;
   const StopBook& book = *state.protection;
   std::map<const SourceStop*, const char*> notes;
-  for (const SourceStop& stop : book.stops) notes[&stop] = netting::why_watched(state, stop);
+  for (const SourceStop& stop : book.stops) notes[&stop] = netting::why_not_at_broker(state, stop);
   for (const auto& [subscription, holder] : book.holders) {
     const SourceStop* stop = netting::find_stop(book, holder.source, netting::direction_held(state, holder));
     if (!stop) continue;
@@ -243,7 +243,8 @@ const char* why_exit_needs_node(const NettingBook::State& state) {
     const bool was_refused = book.refused_until != Time{} && book.refused_until == state.closure.opens_at;
     return was_refused ? "the broker refused to queue it" : "it waits behind a protective stop or another order";
   }
-  const bool any_lost = std::ranges::any_of(book.stops, [&](const SourceStop& stop) { return netting::is_lost(state, stop); });
+  const bool any_lost =
+      std::ranges::any_of(book.stops, [&](const SourceStop& stop) { return netting::is_missing_at_broker(state, stop); });
   return any_lost ? "a protective stop no longer rests at the broker" : nullptr;
 }
 

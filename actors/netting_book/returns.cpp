@@ -97,7 +97,7 @@ void give_back(const Batch& batch, const RuleId& why, std::string reason,
       std::move(to_resubmit));
 }
 
-// This function and the next return and detect a batch that contains a halted entry.
+// Returns a batch that contains a halted entry to its subscriptions. The other intents are resubmitted.
 void give_back_stopped(const Batch& batch, Returns& return_intents) {
   give_back(
       batch, given_back::openings_stopped, worded(return_intents.rules(), legacy::entries_stopped, "entry orders were halted"),

@@ -49,26 +49,26 @@ void StopGate::cancel(const StopOrder& order) {
   out_(CancelRequested{order.batch.id});
 }
 
-// Cancels the farthest stops of that direction until at most the quantity `room` rests.
-void StopGate::cancel_beyond(Direction direction, Quantity room) {
+// Cancels the stops of that direction that are farthest from the price, until their total quantity is at most `quantity_max`.
+void StopGate::cancel_beyond(Direction direction, Quantity quantity_max) {
   std::vector<const StopOrder*> orders;
   for (const StopOrder& order : book_.orders)
     if (order.direction() == direction && !is_cancelled(order)) orders.push_back(&order);
   std::ranges::stable_sort(orders, {},
                            [&](const StopOrder* order) { return direction.value > 0 ? -order->level : order->level; });
   for (const StopOrder* order : orders) {
-    room -= order->leaves();
-    if (room < Quantity{}) cancel(*order);
+    quantity_max -= order->leaves();
+    if (quantity_max < Quantity{}) cancel(*order);
   }
 }
 
-bool StopGate::exceeds_position(const Member& member) const {
+bool StopGate::exit_exceeds_position(const Member& member) const {
   const auto holder = book_.holders.find(member.wish.intent.subscription);
   return holder != book_.holders.end() && holder->second.stop_filled && member.wish.close != Quantity{} &&
          sign(holder->second.position + member.wish.close) == sign(member.wish.close);
 }
 
-bool StopGate::is_beyond_level(const Member& member) const {
+bool StopGate::enters_beyond_stop_level(const Member& member) const {
   const auto offered = book_.offered.find(member.wish.source);
   const Price price = book_.quote != Price{} ? book_.quote : state_.mark;
   if (member.wish.open == Quantity{} || offered == book_.offered.end() || price == Price{}) return false;
@@ -85,7 +85,7 @@ bool StopGate::opposes(const Member& member, const StopOrder& order) const {
 
 // The part of the intent that the stop order does not cover. After a conversion such as a stock split, the size of an older order
 // is unknown, so it is assumed to cover everything.
-Quantity StopGate::uncovered(const Member& member, const StopOrder& order) const {
+Quantity StopGate::quantity_not_covered(const Member& member, const StopOrder& order) const {
   const Quantity all = abs(tradable_part(member, state_.lot));
   const SubscriptionId owner = member.wish.intent.subscription;
   if (order.direction() != direction_reduced(member) || place_of(order.batch, {owner, 0}) == order.batch.members.size())
@@ -96,11 +96,11 @@ Quantity StopGate::uncovered(const Member& member, const StopOrder& order) const
 
 // The part of the intent that conflicts with no stop. An exit on the opposite side of a stop cannot sell anything twice, so it is
 // allowed once the stop's cancel has stalled.
-Quantity StopGate::free_part(const Member& member, const OpenIntents& before) const {
+Quantity StopGate::conflict_free_quantity(const Member& member, const OpenIntents& before) const {
   Quantity part = abs(tradable_part(member, state_.lot));
   for (const StopOrder& order : book_.orders) {
     if (opposes(member, order)) part = std::min(part, order.has_stalled() ? abs(member.wish.close) : Quantity{});
-    part = std::min(part, uncovered(member, order));
+    part = std::min(part, quantity_not_covered(member, order));
   }
   const Direction direction = direction_reduced(member);
   const Quantity resting = resting_for(book_, direction);
@@ -128,16 +128,17 @@ void StopGate::return_part(BatchKind lane, std::vector<Member>& members, const R
 
 void StopGate::return_refused(BatchKind lane, std::vector<Member>& members) {
   return_part(lane, members, given_back::ask_again, "a protective stop has reduced the position", {},
-              [&](const Member& member) { return exceeds_position(member) ? member.wanted() : Quantity{}; });
+              [&](const Member& member) { return exit_exceeds_position(member) ? member.wanted() : Quantity{}; });
   return_part(lane, members, Code::STOP_LEVEL_CROSSED, "the price is beyond the level of the protective stop", {},
-              [&](const Member& member) { return is_beyond_level(member) ? member.wish.open : Quantity{}; });
+              [&](const Member& member) { return enters_beyond_stop_level(member) ? member.wish.open : Quantity{}; });
   OpenIntents with_resting_entries = admitted_;
   return_part(lane, members, Code::STOP_CONFLICT,
               "a protective stop would have to be cancelled while this limit or stop entry waits. Use market entries", {},
               [&](const Member& member) {
                 if (member.entry == 0 || member.wish.close != Quantity{}) return Quantity{};
                 if (state_.entries.at(member.entry - 1).type == OrderType::market) return Quantity{};
-                if (free_part(member, with_resting_entries) < abs(tradable_part(member, state_.lot))) return member.wish.open;
+                if (conflict_free_quantity(member, with_resting_entries) < abs(tradable_part(member, state_.lot)))
+                  return member.wish.open;
                 with_resting_entries.add(member.wanted());
                 return Quantity{};
               });
@@ -149,7 +150,7 @@ void StopGate::cancel_conflicts(const std::vector<Member>& members) {
     const Quantity wanted = tradable_part(member, state_.lot);
     all.add(wanted);
     for (const StopOrder& order : book_.orders)
-      if (opposes(member, order) || uncovered(member, order) < abs(wanted)) cancel(order);
+      if (opposes(member, order) || quantity_not_covered(member, order) < abs(wanted)) cancel(order);
   }
   for (const Direction direction : {Direction{1}, Direction{-1}})
     cancel_beyond(direction, net_position(state_, direction) - all.against(direction));
@@ -166,8 +167,8 @@ void StopGate::hold_back_opposing(std::vector<Member>& members) const {
   }
 }
 
-// Whether this stop was restored and cancelled too often since the market closed. Each time, the exit that it made way for must
-// have ended unfilled.
+// Whether this stop was cancelled and placed again too often since the market closed. That happens each time a stop is cancelled
+// for an exit, and the exit then ends unfilled.
 bool StopGate::was_restored_too_often(const StopOrder& order) const {
   return std::ranges::count_if(book_.ended, [&](const StopOrder& ended) {
            return ended.source == order.source && ended.leaves() == order.leaves() && ended.batch.cancel_requested &&
@@ -175,6 +176,7 @@ bool StopGate::was_restored_too_often(const StopOrder& order) const {
          }) >= restorations_max;
 }
 
+// In a closed market, selects the exits for which stops may be cancelled, so that the broker can queue the exits for the open.
 std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const {
   const OpenIntents intents = open_intents(state_, false);
   for (const WantedStop& wanted : wanted_stops(state_)) {
@@ -194,10 +196,10 @@ void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   return_refused(lane, members);
   hold_back_opposing(members);
   if (book_.orders.empty()) return;
-  const bool is_open = can_trade_now(state_, moment_.now), queues = queues_exits(state_, moment_);
-  if (is_open) cancel_conflicts(members);
+  const bool is_market_open = can_trade_now(state_, moment_.now), queues = queues_exits(state_, moment_);
+  if (is_market_open) cancel_conflicts(members);
   if (queues) cancel_conflicts(exits_to_queue(members));
-  const bool ends_soon =
+  const bool cancel_in_flight =
       std::ranges::any_of(book_.orders, [&](const StopOrder& order) { return is_cancelled(order) && !order.has_stalled(); });
 
   std::ranges::stable_sort(members, {}, [](const Member& member) { return std::pair(member.age == 0, member.age); });
@@ -206,11 +208,12 @@ void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   std::vector<Member> passing;
   for (const Member& member : members) {
     Quantity part = tradable_part(member, state_.lot);
-    if (const Quantity allowed = free_part(member, passed); allowed < abs(part)) {
-      if ((is_open || queues) && ends_soon && lane == BatchKind::shared)
+    if (const Quantity allowed = conflict_free_quantity(member, passed); allowed < abs(part)) {
+      if ((is_market_open || queues) && cancel_in_flight && lane == BatchKind::shared)
         return members.clear();  // all wait for the cancel, so that they are still netted together
       part = quantity_of(sign(part) * whole_lots(std::min(allowed, abs(member.wish.close)), state_.lot), state_.lot);
-      if (!is_open || ends_soon || part == Quantity{} || is_below_venue_minimum(state_, abs(part), state_.mark)) continue;
+      if (!is_market_open || cancel_in_flight || part == Quantity{} || is_below_venue_minimum(state_, abs(part), state_.mark))
+        continue;
       covered[member.wish.intent] = member.wanted() - part;
     }
     passed.add(part);

@@ -37,8 +37,8 @@ class StopGate {
 
   void cancel(const StopOrder& order);
   bool is_cancelled(const StopOrder& order) const;
-  // Cancels the farthest stops of that direction until at most `room` rests.
-  void cancel_beyond(Direction direction, Quantity room);
+  // Cancels the farthest stops of that direction until at most `quantity_max` rests.
+  void cancel_beyond(Direction direction, Quantity quantity_max);
 
  private:
   void return_part(BatchKind lane, std::vector<Member>& members, const RuleId& why, const char* reason, OrderCause cause,
@@ -48,11 +48,11 @@ class StopGate {
   void hold_back_opposing(std::vector<Member>& members) const;
   bool was_restored_too_often(const StopOrder& order) const;
   std::vector<Member> exits_to_queue(std::vector<Member> members) const;
-  bool exceeds_position(const Member& member) const;
-  bool is_beyond_level(const Member& member) const;
+  bool exit_exceeds_position(const Member& member) const;
+  bool enters_beyond_stop_level(const Member& member) const;
   bool opposes(const Member& member, const StopOrder& order) const;
-  Quantity uncovered(const Member& member, const StopOrder& order) const;
-  Quantity free_part(const Member& member, const OpenIntents& before) const;
+  Quantity quantity_not_covered(const Member& member, const StopOrder& order) const;
+  Quantity conflict_free_quantity(const Member& member, const OpenIntents& before) const;
 
   const NettingBook::State& state_;
   const StopBook& book_;

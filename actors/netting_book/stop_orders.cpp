@@ -15,8 +15,8 @@ namespace tally {
 namespace netting {
 namespace {
 
-constexpr std::int64_t fill_gathering_ns = 5 * ns_per_s;  // so that an entry with many fills needs only one stop order
-constexpr std::int64_t stop_renewal_ns = 15 * ns_per_s;   // a broker may cancel for a split just before it reports the split
+constexpr std::int64_t fill_batching_delay_ns = 5 * ns_per_s;  // so that an entry with many fills needs only one stop order
+constexpr std::int64_t stop_renewal_ns = 15 * ns_per_s;        // a broker may cancel for a split just before it reports the split
 constexpr std::int64_t brief_retry_s_max = 30;
 constexpr std::int64_t refused_retry_s_max = 300;
 constexpr int split_like_drift_divisor = 50;
@@ -52,13 +52,13 @@ void emit_trigger(const NettingBook::State& state, StopTriggered trigger, std::u
 }
 
 // A large position drift without a reported trade may be a stock split that is not booked yet.
-bool may_hide_split(const NettingBook::State& state) {
+bool may_be_unbooked_split(const NettingBook::State& state) {
   return !state.drift_cash && abs(state.drift).units() > abs(state.position).units() / split_like_drift_divisor;
 }
 
 bool is_crossed_only_by_split(const NettingBook::State& state, const SourceStop& stop) {
   const Quantity at_broker = state.position + state.drift;
-  if (!may_hide_split(state) || sign(at_broker) != sign(state.position)) return false;
+  if (!may_be_unbooked_split(state) || sign(at_broker) != sign(state.position)) return false;
   const Money room = notional(state.mark, abs(at_broker)) - notional(*stop.terms.level, abs(state.position));
   return sign(room) == stop.terms.direction.value;
 }
@@ -66,7 +66,7 @@ bool is_crossed_only_by_split(const NettingBook::State& state, const SourceStop&
 // The time at which the node itself triggers a crossed stop. If the whole stop rests at the broker, the broker first gets
 // `order_stall_ns` to fill it. In a closed market the crossing price may be hours old, so this delay starts when the crossing was
 // noticed, which leaves time for a fill report.
-std::optional<Time> watched_trigger_time(const NettingBook::State& state, const SourceStop& stop, const Moment& moment) {
+std::optional<Time> local_trigger_time(const NettingBook::State& state, const SourceStop& stop, const Moment& moment) {
   const Time now = moment.now;
   if (!stop.crossed_at || stop.triggered || !level_of(state, stop.terms)) return std::nullopt;
   if (is_crossed_only_by_split(state, stop)) return std::nullopt;
@@ -91,24 +91,24 @@ class StopUpkeep {
     for (const WantedStop& wanted : wanted_stops(state_)) {
       const StopOrder* order = open_stop_order(book_, wanted.stop->source);
       if (!order && place(wanted)) {
-        if (wanted.stop->crossed_at) wake_at(moment_.now);
+        if (wanted.stop->crossed_at) schedule_check(moment_.now);
         continue;
       }
       if (order) resize(*order, wanted);
-      if (is_unrested(book_, wanted) != wanted.stop->unrested_since.has_value()) wake_at(moment_.now);
-      if (wanted.stop->crossed_at && !wanted.stop->noticed_at && queues_exits(state_, moment_)) wake_at(moment_.now);
-      if (const auto due = watched_trigger_time(state_, *wanted.stop, moment_); due && is_due_else_wake(*due)) any_crossed = true;
+      if (is_unrested(book_, wanted) != wanted.stop->unrested_since.has_value()) schedule_check(moment_.now);
+      if (wanted.stop->crossed_at && !wanted.stop->noticed_at && queues_exits(state_, moment_)) schedule_check(moment_.now);
+      if (const auto due = local_trigger_time(state_, *wanted.stop, moment_); due && is_due_or_schedule(*due)) any_crossed = true;
     }
     if (any_crossed) report_crossing();
-    if (has_queued_intents() && is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
-    return next_;
+    if (has_queued_intents() && is_closed(state_.closure, moment_.now)) schedule_check(state_.closure.opens_at);
+    return next_check_;
   }
 
  private:
-  void wake_at(Time at) { next_ = std::min(next_.value_or(at), at); }
+  void schedule_check(Time at) { next_check_ = std::min(next_check_.value_or(at), at); }
 
-  bool is_due_else_wake(Time at) {
-    if (at > moment_.now) wake_at(at);
+  bool is_due_or_schedule(Time at) {
+    if (at > moment_.now) schedule_check(at);
     return at <= moment_.now;
   }
 
@@ -116,14 +116,14 @@ class StopUpkeep {
 
   bool may_send(const SourceStop& stop) {
     if (stop.retry_at || (stop.crossed_at && stop.was_placed)) return false;
-    if (may_hide_split(state_)) return false;                                               // the old level could trigger at once
+    if (may_be_unbooked_split(state_)) return false;                                        // the old level could trigger at once
     const bool goes_first = stop.was_placed && takes_orders_while_closed(state_, moment_);  // the gate holds waiting intents back
     const Quantity opposing = (goes_first ? open_intents(state_, false) : intents_).along(stop.terms.direction);
     if (state_.bounds && state_.bounds->stop_blocks_opposite && opposing != Quantity{}) return false;
     if (state_.open.empty() || takes_orders_while_closed(state_, moment_)) return true;
     const Time since = std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now));
     const bool clock_set_back = moment_.now < since;
-    return clock_set_back || is_due_else_wake(since + fill_gathering_ns);
+    return clock_set_back || is_due_or_schedule(since + fill_batching_delay_ns);
   }
 
   bool place(const WantedStop& wanted) {
@@ -144,19 +144,20 @@ class StopUpkeep {
   void resize(const StopOrder& order, const WantedStop& wanted) {
     if (order.direction() != wanted.stop->terms.direction || order.leaves() == wanted.size) return;
     if (!order.rests() || wanted.stop->triggered || book_.unsupported || has_queued_intents() || !may_send(*wanted.stop)) return;
-    if (is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
+    if (is_closed(state_.closure, moment_.now)) schedule_check(state_.closure.opens_at);
     const bool grows = wanted.size > order.leaves();  // for example after a queued exit has ended unfilled
     if (can_trade_now(state_, moment_.now) || (grows && takes_orders_while_closed(state_, moment_))) gate_.cancel(order);
   }
 
   void report_crossing() {
-    const auto next_report_time = [&](Time asked, std::uint32_t asks) {
-      return time_after_open(asked, stop_back_off_ns(asks, brief_retry_s_max), std::span(&state_.closure, 1));
+    const auto next_report_time = [&](Time reported_at, std::uint32_t report_count) {
+      return time_after_open(reported_at, stop_back_off_ns(report_count, brief_retry_s_max), std::span(&state_.closure, 1));
     };
-    if (book_.asked_at && *book_.asked_at <= moment_.now && !is_due_else_wake(next_report_time(*book_.asked_at, book_.asks - 1)))
+    if (book_.asked_at && *book_.asked_at <= moment_.now &&
+        !is_due_or_schedule(next_report_time(*book_.asked_at, book_.asks - 1)))
       return;
     out_(StopLevelCrossed{book_.product, state_.mark, moment_.now});
-    wake_at(next_report_time(moment_.now, book_.asks));
+    schedule_check(next_report_time(moment_.now, book_.asks));
   }
 
   const NettingBook::State& state_;
@@ -167,7 +168,7 @@ class StopUpkeep {
   OpenIntents intents_;
   Quantity placed_{};
   std::uint64_t placements_ = 0;
-  std::optional<Time> next_{};
+  std::optional<Time> next_check_{};
 };
 
 }  // namespace
@@ -235,7 +236,8 @@ void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, 
   back_off_until(is_closure && is_closed(state.closure, moment.now) ? state.closure.opens_at : at, order, moment, out);
 }
 
-// Even an immediate renewal waits for a deadline, because that input carries the current price.
+// Schedules a new order for a stop that the broker cancelled. Even an immediate renewal waits for a deadline, because that input
+// carries the current price.
 void renew_stop(const NettingBook::State& state, const OrderCanceled& canceled, const Moment& moment, Output& out) {
   if (!stop_that_lost_order(state, canceled.batch)) return;
   const StopOrder& order = *find_stop_order(*state.protection, canceled.batch);
@@ -249,7 +251,7 @@ void NettingBook::decide(const State& state, const StopCrossingConfirmed& confir
   if (!state.protection || confirmed.price != state.mark) return;
   std::uint64_t number = state.protection->triggers;
   for (const SourceStop& stop : state.protection->stops) {
-    const auto due = netting::watched_trigger_time(state, stop, moment);
+    const auto due = netting::local_trigger_time(state, stop, moment);
     if (!due || *due > moment.now) continue;
     // Ignore a price from before the entry, unless the entry's timestamp is in the future and therefore wrong.
     if (state.mark_at < stop.terms.priced_at && stop.terms.priced_at <= moment.now) continue;

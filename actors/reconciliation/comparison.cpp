@@ -21,7 +21,7 @@ bool has_new_difference(const ReconciliationState& state, ProductId product, con
   return position.reported - position.ours != (open ? open->second.difference : Quantity{});
 }
 
-bool moved_during_request(const ReconciliationState& state) {
+bool has_inconclusive_position(const ReconciliationState& state) {
   return std::ranges::any_of(
       state.positions, [&](const auto& line) { return line.second.moved && has_new_difference(state, line.first, line.second); });
 }
@@ -56,7 +56,7 @@ void alert_drift(const ReconciliationState& state, ProductId product, const Comp
 }
 
 // The position changed during every attempt, so it is not yet known whether the difference is a drift.
-void alert_unsettled(const ReconciliationState& state, ProductId product, Time now, Output& out) {
+void alert_inconclusive(const ReconciliationState& state, ProductId product, Time now, Output& out) {
   out(AlertTriggered{Code::RECONCILIATION_UNSETTLED, Severity::warning, std::string(product.text()),
                      worded(state.rules, legacy::reconciliation_unsettled,
                             "Fills kept arriving during reconciliation, so the result for this product is inconclusive."),
@@ -84,8 +84,8 @@ void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& n
     if (!expected) continue;
     const Money difference = *balance.reported - *expected;
     if (abs(difference) < std::max(balance.minimum_unit, state.balance_rounding)) continue;
-    take_cash(state, {}, difference, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
-              {{}, {}, {}, difference}, new_drifts, now, out);
+    add_to_cash_drift(state, {}, difference, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
+                      {{}, {}, {}, difference}, new_drifts, now, out);
     if (difference < Money{})
       out(AlertTriggered{Code::FOREIGN_CASH_MISSING, Severity::critical, currency,
                          "The broker's cash balance is " + recorded_money_text(-difference) + " " + currency +
@@ -109,8 +109,8 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed
   BalanceResult result = compare_with_range(state.pending, difference->excess(), cash_tolerance(state));
   Money new_difference_amount = result.difference() - before;
   if (abs(new_difference_amount) < cash_tolerance(state) && result.difference() != Money{}) new_difference_amount = {};
-  take_cash(state, {}, new_difference_amount, {}, "the venue's balance is " + state.balance->text(),
-            {{}, {}, {}, new_difference_amount}, new_drifts, now, out);
+  add_to_cash_drift(state, {}, new_difference_amount, {}, "the venue's balance is " + state.balance->text(),
+                    {{}, {}, {}, new_difference_amount}, new_drifts, now, out);
   // The balance does not show a movement that the broker has reported, so the two cancel out.
   if (open && open->second.amount + new_difference_amount == Money{} && result.difference() != Money{})
     result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state));
@@ -126,8 +126,8 @@ void defer_cash_check(const ReconciliationState& state, std::uint64_t& new_drift
   if (!state.balance || !drift) return;
   if (const Money unexplained = unexplained_in(drift->second);
       detects_missing_cash(state.rules) && unexplained != drift->second.amount)
-    return take_cash(state, {}, -unexplained, {}, "cash movements that the broker reported", {{}, {}, {}, -unexplained},
-                     new_drifts, now, out);
+    return add_to_cash_drift(state, {}, -unexplained, {}, "cash movements that the broker reported", {{}, {}, {}, -unexplained},
+                             new_drifts, now, out);
   out(ended(*drift, DriftResolution::superseded,
             worded(state.rules, legacy::balance_deferred,
                    "A position drift is open. The cash balance is reconciled after that drift is resolved."),
@@ -156,26 +156,26 @@ std::optional<Money> excess_during_position_drifts(const ReconciliationState& st
 Money deficit_during_position_drifts(const ReconciliationState& state, Money accrued_fees, Time now, Boxed<CashRange>& range) {
   const std::optional<Money> excess = excess_during_position_drifts(state);
   if (!excess) return {};
-  const Money noise =
+  const Money tolerance =
       Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) + accrued_fees;
-  if (!lists_pending_transfers(state.rules)) return legacy_deficit_beside_drifts(state, *excess, noise, now);
-  const auto shortfall_from = [&](Money end) { return end - *excess < noise ? Money{} : end - *excess; };
+  if (!lists_pending_transfers(state.rules)) return legacy_deficit_beside_drifts(state, *excess, tolerance, now);
+  const auto shortfall_from = [&](Money end) { return end - *excess < tolerance ? Money{} : end - *excess; };
   if (!range) range.emplace().pending = state.pending.list();
-  if (match_transfers(range->pending, *excess, noise).match == BalanceMatch::none)
+  if (match_transfers(range->pending, *excess, tolerance).match == BalanceMatch::none)
     range->suspense = shortfall_from(high_end(range->pending));
   range->absent = shortfall_from({});
   return shortfall_from(low_end(range->pending));
 }
 
 // Reconciles positions and cash, and emits the drifts and the result. Returns whether the positions agree.
-bool compare(const ReconciliationState& state, const VenueStateFolded& report, const Moment& moment, Output& out) {
+bool reconcile_with_report(const ReconciliationState& state, const VenueStateFolded& report, const Moment& moment, Output& out) {
   std::uint64_t differences = 0;
   std::uint64_t new_drifts = 0;
   for (const auto& [product, position] : state.positions) {
     const Quantity difference = position.reported - position.ours;
     if (difference != Quantity{}) ++differences;
     if (position.moved && difference != Quantity{} && has_new_difference(state, product, position)) {
-      alert_unsettled(state, product, moment.now, out);
+      alert_inconclusive(state, product, moment.now, out);
       continue;
     }
     if (difference == Quantity{}) take_unknown_result(state, product, {}, {}, new_drifts, moment.now, out);
@@ -198,7 +198,7 @@ bool compare(const ReconciliationState& state, const VenueStateFolded& report, c
   if (books_remainders(state.rules)) due = due_remainders(state, cash && differences == 0);
   const bool skipped = proves_cash(state.rules) && state.balance && has_moved(state);
   Money unproven;
-  if (proves_cash(state.rules) && cash) unproven = range ? range->suspense : unproven_cash(state);
+  if (proves_cash(state.rules) && cash) unproven = range ? range->suspense : hidden_deficit_max(state);
   if (lists_pending_transfers(state.rules) && !range && state.pending.has_balance && !skipped)
     range = CashRange{.pending = state.pending.list(), .confirmed = state.pending.confirmed};
   const Money accrued_fees = std::clamp(report.notes.value_or({}).accrued_fees, Money{}, boundary::amount_max);
@@ -247,8 +247,8 @@ void Reconciliation::decide(const State& state, const VenueStateFolded& report, 
   if (!state.request || !state.request->asked || report.request != state.request->number) return;  // not for the current request
   if (!report.complete) return ask_later(state, moment, out);
   if (report.unverified && !state.sends_booked && sends_booked_positions(state.rules)) return ask_with_booked(state, moment, out);
-  if (moved_during_request(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
-  const bool clean = compare(state, report, moment, out);
+  if (has_inconclusive_position(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
+  const bool clean = reconcile_with_report(state, report, moment, out);
   if (may_predate_partial_report(state) || (clean && needs_balance_recheck(state)))
     ask(state, follow_up_cause(state), moment, out);
 }

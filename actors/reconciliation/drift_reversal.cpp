@@ -37,7 +37,7 @@ void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift
   std::uint64_t new_drifts = drift.shares.size();
   DriftFact fact{drift.origin.first_at, drift.origin.cash, drift.origin.trade, drift.origin.unexplained};
   if (drift.kind == DriftKind::cash)
-    return take_cash(state, drift.product, drift.amount, drift.currency, drift.cause, fact, new_drifts, now, out);
+    return add_to_cash_drift(state, drift.product, drift.amount, drift.currency, drift.cause, fact, new_drifts, now, out);
   const ComparedPosition& position = state.positions.at(drift.product);
   Quantity quantity;
   for (const AssignedShare& share : drift.shares) quantity += share.quantity;
@@ -51,8 +51,8 @@ void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift
   // If the assignment price differed from the broker's price, the difference became a cash drift. Reverse that too.
   const Money price_difference = *fact.cash + notional(drift.price, quantity, position.multiplier);
   if (abs(price_difference) >= state.minimum_unit)
-    take_cash(state, drift.product, -price_difference, position.currency, "an assignment at another price was reversed",
-              {fact.at}, new_drifts, now, out);
+    add_to_cash_drift(state, drift.product, -price_difference, position.currency, "an assignment at another price was reversed",
+                      {fact.at}, new_drifts, now, out);
 }
 
 }  // namespace

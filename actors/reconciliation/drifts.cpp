@@ -1,5 +1,5 @@
-// Opens, replaces and resolves drifts (reconciliation breaks). A drift never changes: a new value supersedes it under a new
-// number. `new_drifts` counts the drifts that the current decision has opened.
+// Opens, replaces and resolves drifts (reconciliation breaks). A drift is immutable, so a changed difference becomes a new drift
+// with a new number. `new_drifts` counts the drifts that the current decision has opened.
 #include "actors/reconciliation/drifts.hpp"
 
 #include <algorithm>
@@ -99,35 +99,36 @@ DriftFact trade_fact(const ReconciliationState& state, ProductId product, Quanti
 }
 
 // Sets a product's drift to a new value. Returns whether a new drift was opened.
-bool restate(const ReconciliationState& state, const Restatement& to, std::uint64_t& new_drifts, Time now, Output& out) {
-  const NumberedDrift* open = drift_of(state, to.kind, to.product);
-  if ((open ? open->second.difference : Quantity{}) == to.difference) return false;
-  const bool is_zero = to.difference == Quantity{};
+bool restate(const ReconciliationState& state, const Restatement& updated, std::uint64_t& new_drifts, Time now, Output& out) {
+  const NumberedDrift* open = drift_of(state, updated.kind, updated.product);
+  if ((open ? open->second.difference : Quantity{}) == updated.difference) return false;
+  const bool is_zero = updated.difference == Quantity{};
   if (open)
-    out(is_zero ? ended(*open, to.gone, to.gone_reason, now)
+    out(is_zero ? ended(*open, updated.resolution_if_zero, updated.reason_if_zero, now)
                 : ended(*open, DriftResolution::superseded, drift_replaced_reason(state), now));
   if (is_zero) return false;
-  DriftDetected drift{state.drift_count + ++new_drifts, to.kind, to.product, to.expected, to.reported, to.difference,
-                      playbook_of(state, to.kind),      now};
-  if (records_drift_causes(state.rules)) drift.cause = to.cause;
-  if (to.kind == DriftKind::position) drift.origin = origin_after(state, open, to.fact, now);
+  DriftDetected drift{
+      state.drift_count + ++new_drifts, updated.kind, updated.product, updated.expected, updated.reported, updated.difference,
+      playbook_of(state, updated.kind), now};
+  if (records_drift_causes(state.rules)) drift.cause = updated.cause;
+  if (updated.kind == DriftKind::position) drift.origin = origin_after(state, open, updated.fact, now);
   // The broker's position may have shown a trade before its list of fills did.
-  if (const auto held = state.positions.find(to.product);
-      drift.origin && !drift.origin->cash && held != state.positions.end() && held->second.unassigned == to.difference)
+  if (const auto held = state.positions.find(updated.product);
+      drift.origin && !drift.origin->cash && held != state.positions.end() && held->second.unassigned == updated.difference)
     drift.origin->cash = held->second.unassigned_cash;
   out(std::move(drift));
   return true;
 }
 
 // Adds `amount` to the cash drift of the product and currency.
-void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
-               const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
-  const bool is_known = cause != unknown_result_cause;
-  if ((amount == Money{} && is_known) || !records_drift_causes(state.rules)) return;  // older rules have no cash drifts
+void add_to_cash_drift(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
+                       const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
+  const bool is_amount_known = cause != unknown_result_cause;
+  if ((amount == Money{} && is_amount_known) || !records_drift_causes(state.rules)) return;  // older rules have no cash drifts
   const NumberedDrift* open = cash_drift_of(state, product, currency);
   const Money sum = amount + (open ? open->second.amount : Money{});
   const bool awaits_operator =
-      !is_known || (open && open->second.origin && has_unknown_result(*open->second.origin, currency, state.rules));
+      !is_amount_known || (open && open->second.origin && has_unknown_result(*open->second.origin, currency, state.rules));
   const bool ends = sum == Money{} && !awaits_operator;
   if (open)
     out(ends ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
@@ -144,13 +145,13 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
 }
 
 // Opens a placeholder cash drift if the broker's trades end a position drift with an unknown P&L. Returns whether it did.
-bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing, Money fee,
+bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing_trade, Money fee,
                          std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
   if (!tracks_unknown_results(state.rules) || state.balance || !open || !open->second.origin) return false;
   const DriftOrigin& origin = *open->second.origin;
-  if (origin.trade.empty() && closing.trade.empty()) return false;
-  take_cash(state, product, fee, {}, unknown_result_cause, {origin.first_at}, new_drifts, now, out);
+  if (origin.trade.empty() && closing_trade.trade.empty()) return false;
+  add_to_cash_drift(state, product, fee, {}, unknown_result_cause, {origin.first_at}, new_drifts, now, out);
   return true;
 }
 
@@ -162,15 +163,16 @@ void take_report(const ReconciliationState& state, const UnbookedReport& report,
   const Money round_trip_pnl = priced ? *open->second.origin->cash + *report.trade.cash : Money{};
   std::uint64_t new_drifts = 0;
   const Money fee = report.currency.empty() ? report.amount : Money{};
-  const bool took_fee = closes && !priced && take_unknown_result(state, report.product, report.trade, fee, new_drifts, now, out);
+  const bool fee_included =
+      closes && !priced && take_unknown_result(state, report.product, report.trade, fee, new_drifts, now, out);
   add_to_position_drift(state, report.product, report.quantity, report.cause, report.trade, new_drifts, now, out);
-  if (took_fee && report.currency.empty()) return;
+  if (fee_included && report.currency.empty()) return;
   const std::string traded_in = currency_of(state, report.product);
   if (report.currency != traded_in || round_trip_pnl == Money{})
-    take_cash(state, report.product, report.amount, report.currency, report.cause, report.movement, new_drifts, now, out);
+    add_to_cash_drift(state, report.product, report.amount, report.currency, report.cause, report.movement, new_drifts, now, out);
   if (round_trip_pnl != Money{})
-    take_cash(state, report.product, round_trip_pnl + (report.currency == traded_in ? report.amount : Money{}), traded_in,
-              report.cause, {open->second.origin->first_at}, new_drifts, now, out);
+    add_to_cash_drift(state, report.product, round_trip_pnl + (report.currency == traded_in ? report.amount : Money{}), traded_in,
+                      report.cause, {open->second.origin->first_at}, new_drifts, now, out);
 }
 
 }  // namespace tally::reconciling

@@ -26,8 +26,8 @@ struct Restatement {
   Quantity difference;
   Quantity expected;
   Quantity reported;
-  DriftResolution gone;  // the resolution to record if `difference` is zero
-  const char* gone_reason;
+  DriftResolution resolution_if_zero;  // the resolution to record if `difference` is zero
+  const char* reason_if_zero;
   std::string cause{};  // the cause of the difference, if known
   DriftFact fact{};
 };
@@ -65,13 +65,13 @@ DriftFact trade_fact(const ReconciliationState& state, ProductId product, Quanti
 bool restate(const ReconciliationState& state, const Restatement& to, std::uint64_t& new_drifts, Time now, Output& out);
 
 // Adds `amount` to the cash drift of the product and currency.
-void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
-               const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out);
+void add_to_cash_drift(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
+                       const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out);
 
 // Call this before a position drift returns to zero without a known P&L. If the broker made one of the drift's trades, such as a
 // liquidation, and reports no balance that would show the loss, this opens a cash drift for an operator to resolve. That drift
 // includes `fee`. Returns whether it was opened.
-bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing, Money fee,
+bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing_trade, Money fee,
                          std::uint64_t& new_drifts, Time now, Output& out);
 
 // Adds a report to the drifts. If its trade takes the position drift back to zero, the round trip's P&L remains as a cash drift.

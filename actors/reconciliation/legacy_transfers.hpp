@@ -15,7 +15,7 @@ TransfersInTransit open_transfers_of(const ReconciliationState& state);
 
 std::optional<CashCheck> legacy_cash_check(const ReconciliationState& state, const CashDifference& difference,
                                            std::uint64_t& new_drifts, Time now, Output& out);
-Money unproven_cash(const ReconciliationState& state);
+Money hidden_deficit_max(const ReconciliationState& state);
 Money legacy_deficit_beside_drifts(const ReconciliationState& state, Money excess, Money noise, Time now);
 
 // Explains why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can account for the drift.

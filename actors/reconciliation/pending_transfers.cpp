@@ -23,7 +23,7 @@ void remember_posted(std::vector<PendingTransfer>& transfers, const PendingTrans
 
 // Whether the difference exactly undoes a posted transfer. The bank may have returned the transfer, or another payment of the
 // same amount may have been mistaken for it.
-bool is_suspect(const PendingTransfer& posted, Money difference) {
+bool undoes_posted_transfer(const PendingTransfer& posted, Money difference) {
   return difference == (posted.kind == PendingKind::payout ? posted.amount : -posted.amount);
 }
 
@@ -79,7 +79,7 @@ BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess
       check.depositors.push_back({transfer.investor, transfer.amount, transfer.at});
   }
   for (const PendingTransfer& posted : transfers.recent)
-    if (is_suspect(posted, difference)) range.suspects.push_back(posted);
+    if (undoes_posted_transfer(posted, difference)) range.suspects.push_back(posted);
   check.missing = std::max(-difference, Money{});
   check.surplus = std::max(difference, Money{});
   check.deposits = pending_total(range.pending, PendingKind::deposit);
@@ -99,7 +99,7 @@ std::string assignment_obstacle(const PendingTransfers& transfers, Money differe
            name + ' ' + waiting->second.text() + " --date DATE` with the date of the payment. Otherwise cancel it first.";
   }
   for (const PendingTransfer& payout : transfers.recent)
-    if (payout.kind == PendingKind::payout && is_suspect(payout, difference))
+    if (payout.kind == PendingKind::payout && undoes_posted_transfer(payout, difference))
       return "This is the amount of transfer " + std::to_string(payout.number) + ", which the account may still owe to " +
              std::string(payout.investor.text()) +
              ". If so, send the payment. Otherwise book the money with `tally investor deposit` or `tally fact`.";
@@ -123,26 +123,28 @@ std::vector<PendingTransfer> PendingTransfers::list() const {
   return transfers;
 }
 
-// A withdrawal that is rebooked to another investor keeps its transfer. A rebooked deposit gets a new transfer.
-void PendingTransfers::note_flow(const InvestorLedgerUpdated& moved) {
-  const PendingKind kind = moved.reason == LedgerReason::deposit ? PendingKind::deposit : PendingKind::payout;
-  if (moved.rebooked && kind == PendingKind::payout) return;
-  const bool is_new_payout = kind == PendingKind::payout && !moved.reverses && !moved.value_at;
+// Records a booked deposit or withdrawal. A withdrawal that is rebooked to another investor keeps its pending transfer, but a
+// rebooked deposit gets a new one.
+void PendingTransfers::note_flow(const InvestorLedgerUpdated& booking) {
+  const PendingKind kind = booking.reason == LedgerReason::deposit ? PendingKind::deposit : PendingKind::payout;
+  if (booking.rebooked && kind == PendingKind::payout) return;
+  const bool is_new_payout = kind == PendingKind::payout && !booking.reverses && !booking.value_at;
   // The balance cannot show whether this deposit is a part of the surplus, so that surplus is no longer known.
-  if (!moved.rebooked && unbooked == Money{} && abs(known - moved.amount) < known) known = {};
+  if (!booking.rebooked && unbooked == Money{} && abs(known - booking.amount) < known) known = {};
   const Money before = unbooked;
-  if (!moved.rebooked && !is_new_payout) note_booked_cash(moved.amount);
-  if (moved.reverses && before < Money{}) unbooked = before;  // a pending transfer was not part of the difference
-  if (moved.reverses) {                                       // numbered transfers are removed by note_step()
-    const PendingTransfer reversed{moved.investor, {}, kind, abs(moved.amount), moved.value_at.value_or(*moved.reverses)};
+  if (!booking.rebooked && !is_new_payout) note_booked_cash(booking.amount);
+  if (booking.reverses && before < Money{}) unbooked = before;  // a pending transfer was not part of the difference
+  if (booking.reverses) {                                       // numbered transfers are removed by note_step()
+    const PendingTransfer reversed{booking.investor, {}, kind, abs(booking.amount), booking.value_at.value_or(*booking.reverses)};
     const auto found = std::ranges::find(open, reversed, [](const auto& line) {
       PendingTransfer transfer = line.second;
       transfer.key = {};
       return transfer;
     });
     if (found != open.end()) open.erase(found);
-  } else if (kind == PendingKind::payout || transfer_of_deposit_key(moved.key) == 0) {
-    open[{moved.investor, moved.key}] = {moved.investor, moved.key, kind, abs(moved.amount), moved.value_at.value_or(moved.at)};
+  } else if (kind == PendingKind::payout || transfer_of_deposit_key(booking.key) == 0) {
+    open[{booking.investor, booking.key}] = {booking.investor, booking.key, kind, abs(booking.amount),
+                                             booking.value_at.value_or(booking.at)};
   }
 }
 

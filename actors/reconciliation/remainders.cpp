@@ -1,6 +1,5 @@
 // Remainders: small ordinary differences from the broker's balances, caused by rounding, accrued fees and unreported rewards.
-// They are carried forward until the treasury books them, and open no drift (reconciliation break). In a CashDifference, `found`
-// is the new part, and `before` is the part known from the previous report.
+// They are carried forward until the treasury books them, and open no drift (reconciliation break).
 #include "actors/reconciliation/remainders.hpp"
 
 #include <algorithm>
@@ -12,12 +11,12 @@
 namespace tally::reconciling {
 namespace {
 
-// An unreported surplus counts as a reward (such as staking income) up to the holding divided by a holding_per_ constant.
-constexpr Int128 holding_per_reward = 200;           // a month's reward at 6 % a year
-constexpr Int128 holding_per_whole_reward = 10'000;  // a round amount is more likely a deposit
-constexpr Int128 holding_per_daily_reward = 3'650;   // 10 % a year
-// Limits the coins that current holders must buy from the former holders who earned them.
-constexpr Int128 holding_per_purchase = 100;
+// An unreported surplus counts as a reward, such as staking income, if it is at most the holding divided by these numbers.
+constexpr Int128 reward_divisor = 200;           // a month's reward at 6 % a year
+constexpr Int128 round_reward_divisor = 10'000;  // a round amount is more likely a deposit
+constexpr Int128 daily_reward_divisor = 3'650;   // 10 % a year
+// If former holders earned a reward in coins, the current holders buy the coins from them, up to 1 % of the position.
+constexpr Int128 coin_purchase_divisor = 100;
 constexpr Int128 coin_rounding_units = 10;               // exchanges keep at least eight decimals
 constexpr std::int64_t fee_posting_ns = 4 * ns_per_day;  // from the end of an accrual to its charge, across a long weekend
 
@@ -36,7 +35,7 @@ Money coin_value(const ComparedPosition& position, Quantity quantity) {
 // A reward may arrive after the sale of the coins that earned it.
 bool is_coin_reward(const ComparedPosition& position, Quantity surplus) {
   const Quantity holding = std::max(position.ours, position.remainder.peak);
-  return is_spot_coin(position) && surplus > Quantity{} && surplus.units() <= holding.units() / holding_per_reward;
+  return is_spot_coin(position) && surplus > Quantity{} && surplus.units() <= holding.units() / reward_divisor;
 }
 
 // The most by which the broker may have rounded the fills since the last comparison.
@@ -48,11 +47,11 @@ Money rounding_bound(const ReconciliationState& state) {
 
 // The largest surplus that can count as interest. It grows with time, and is lower for round amounts, which suggest a transfer.
 Int128 cash_reward_max(const ReconciliationState& state, Money surplus, Money account_size) {
-  if (surplus.units() % Money::whole(1).units() == 0) return account_size.units() / holding_per_whole_reward;
+  if (surplus.units() % Money::whole(1).units() == 0) return account_size.units() / round_reward_divisor;
   const Int128 rounding = rounding_bound(state).units();
   const bool in_cents = (surplus.units() + rounding) % one_cent.units() <= 2 * rounding;
   const std::int64_t days = (state.asked_at - state.remainder.rewarded_at.value_or(state.asked_at)) / ns_per_day;
-  return account_size.units() / holding_per_daily_reward * (in_cents ? 1 : std::max<std::int64_t>(days, 0) + 1);
+  return account_size.units() / daily_reward_divisor * (in_cents ? 1 : std::max<std::int64_t>(days, 0) + 1);
 }
 
 // Only a crypto account has unreported cash rewards, because a stockbroker reports its interest and dividends. A surplus in a new
@@ -65,12 +64,12 @@ bool is_cash_reward(const ReconciliationState& state, Money surplus) {
     if (position.ours > Quantity{} && position.currency.empty()) size += coin_value(position, position.ours);
   }
   if (surplus.units() > cash_reward_max(state, surplus, size)) return false;
-  return (state.remainder.reward + surplus).units() <= size.units() / holding_per_reward;
+  return (state.remainder.reward + surplus).units() <= size.units() / reward_divisor;
 }
 
 // The precision of a reported quantity. On a spot market a position is a balance, and a fee paid in the asset can give it more
 // decimals than the broker shows.
-Int128 shown_unit(const ReconciliationState& state, Quantity shown) {
+Int128 reported_precision(const ReconciliationState& state, Quantity shown) {
   const Int128 unit = state.balance_rounding.units() / Multiplier::ratio_one;
   return unit > 0 && shown.units() % unit == 0 ? unit : 1;
 }
@@ -81,7 +80,7 @@ void carry_coins(const ReconciliationState& state, ProductId product, ComparedPo
   const NumberedDrift* drift = drift_of(state, DriftKind::position, product);
   const Quantity surplus = position.reported - position.ours - (drift ? drift->second.difference : Quantity{});
   const Quantity change = surplus - carried.quantity;
-  const Int128 unit = shown_unit(state, position.reported);
+  const Int128 unit = reported_precision(state, position.reported);
   if (abs(change).units() < unit || (drift && change == -drift->second.difference)) return;
   const bool is_rounding = abs(change).units() <= coin_rounding_units * carried.fees_in_kind && position.reported >= Quantity{};
   const bool was_a_fill = surplus >= Quantity{} && change < Quantity{} && -change <= carried.bought;
@@ -94,8 +93,8 @@ void carry_coins(const ReconciliationState& state, ProductId product, ComparedPo
 
 // The new part of a cash difference. An open drift is assumed to have disappeared or to be unchanged, whichever leaves less.
 Money new_difference(const CashDifference& difference) {
-  const Money total = difference.found + difference.before;
-  return abs(total) < abs(difference.found) ? total : difference.found;
+  const Money total = difference.new_part + difference.known_part;
+  return abs(total) < abs(difference.new_part) ? total : difference.new_part;
 }
 
 // Brokers do not report whether accrued fees are already deducted from the balance, so this infers it from the balance.
@@ -115,27 +114,28 @@ void carry_accrued_fees(ReconciliationState& state, Money accrued) {
 
 // Whether a surplus may be a part of an awaited deposit, a withdrawal that has not left, or the rest of an older surplus.
 bool may_be_transfer(const ReconciliationState& state, const CashDifference& difference) {
-  if (difference.found + difference.before < Money{}) return true;
+  if (difference.new_part + difference.known_part < Money{}) return true;
   const std::optional<Money> withdrawal = state.remainder.withdrawal;
-  if (!withdrawal) return difference.found < Money{};
+  if (!withdrawal) return difference.new_part < Money{};
   return new_difference(difference) + cash_tolerance(state) + rounding_bound(state) > *withdrawal;
 }
 
+// Carries a new cash difference forward as rounding or as a reward, if it is small enough.
 void carry_cash(ReconciliationState& state) {
   CashRemainder& carried = state.remainder;
   const CashDifference difference = *cash_difference(state);
-  const Money tolerance = cash_tolerance(state), found = new_difference(difference);
-  if (abs(found) < tolerance) {
-    carried.ignored = found;
+  const Money tolerance = cash_tolerance(state), new_amount = new_difference(difference);
+  if (abs(new_amount) < tolerance) {
+    carried.ignored = new_amount;
     return;
   }
-  const Money change = found - carried.ignored;
-  const bool was_recorded = found < Money{} && -found < std::min(carried.reward, carried.credited) + tolerance;
-  if (was_recorded || abs(found + carried.reward) < tolerance) {
+  const Money change = new_amount - carried.ignored;
+  const bool was_recorded = new_amount < Money{} && -new_amount < std::min(carried.reward, carried.credited) + tolerance;
+  if (was_recorded || abs(new_amount + carried.reward) < tolerance) {
     carried.reward = std::max(carried.reward + change, Money{});
     carried.older_reward = std::min(carried.older_reward, carried.reward);
   } else if (carried.inexact_fills > 0 && abs(change) <= rounding_bound(state)) {
-    carried.rounding += found;
+    carried.rounding += new_amount;
     carried.ignored = {};
   } else if (!may_be_transfer(state, difference) && is_cash_reward(state, change)) {
     carried.reward += change;
@@ -148,7 +148,8 @@ void carry_balance(ReconciliationState& state, Money accrued_fees) {
   carry_accrued_fees(state, std::clamp(accrued_fees, Money{}, boundary::amount_max));
   if (!carried.rewarded_at) carried.rewarded_at = state.asked_at;
   carry_cash(state);
-  if (const CashDifference remaining = *cash_difference(state); abs(remaining.found + remaining.before) < cash_tolerance(state))
+  if (const CashDifference remaining = *cash_difference(state);
+      abs(remaining.new_part + remaining.known_part) < cash_tolerance(state))
     carried.withdrawal.reset();
   carried.inexact_fills = 0;
   carried.credited = {};
@@ -157,7 +158,7 @@ void carry_balance(ReconciliationState& state, Money accrued_fees) {
   carried.older_since = state.asked_at;
 }
 
-void note_coins(ReconciliationState& state, const std::vector<ProductId>& coins) {
+void mark_coin_positions(ReconciliationState& state, const std::vector<ProductId>& coins) {
   for (auto& [product, position] : state.positions) position.remainder.is_coin = false;
   for (const ProductId coin : coins)
     if (const auto held = state.positions.find(coin); held != state.positions.end()) held->second.remainder.is_coin = true;
@@ -166,25 +167,27 @@ void note_coins(ReconciliationState& state, const std::vector<ProductId>& coins)
   });
 }
 
-// The broker's last digit may be rounded up. It stays a remainder, because an exit must never exceed the true balance.
+// The coin remainder to book now. The broker's last digit may be rounded up, so it is not booked: an exit must never exceed the
+// true balance.
 Quantity due_coins(const ReconciliationState& state, const ComparedPosition& position) {
   const Quantity carried = position.remainder.quantity;
   if (carried <= Quantity{}) return carried;
-  const Quantity due = carried - Quantity::from_units(shown_unit(state, position.reported + carried));
+  const Quantity due = carried - Quantity::from_units(reported_precision(state, position.reported + carried));
   const bool is_worthless = position.remainder.price != Price{} && coin_value(position, due) < state.minimum_unit;
   return due > Quantity{} && !is_worthless ? due : Quantity{};
 }
 
-Remainder coin_remainder(const ReconciliationState& state, ProductId product, const ComparedPosition& position, bool agrees) {
+Remainder coin_remainder(const ReconciliationState& state, ProductId product, const ComparedPosition& position,
+                         bool books_agree) {
   const Quantity due = due_coins(state, position);
   Remainder result{product, {}, {}, {}, std::min(position.remainder.unheld, std::max(due, Quantity{}))};
   const bool has_holders = (due - result.unheld).units() <= position.ours.units() / 10;  // dust left by exits does not count
   if (due > Quantity{} && !has_holders) result.unheld = due;
-  const bool has_buyers = result.unheld == Quantity{} || result.unheld.units() <= position.ours.units() / holding_per_purchase;
+  const bool has_buyers = result.unheld == Quantity{} || result.unheld.units() <= position.ours.units() / coin_purchase_divisor;
   const auto is_open = [&](const auto& order) {
     return order.second.product == product && order.second.residual == Quantity{} && !order.second.is_stop;
   };
-  if (agrees && has_buyers && std::ranges::none_of(state.orders, is_open)) result.quantity = due;
+  if (books_agree && has_buyers && std::ranges::none_of(state.orders, is_open)) result.quantity = due;
   return result;
 }
 
@@ -207,13 +210,13 @@ void count_fill(ReconciliationState& state, ComparedPosition& position, const Or
 void carry_remainders(ReconciliationState& state, const VenueStateFolded& report) {
   const bool carries = books_remainders(state.rules) && !report.unverified;
   const BalanceNotes notes = report.notes.value_or({});
-  if (carries) note_coins(state, notes.coins);
+  if (carries) mark_coin_positions(state, notes.coins);
   const auto cash = carries && !has_moved(state) ? cash_difference(state) : std::nullopt;
   const bool cash_fell = cash && -new_difference(*cash) >= cash_tolerance(state) + rounding_bound(state) + state.transit.deposits;
   bool positions_agree = true;
   for (auto& [product, position] : state.positions) {
     if (carries && is_spot_coin(position)) carry_coins(state, product, position, cash_fell);
-    const Int128 unit = shown_unit(state, position.reported);
+    const Int128 unit = reported_precision(state, position.reported);
     if (!report.unverified) position.reported -= position.remainder.quantity;
     if (abs(position.reported - position.ours).units() < unit) position.reported = position.ours;
     positions_agree = positions_agree && position.reported == position.ours;
@@ -224,13 +227,13 @@ void carry_remainders(ReconciliationState& state, const VenueStateFolded& report
   if (cash && positions_agree) carry_balance(state, notes.accrued_fees);
 }
 
-std::vector<Remainder> due_remainders(const ReconciliationState& state, bool agrees) {
+std::vector<Remainder> due_remainders(const ReconciliationState& state, bool books_agree) {
   std::vector<Remainder> due;
   for (const auto& [product, position] : state.positions) {
-    const Remainder coins = coin_remainder(state, product, position, agrees);
+    const Remainder coins = coin_remainder(state, product, position, books_agree);
     if (coins.quantity != Quantity{} || coins.unheld != position.remainder.unheld) due.push_back(coins);
   }
-  if (!agrees) return due;
+  if (!books_agree) return due;
   const CashRemainder& carried = state.remainder;
   if (carried.rounding != Money{}) due.push_back({{}, {}, carried.rounding, carried.fills_from.value_or(Time{})});
   // A cash reward is booked only after the transit time, because until then it may be an unrecorded deposit.

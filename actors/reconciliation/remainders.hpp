@@ -15,11 +15,11 @@ inline const RuleId fee_outside_books(Code::FEE_OUTSIDE_BOOKS);
 
 // The difference in the account's own cash balance (comparison.cpp).
 struct CashDifference {
-  Money found;      // new in this report
-  Money before;     // already known from the previous report
-  Money transfers;  // explained by open transfers
+  Money new_part;    // new in this report
+  Money known_part;  // already known from the previous report
+  Money transfers;   // explained by open transfers
 
-  Money excess() const { return found + before + transfers; }
+  Money excess() const { return new_part + known_part + transfers; }
 };
 std::optional<CashDifference> cash_difference(const ReconciliationState& state);
 // Whether a trade was reported while the request to the broker was open.

@@ -1,5 +1,4 @@
-// The reconciliation's requests for the account's state at the broker, with their timeouts and retries. The ask functions send or
-// schedule a request. `folded_to` is the time up to which executions have been processed.
+// The reconciliation's requests for the account's state at the broker, with their timeouts and retries.
 #include "actors/reconciliation/requests.hpp"
 
 #include <algorithm>
@@ -11,7 +10,7 @@
 namespace tally::reconciling {
 namespace {
 
-// Executions that were already processed are not requested again, except for an overlap that allows for lag at the venue.
+// Executions up to `folded_to` are already processed. They are not requested again, except for an overlap for lag at the venue.
 Time executions_from(const ReconciliationState& state) {
   const bool is_incremental = state.overlap_ms > 0 && state.clean && state.folded_to != Time{};
   return is_incremental ? state.folded_to + -state.overlap_ms * ns_per_ms : Time{};

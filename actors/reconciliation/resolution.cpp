@@ -169,8 +169,9 @@ void take_price_difference(const ReconciliationState& state, const OpenDrift& dr
   const Money difference = *drift.origin->cash + notional(*command.price, drift.difference, position.multiplier);
   if (abs(difference) < state.minimum_unit) return;
   std::uint64_t new_drifts = command.shares.size();
-  take_cash(state, drift.product, difference, position.currency,
-            "a position was assigned at another price than the broker reported", {drift.origin->first_at}, new_drifts, now, out);
+  add_to_cash_drift(state, drift.product, difference, position.currency,
+                    "a position was assigned at another price than the broker reported", {drift.origin->first_at}, new_drifts,
+                    now, out);
 }
 
 void resolve(const ReconciliationState& state, const ResolveDrift& command, bool approved, const Moment& moment, Output& out) {

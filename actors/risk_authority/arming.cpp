@@ -1,5 +1,5 @@
-// The startup gate. After a start, the account is "disarmed" and opens no positions. It is armed by a reconciliation that is
-// clean, or that finds only the breaks with which it already traded.
+// The startup gate. After a start, the account opens no positions until a reconciliation enables ("arms") trading. That
+// reconciliation must be clean, or find only breaks that were already known before the restart.
 #include "actors/risk_authority/arming.hpp"
 
 #include <algorithm>

@@ -34,7 +34,7 @@ void move_position(const RiskState& state, ProductRisk& product, SubscriptionId 
   add_to(product.sources, subscriber->second.source, change);
 }
 
-void deliver(RiskState& state, const PositionsConverted& converted) {
+void add_delivered_shares(RiskState& state, const PositionsConverted& converted) {
   change_product(state, converted.into, [&](ProductRisk& product) {
     for (const ConvertedRow& row : converted.rows) move_position(state, product, row.receiver, row.delivered);
     if (converted.price != Price{} && product.mark_at <= converted.effective_at) product.mark = converted.price;
@@ -51,7 +51,7 @@ void remember_split(RiskState& state, const PositionsConverted& split) {
 
 // If a split is booked after post-split prices were seen, the equity was wrong meanwhile. The correction must not count as a
 // loss.
-void forget_false_equity(RiskState& state, const PositionsConverted& split, Money before) {
+void correct_equity_for_late_split(RiskState& state, const PositionsConverted& split, Money before) {
   const Money after = equity_without_unconfirmed_gains(state);
   if (after < before && after >= Money{} && state.peak > Money{}) state.peak = scaled(state.peak, after, before);
   if (utc_day_number(split.effective_at) < state.day) state.day_start += after - before;
@@ -123,12 +123,12 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
   });
   add_cash(state, converted.currency, cash);
   drop_jump_if_flat(state, converted.product);
-  if (!converted.into.empty()) deliver(state, converted);
+  if (!converted.into.empty()) add_delivered_shares(state, converted);
   if (converted.kind == FactKind::spin_off && state.previous_day) state.previous_day->positions.erase(converted.product);
   if (is_split) remember_split(state, converted);
   const bool is_fact = converted.kind != FactKind::opening_balance;
   if (converted.reversal ? !is_fact : is_split && is_late) {
-    forget_false_equity(state, converted, before.equity);
+    correct_equity_for_late_split(state, converted, before.equity);
     before.day = std::min(before.day, utc_day_number(converted.effective_at));
   }
   if (is_fact) (converted.reversal ? restore_checkpoint : keep_checkpoint)(state, before);

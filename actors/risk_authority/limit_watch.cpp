@@ -19,8 +19,8 @@ const RuleId daily_loss_rule(Code::DAILY_LOSS_EXCEEDED);
 const RuleId gross_rule(Code::GROSS_NOTIONAL_EXCEEDED);
 const RuleId leverage_rule(Code::LEVERAGE_EXCEEDED);
 
-// Equity may exceed its peak by 1/1,000 before a mark is recorded.
-constexpr std::int64_t peak_parts = 1'000;
+// Equity may exceed its peak by 1/1,000 before a new peak is recorded.
+constexpr std::int64_t equity_peak_divisor = 1'000;
 
 bool alerted_today(const RiskState& state, const RuleId& rule) {
   const auto alerted = state.violated.find(rule);
@@ -87,39 +87,41 @@ std::vector<Violation> violations_of(const RiskState& state) {
   // bound exceeds a limit.
   const RiskLimits& limits = state.limits;
   const std::optional<Money> gross_max = gross_limit(state);
-  const bool gross = gross_max && state.totals.exposed > *gross_max && !alerted_today(state, gross_rule);
-  const bool leverage =
+  const bool may_exceed_gross = gross_max && state.totals.exposed > *gross_max && !alerted_today(state, gross_rule);
+  const bool may_exceed_leverage =
       limits.leverage_max && state.totals.exposed > exposure_allowed_by_leverage(state) && !alerted_today(state, leverage_rule);
-  if (!gross && !leverage) return violations;
-  const Money held = gross_notional(state);
-  if (gross && held > *gross_max)
+  if (!may_exceed_gross && !may_exceed_leverage) return violations;
+  const Money exposure = gross_notional(state);
+  if (may_exceed_gross && exposure > *gross_max)
     violations.push_back(
-        {gross_rule.text(), false, held, *gross_max,
+        {gross_rule.text(), false, exposure, *gross_max,
          worded(state.rules, legacy::gross_notional_alert,
-                "Price moves raised the account's gross exposure to {}, above the limit of {}.", held, *gross_max)});
-  if (leverage && held > Money{} && held > exposure_allowed_by_leverage(state))
+                "Price moves raised the account's gross exposure to {}, above the limit of {}.", exposure, *gross_max)});
+  if (may_exceed_leverage && exposure > Money{} && exposure > exposure_allowed_by_leverage(state))
     violations.push_back(
-        {leverage_rule.text(), false, held, exposure_allowed_by_leverage(state),
+        {leverage_rule.text(), false, exposure, exposure_allowed_by_leverage(state),
          worded(state.rules, legacy::leverage_alert,
                 "After price moves, the gross exposure is {1} on an equity of {0} in subscriptions, above the leverage "
                 "limit of {2}x.",
-                carrying_equity(state), held, *limits.leverage_max)});
+                carrying_equity(state), exposure, *limits.leverage_max)});
   return violations;
 }
 
-// Sets the bounds on the positions' net market value ("worth"), exposure and leverage at which the host must deliver new prices.
+// Sets the bounds on the positions' net market value, exposure and leverage beyond which the host must deliver new prices.
 void RiskAuthority::watches(const State& state, PriceWatch& out) {
   out.splits = state.splits;
   if (!watches_position_limits(state.rules) || state.totals.open == 0) return;
   const Money cash = watch_positions(state, out);
   const RiskLimits& limits = state.limits;
-  const auto at_least = [&](Money equity) { out.worth_least = std::max(out.worth_least.value_or(equity - cash), equity - cash); };
+  const auto raise_equity_floor = [&](Money equity) {
+    out.worth_least = std::max(out.worth_least.value_or(equity - cash), equity - cash);
+  };
   if (limits.drawdown_max && !state.halts.contains(drawdown_rule))
-    at_least(state.peak - drawdown_allowed(state) - loss_in_doubt(state));
+    raise_equity_floor(state.peak - drawdown_allowed(state) - loss_in_doubt(state));
   if (const auto loss_max = daily_loss_limit(state); loss_max && !state.pause && !state.halts.contains(daily_loss_rule))
-    at_least(state.day_start - *loss_max);
+    raise_equity_floor(state.day_start - *loss_max);
   const Money tolerance_base = state.peak > Money{} ? state.peak : state.totals.exposed;
-  out.stale_most = Money::from_units(tolerance_base.units() / peak_parts);
+  out.stale_most = Money::from_units(tolerance_base.units() / equity_peak_divisor);
   out.worth_most = state.peak - cash + *out.stale_most;
   if (!state.jumps.empty()) out.worth_most = std::max(*out.worth_most, equity(state) - cash + *out.stale_most);
   if (awaits_second_price(state)) out.worth_least = out.worth_most = equity(state) - cash;
@@ -131,11 +133,13 @@ void RiskAuthority::watches(const State& state, PriceWatch& out) {
   out.cash = cash - state.idle;
 }
 
-// The values on which the watch depends. A change of position shows in the cash, and a new mark in the total market value.
+// A fingerprint of the state on which watches() depends. The host recomputes the bounds only if it changes. Positions and marks
+// need no value of their own, because they change the cash and the total market value.
 std::array<Int128, 12> RiskAuthority::watch_basis(const State& state) {
   Int128 violated = 0;
   for (const auto& [rule, day] : state.violated) violated = violated * 1'000'003 + day;
-  const Int128 doubts = Int128(state.jumps.size()) * 4 + (awaits_second_price(state) ? 2 : 0) + (state.pause ? 1 : 0);
+  const Int128 jump_and_pause_bits =
+      Int128(state.jumps.size()) * 4 + (awaits_second_price(state) ? 2 : 0) + (state.pause ? 1 : 0);
   return {state.cash.units(),
           state.totals.marked.units(),
           state.peak.units(),
@@ -144,7 +148,7 @@ std::array<Int128, 12> RiskAuthority::watch_basis(const State& state) {
           state.day,
           Int128(state.limits_version),
           Int128(state.halt_count),
-          (doubts << 32) + Int128(state.halts.size() << 16) + state.rules,
+          (jump_and_pause_bits << 32) + Int128(state.halts.size() << 16) + state.rules,
           violated,
           state.foreign_value.units(),
           Int128(state.conversions)};

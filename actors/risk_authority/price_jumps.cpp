@@ -17,7 +17,7 @@ constexpr std::string_view price_check_prefix = "price:";
 constexpr std::int64_t price_check_pause_ns_min = 5 * ns_per_s, price_check_pause_ns_max = 300 * ns_per_s;
 
 // Whether the product's price jumps need confirmation. Options are exempt, because large moves are normal for them.
-bool doubts_jumps_of(const RiskState& state, const ProductRisk& product) {
+bool jumps_need_confirmation(const RiskState& state, const ProductRisk& product) {
   const bool is_option = product.contract && product.contract->kind != ContractKind::future;
   return state.prices.live && !is_option && !product.is_pair();
 }
@@ -44,33 +44,34 @@ void raise_confirmed_peak(RiskState& state) { state.peak = std::max(state.peak, 
 }  // namespace
 
 bool gains_by_jump(const RiskState& state, const ProductRisk& product, Price from, Price to) {
-  return doubts_jumps_of(state, product) && sign(product.position) == (to > from ? 1 : -1) &&
+  return jumps_need_confirmation(state, product) && sign(product.position) == (to > from ? 1 : -1) &&
          is_price_jump(from, to, state.prices.jump_factor);
 }
 
 void check_new_mark(RiskState& state, ProductId product, Price price, Time at) {
   if (!state.prices.live || price == Price{}) return;
-  const ProductRisk& held = state.products[product];
-  if (at < held.mark_at) return;
+  const ProductRisk& product_risk = state.products[product];
+  if (at < product_risk.mark_at) return;
   const auto existing = state.jumps.find(product);
-  UnconfirmedJump jump = existing == state.jumps.end() ? UnconfirmedJump{held.mark, held.mark_at, price, at} : existing->second;
-  if (!doubts_jumps_of(state, held) || !is_exposed_to_jumps(state, held) ||
+  UnconfirmedJump jump =
+      existing == state.jumps.end() ? UnconfirmedJump{product_risk.mark, product_risk.mark_at, price, at} : existing->second;
+  if (!jumps_need_confirmation(state, product_risk) || !is_exposed_to_jumps(state, product_risk) ||
       !is_price_jump(jump.from, price, state.prices.jump_factor)) {
     state.jumps.erase(product);
     return;
   }
   if (is_price_jump(jump.to, price, state.prices.jump_factor)) jump = {jump.from, jump.from_at, price, at};
-  if (at == jump.at) jump.broker_is_flat = held.position == Quantity{} && !held.contract;
+  if (at == jump.at) jump.broker_is_flat = product_risk.position == Quantity{} && !product_risk.contract;
   jump.price_agrees = jump.price_agrees || at > jump.at;
   state.jumps[product] = jump;
-  if (jump.price_agrees && (jump.split_ruled_out || held.contract)) confirm_jump(state, product);
+  if (jump.price_agrees && (jump.split_ruled_out || product_risk.contract)) confirm_jump(state, product);
 }
 
 void check_mark_against_fill(RiskState& state, ProductId product, Price price) {
   if (!state.prices.live) return;
-  const ProductRisk& held = state.products.at(product);
-  if (held.is_position(held.position) && gains_by_jump(state, held, price, held.mark))
-    state.jumps.try_emplace(product, UnconfirmedJump{price, held.mark_at + -1, held.mark, held.mark_at});
+  const ProductRisk& product_risk = state.products.at(product);
+  if (product_risk.is_position(product_risk.position) && gains_by_jump(state, product_risk, price, product_risk.mark))
+    state.jumps.try_emplace(product, UnconfirmedJump{price, product_risk.mark_at + -1, product_risk.mark, product_risk.mark_at});
 }
 
 void drop_jump_if_flat(RiskState& state, ProductId product) {

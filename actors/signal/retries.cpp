@@ -11,28 +11,31 @@
 namespace tally {
 namespace {
 
-constexpr std::uint32_t early_retries_max = 8;  // consecutive early retries before early_retry_spacing_ns applies
+// A retry is early if an event triggers it before its back-off ends. After this many in a row, they are spaced out.
+constexpr std::uint32_t early_retries_max = 8;
 constexpr std::int64_t early_retry_spacing_ns = 60 * ns_per_s;
 // A price that predates the last attempt by more than this is backfilled data, and triggers no retry.
 constexpr std::int64_t price_delay_max_ns = 60 * ns_per_s;
 constexpr std::int64_t resize_quote_wait_ns = 5 * ns_per_s;
-constexpr std::size_t prompt_round_size_max = 100;
+constexpr std::size_t immediate_retries_max = 100;
 constexpr std::size_t expired_names_max = 5;
 
 std::string retry_deadline(const Signal::Retries& retries) { return "entries:" + std::to_string(retries.rounds + 1); }
 
-// An overdue timer is set again, because an operator may have quarantined its input.
-void retry_by(const Signal::Retries& retries, Time latest, const Moment& moment, Out<Signal::Events>& out) {
+// Ensures that the retry timer fires by `latest`. An overdue timer is set again, because an operator may have quarantined its
+// input.
+void schedule_retry_by(const Signal::Retries& retries, Time latest, const Moment& moment, Out<Signal::Events>& out) {
   const Time at = std::max(latest, moment.now);
   if (retries.is_idle() || (retries.timer_at && moment.now <= *retries.timer_at && *retries.timer_at <= at)) return;
   out(DeadlineSet{{Signal::kind, moment.self}, retry_deadline(retries), at});
 }
 
 void retry_early(const Signal::Retries& retries, const Moment& moment, Out<Signal::Events>& out) {
-  retry_by(retries, retries.early < early_retries_max ? moment.now : retries.deferred_at + early_retry_spacing_ns, moment, out);
+  schedule_retry_by(retries, retries.early < early_retries_max ? moment.now : retries.deferred_at + early_retry_spacing_ns,
+                    moment, out);
 }
 
-void note_retry_time(Signal::Retries& retries, Time retry_at, Time now) {
+void record_retry_time(Signal::Retries& retries, Time retry_at, Time now) {
   retries.due_at = retries.is_idle() ? retry_at : std::min(retries.due_at, retry_at);
   retries.deferred_at = now;
 }
@@ -108,12 +111,12 @@ void Signal::follow_up(const State& state, const Moment& moment, Out<Events>& ou
   if (!retries.expired.empty()) out(expiry_alert(retries, moment));
   if (retries.waiting.empty() && retries.timer_at >= moment.now && retries.timer_at <= moment.now + ns_per_s) return;
   const bool closed = retries.opens_at > moment.now;
-  retry_by(retries, closed ? std::min(retries.due_at, *retries.opens_at) : retries.due_at, moment, out);
+  schedule_retry_by(retries, closed ? std::min(retries.due_at, *retries.opens_at) : retries.due_at, moment, out);
 }
 
 void Signal::evolve(State& state, const EntryDeferred& deferred) {
   Retries& retries = state.retries;
-  note_retry_time(retries, deferred.retry_at, deferred.at);
+  record_retry_time(retries, deferred.retry_at, deferred.at);
   retries.waiting.insert(deferred.subscription);
   const EntryObstacle* obstacle = temporary_obstacle(deferred.obstacle);
   if (!obstacle || obstacle->awaits != EntryObstacle::Awaits::price) return;
@@ -123,13 +126,13 @@ void Signal::evolve(State& state, const EntryDeferred& deferred) {
 
 void Signal::evolve(State& state, const ResizeRequested& request, Row row) {
   // Each round retries all waiting subscriptions. If there are many, as after deposits in a closed market, requests are batched.
-  const bool is_crowded = state.retries.waiting.size() + state.retries.resizing.size() > prompt_round_size_max;
-  note_retry_time(state.retries, request.at + (is_crowded ? early_retry_spacing_ns : 0), request.at);
+  const bool is_crowded = state.retries.waiting.size() + state.retries.resizing.size() > immediate_retries_max;
+  record_retry_time(state.retries, request.at + (is_crowded ? early_retry_spacing_ns : 0), request.at);
   state.retries.resizing.push_back(request.rows.at(row.index).subscription);
 }
 
 void Signal::evolve(State& state, const ResizeDeferred& deferred) {
-  note_retry_time(state.retries, deferred.retry_at, deferred.at);
+  record_retry_time(state.retries, deferred.retry_at, deferred.at);
   state.retries.resizing.push_back(deferred.subscription);
 }
 

@@ -16,12 +16,12 @@ class OrderCosts {
   Money charge(Price price, Quantity quantity, bool maker);
 
  private:
-  bool is_bounded() const { return settings_.per_order_min > Money{} || settings_.per_order_share_max > Ratio{}; }
-  Money add(Price price, Quantity quantity, bool maker);
+  bool has_minimum_or_cap() const { return settings_.per_order_min > Money{} || settings_.per_order_share_max > Ratio{}; }
+  Money add_proportional_fee(Price price, Quantity quantity, bool maker);
 
   const VenueConfigured& settings_;
   const ProductDefined& product_;
-  Money unbounded_;
+  Money proportional_total_;
   Money cap_;
   Money paid_;
 };

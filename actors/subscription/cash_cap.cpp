@@ -1,7 +1,7 @@
 // The cap on an unleveraged entry at a broker: quantity x quote x (1 + fee rate + reserve) is at most the subscription's cash.
 //
-// The cap ignores the broker's credit, because a pooled account would first spend the other investors' cash. The quote can only
-// reduce an entry, so an entry below the cap has the same size as in a backtest. `state.heard` is the latest signal.
+// The cap ignores any credit that the broker offers, because in a pooled account an overdraft would first spend the other
+// investors' cash. The quote can only reduce an entry, so an entry below the cap has the same size as in a backtest.
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
@@ -39,7 +39,7 @@ bool has_price_limit(const State& state) {
 }
 
 // The expected price of an entry whose mark is `mark`.
-Price price_to_pay(const State& state, Price mark) {
+Price expected_entry_price(const State& state, Price mark) {
   const BrokerQuote& quote = *state.quote;
   const bool is_newest = quote.status == QuoteStatus::current && state.price_at <= state.quoted_at;
   const Price market = is_newest ? quote.price : std::max(mark, quote.price);
@@ -55,9 +55,9 @@ Ratio price_reserve(const State& state) {
 }
 
 // The largest entry that the intent can pay for, unsigned. The cost of its exit, at the same price, is deducted first.
-Quantity payable_size(const State& state, const IntentCreated& intent, Ratio reserve, bool will_convert) {
+Quantity affordable_entry_size(const State& state, const IntentCreated& intent, Ratio reserve, bool will_convert) {
   constexpr Ratio whole = Ratio::whole(1);
-  const Price price = price_to_pay(state, intent.price);
+  const Price price = expected_entry_price(state, intent.price);
   const auto value_of = [&](Quantity quantity) { return notional(price, quantity, state.multiplier); };
   const Ratio costs = entry_fee_rate(state) + reserve;
   const Money released = virtual_capital(state, intent.price) - intent.virtual_capital;  // capital released in this decision
@@ -70,8 +70,8 @@ Quantity payable_size(const State& state, const IntentCreated& intent, Ratio res
   return Quantity::from_units(budget.units() / std::max<Int128>(value_of(state.lot).units(), 1) * state.lot.units());
 }
 
-// Defers an entry until the market opens. If the broker would have queued the order, the wait may outlast the signal's expiry, as
-// that order would.
+// Defers an entry until the market opens. If the broker queues orders for the open, the wait may outlast the signal's expiry,
+// because a queued order would too.
 std::optional<QuoteWait> wait_for_open(const State& state, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
   const Time opens_at = state.quote->opens_at;
@@ -86,28 +86,29 @@ std::optional<QuoteWait> wait_for_open(const State& state, const Moment& moment)
 
 Quantity within_cash(const State& state, const IntentCreated& intent, Quantity entry, bool will_convert) {
   if (entry == Quantity{} || !is_capped(state, intent.price)) return entry;
-  const Quantity size_max = payable_size(state, intent, price_reserve(state), will_convert);
+  const Quantity size_max = affordable_entry_size(state, intent, price_reserve(state), will_convert);
   return std::clamp(entry, -size_max, size_max);
 }
 
 bool is_bound_by_cash(const State& state, const IntentCreated& intent) {
   return is_capped(state, intent.price) && state.quote->status == QuoteStatus::current && !has_price_limit(state) &&
-         intent.open > payable_size(state, intent, largest_gap, false);
+         intent.open > affordable_entry_size(state, intent, largest_gap, false);
 }
 
 Money cost_with_reserve(const State& state, Quantity entry) {
   if (!is_capped(state, state.price)) return {};
-  return scaled(notional(price_to_pay(state, state.price), entry, state.multiplier),
+  return scaled(notional(expected_entry_price(state, state.price), entry, state.multiplier),
                 Ratio::whole(1) + entry_fee_rate(state) + price_reserve(state), Ratio::whole(1), Rounding::up);
 }
 
+// Decides whether an entry that needs nearly all of the cash must wait for a current quote or for the market to open.
 std::optional<QuoteWait> quote_wait(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
   if (entry == Quantity{} || !is_capped(state, intent.price) || has_price_limit(state) || signal.is_final) return std::nullopt;
   const BrokerQuote& quote = *state.quote;
   if (quote.status == QuoteStatus::none || quote.status == QuoteStatus::none_with_gaps) return std::nullopt;
   if (state.stage == Subscription::Stage::converted) return std::nullopt;  // it waited before the conversion
-  if (abs(entry) <= payable_size(state, intent, largest_gap, state.auto_convert)) return std::nullopt;
+  if (abs(entry) <= affordable_entry_size(state, intent, largest_gap, state.auto_convert)) return std::nullopt;
 
   const RuleId obstacle(Code::QUOTE_MISSING);
   const std::uint32_t failures = failures_of(state, text_of(Code::QUOTE_MISSING));

@@ -1,5 +1,4 @@
-// The size of a subscription's entry into a position, and the reasons for refusing one. `state.heard` is the latest signal, and
-// an Opening holds the inputs of position sizing.
+// Sizes a subscription's entry into a position for its latest signal (`state.heard`), or finds the reason for refusing the entry.
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
@@ -38,28 +37,29 @@ Ratio entry_stop_ratio(const State& state) {
   return keeps_ratio ? *state.stop_loss_ratio : state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
 }
 
-Opening opening_of(const State& state, Price price, Money capital, Ratio stop_ratio, bool is_short) {
-  Opening opening{in_product_currency(state, capital), stop_ratio, price, state.lot, state.multiplier};
-  if (state.contract) opening.exposure_price = exposure_price(state.contract, price, is_short);
-  if (state.margin) opening.margin_per_lot = broker_margin(*state.margin, state.lot, price, state.multiplier);
-  return opening;
+Opening sizing_inputs_of(const State& state, Price price, Money capital, Ratio stop_ratio, bool is_short) {
+  Opening sizing{in_product_currency(state, capital), stop_ratio, price, state.lot, state.multiplier};
+  if (state.contract) sizing.exposure_price = exposure_price(state.contract, price, is_short);
+  if (state.margin) sizing.margin_per_lot = broker_margin(*state.margin, state.lot, price, state.multiplier);
+  return sizing;
 }
 
 // A stock split converts the quantity of an open order. Until a new price arrives, a pending entry is capped at that quantity.
-Quantity within_split_size(const State& state, Quantity size) {
+Quantity capped_after_split(const State& state, Quantity size) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.uncapped_size != Quantity{}) return size;  // the order may have been capped by a quote in new shares
   if (signal.split_size == Quantity{} || state.price_at != signal.price_at) return size;
   return std::min(size, in_whole_lots(state, signal.split_size));
 }
 
-// An entry that waited for a quote keeps its size, as an order that waited at the broker would.
-Quantity attempt_size(const State& state, const Opening& opening, bool will_convert) {
+// The unsigned size of this attempt. An entry that waited for a quote is not sized again, just like an order queued at the
+// broker.
+Quantity attempt_size(const State& state, const Opening& sizing, bool will_convert) {
   const Subscription::Heard& signal = *state.heard;
   const bool has_waited = signal.uncapped_size != Quantity{};
-  Quantity size = has_waited ? in_whole_lots(state, signal.uncapped_size) : size_of(opening, sizing_terms(state, will_convert));
+  Quantity size = has_waited ? in_whole_lots(state, signal.uncapped_size) : size_of(sizing, sizing_terms(state, will_convert));
   // A retry that is due while the node starts has no quote, and so no cash cap.
-  if (has_waited && !state.quote) size = std::min(size, size_of(opening, sizing_terms(state, will_convert)));
+  if (has_waited && !state.quote) size = std::min(size, size_of(sizing, sizing_terms(state, will_convert)));
   return signal.funded_size == Quantity{} ? size : std::min(size, in_whole_lots(state, signal.funded_size));
 }
 
@@ -108,10 +108,10 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
   if (capital <= Money{}) return refused_entry(rules::vc_exhausted, "no virtual capital is left");
   if (state.investor_insolvent) return refused_entry(rules::vc_exhausted, "the investor's total equity is negative");
   try {
-    const Opening opening = opening_of(state, price, capital, entry_stop_ratio(state), state.heard->direction.value < 0);
-    if (opening.margin_per_lot > opening.virtual_capital)
+    const Opening sizing = sizing_inputs_of(state, price, capital, entry_stop_ratio(state), state.heard->direction.value < 0);
+    if (sizing.margin_per_lot > sizing.virtual_capital)
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
-    const Quantity size = within_split_size(state, attempt_size(state, opening, will_convert));
+    const Quantity size = capped_after_split(state, attempt_size(state, sizing, will_convert));
     if (size == Quantity{})
       return refused_entry(rules::below_min_lot,
                            worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));
@@ -125,7 +125,8 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
 Quantity size_with_capital(const State& state, Money capital, Ratio stop_ratio) {
   if (capital <= Money{}) return {};
   try {
-    return size_of(opening_of(state, state.price, capital, stop_ratio, state.position < Quantity{}), sizing_terms(state, true));
+    return size_of(sizing_inputs_of(state, state.price, capital, stop_ratio, state.position < Quantity{}),
+                   sizing_terms(state, true));
   } catch (const DecimalError&) {
     return abs(state.position);
   }
@@ -169,6 +170,7 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped,
   defer_entry(state, sized.rule, sized.reason, state.pending ? state.pending->target : Quantity{}, moment, out);
 }
 
+// Caps `entry` at the size that `equity` supports under the leverage and margin limits, in addition to `kept_position`.
 Quantity affordable_part(const State& state, Quantity entry, Quantity kept_position, Money equity) {
   if (state.price <= Price{} || state.lot <= Quantity{}) return entry;
   if (state.foreign && state.foreign->rate == Price{}) return {};

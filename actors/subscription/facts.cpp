@@ -1,5 +1,4 @@
-// Applies "facts" (dividends, splits, deliveries and settlements) to a subscription. They change its cash and tax lots directly,
-// without a trade.
+// Applies dividends, splits, deliveries and settlements to a subscription. They change its cash and tax lots without a trade.
 //
 // `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
 // position does not match the latest signal.
@@ -19,7 +18,8 @@ bool corrects_trading_pnl(FactKind kind) {
   return is_position_fact(kind) || kind == FactKind::return_of_capital || kind == FactKind::cash_in_lieu;
 }
 
-// A contract's expiry serves as the exit of a roll, so the roll's entry signal reopens the position in the next contract.
+// Marks the product as expired or delisted. An expiry counts as the exit of a contract roll, so the roll's entry signal still
+// reopens the position in the next contract.
 void end_product(State& state) {
   const bool invested = held(state) != Quantity{} || works(state) || state.stage != Subscription::Stage::none || state.pending;
   roll_pending_entry(state);
@@ -42,7 +42,7 @@ void convert_prices(State& state, const PositionsConverted& event) {
 }
 
 // Records the split ratio, because the netting book will return the open intent in pre-split shares.
-void note_conversion(Subscription::Intent& intent, const PositionsConverted& event) {
+void record_split_ratio(Subscription::Intent& intent, const PositionsConverted& event) {
   const bool split = event.kind == FactKind::split;
   intent.new_shares = std::max<std::int64_t>(intent.new_shares, 1) * (split ? event.new_shares : 1);
   intent.old_shares = std::max<std::int64_t>(intent.old_shares, 1) * (split ? event.old_shares : 1);
@@ -57,7 +57,7 @@ LotDelivery delivery_of(const PositionsConverted& event, const ConvertedRow& row
 }
 
 // The total to which the event's gain is added. A gain from before an imported opening balance is not realized P&L.
-Money& result_of(State& state, const PositionsConverted& event) {
+Money& pnl_total_for(State& state, const PositionsConverted& event) {
   if (event.kind != FactKind::opening_balance) return state.realized;
   return event.currency.empty() ? state.income : state.foreign_income;
 }
@@ -78,7 +78,7 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
   const auto& kept = state.lot_checkpoints;
   if (fill.quantity != Quantity{} && !kept.empty() && kept.back().booking.text().starts_with(delivery_prefix))
     fill.execution = kept.back().booking;
-  result_of(state, event) += restore_lots(state, state.lots, fill);
+  pnl_total_for(state, event) += restore_lots(state, state.lots, fill);
   if (state.dust == state.position && state.dust != Quantity{}) state.dust = own_row.after;
   state.position = own_row.after;
   const bool follows_signal = state.heard && sign(held(state)) == state.heard->direction.value;
@@ -89,7 +89,7 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
 
 // Closes a position that remains after its exit. This happens if the exit traded in pre-split shares before the split was booked,
 // or if a reversed booking restores the position.
-void exit_rest_after(const std::string& cause, const State& state, const Moment& moment, Outlet& out) {
+void close_leftover_position(const std::string& cause, const State& state, const Moment& moment, Outlet& out) {
   if (!retries_exits(moment.rules) || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state)))
     return;
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
@@ -99,7 +99,7 @@ void exit_rest_after(const std::string& cause, const State& state, const Moment&
 }
 
 // The corporate action may have removed the position that a loss limit was waiting to close.
-void after_fact(const State& state, const Moment& moment, Outlet& out) {
+void resume_loss_limit_payout(const State& state, const Moment& moment, Outlet& out) {
   if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);
 }
 
@@ -133,13 +133,13 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   const int side = sign(held(state));
   if (event.corrected_lot) {  // the part of the lot that was sold changes the realized P&L
     const Money change = event.lots.front().cost + event.lots.back().cost;
-    wishes::result_of(state, event) += change;
+    wishes::pnl_total_for(state, event) += change;
     state.realized += convert_lots(state.lots, event, own_row, state.multiplier).realized - change;
     for (LotCheckpoint& kept : state.lot_checkpoints) convert_lots(kept.before, event, own_row, state.multiplier);
     return;
   }
   if (event.ended) wishes::end_product(state);
-  if (wishes::works(state)) wishes::note_conversion(*state.intent, event);
+  if (wishes::works(state)) wishes::record_split_ratio(*state.intent, event);
   wishes::convert_prices(state, event);
   if (state.stop && state.stop->terms) convert_stop_level(*state.stop->terms, event);
   if (event.kind == FactKind::split) wishes::convert_waiting_entry(state, event);
@@ -154,7 +154,7 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   wishes::note_position(state, side, std::nullopt);
   if (!own_row.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, own_row, conversion));
   state.buffer += add_cash(state, event.currency, own_row.cash, own_row.residual);
-  wishes::result_of(state, event) += conversion.realized;
+  wishes::pnl_total_for(state, event) += conversion.realized;
   state.fees += own_row.fee;
 }
 
@@ -204,16 +204,16 @@ void Subscription::decide(const State& state, const LotsReceived&, const Moment&
 }
 
 void Subscription::decide(const State& state, const PositionsConverted& event, const Moment& moment, Out<Events>& out) {
-  const bool may_leave_rest = event.reversal ? event.kind != FactKind::split : event.kind == FactKind::split;
-  if (may_leave_rest && event.product == state.product)
-    wishes::exit_rest_after(event.reversal ? "a reversal" : "a stock split", state, moment, out);
+  const bool may_leave_position = event.reversal ? event.kind != FactKind::split : event.kind == FactKind::split;
+  if (may_leave_position && event.product == state.product)
+    wishes::close_leftover_position(event.reversal ? "a reversal" : "a stock split", state, moment, out);
   if (event.kind == FactKind::split && event.product == state.product) wishes::renew_entry_after_split(state, moment, out);
   for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
-  wishes::after_fact(state, moment, out);
+  wishes::resume_loss_limit_payout(state, moment, out);
 }
 
 void Subscription::decide(const State& state, const PositionsSettled&, const Moment& moment, Out<Events>& out) {
-  wishes::after_fact(state, moment, out);
+  wishes::resume_loss_limit_payout(state, moment, out);
 }
 
 }  // namespace tally

@@ -26,7 +26,7 @@ constexpr std::int64_t longest_closure_ns = 7 * ns_per_day;
 
 // Whether the entry has expired. An order queued for the open outlasts its signal's expiry. If a split cancels that order, its
 // replacement is therefore valid until the market trades again.
-bool has_lapsed(const Subscription::Heard& signal, const EntriesDue& due, Time now) {
+bool has_entry_expired(const Subscription::Heard& signal, const EntriesDue& due, Time now) {
   return now > *signal.expires_at || (signal.renewed && due.mark_at > std::max(signal.at, signal.price_at));
 }
 
@@ -36,7 +36,7 @@ bool must_wait_for_exit(const State& state) {
   return works(state) || converting(state) || state.withdrawal || exits_first;
 }
 
-// The target of the next attempt after the broker has reported insufficient funds; none if the entry gives up.
+// Returns the reduced target for a retry after the broker has reported insufficient funds, or nullopt to stop retrying.
 std::optional<Quantity> smaller_target(const State& state, Quantity target) {
   constexpr std::array percent_kept{98, 95, 90, 75};  // of the rejected quantity
   const std::uint32_t failures = failures_of(state, order_obstacle::insufficient_funds);
@@ -46,8 +46,9 @@ std::optional<Quantity> smaller_target(const State& state, Quantity target) {
   return rest == Quantity{} ? std::nullopt : std::optional(filled + rest);
 }
 
-// Keeps the size of an entry that waits for a quote, unless a later obstacle has outdated the price that it was sized with.
-void note_deferred_size(State& state, const EntryDeferred& deferred) {
+// Records the size of an entry that waits for a quote, so that its retry uses the same size. An obstacle that makes the sizing
+// price stale clears that size.
+void record_deferred_size(State& state, const EntryDeferred& deferred) {
   Subscription::Heard& signal = *state.heard;
   const std::string_view code = deferred.obstacle.text();
   const bool awaits_open =
@@ -65,7 +66,9 @@ void note_deferred_size(State& state, const EntryDeferred& deferred) {
 }
 
 // Records a cancellation, which follow_up() then reports.
-void note_cancellation(State& state, const RuleId& rule) { state.cancelled = {{{}, state.product, state.heard->key, rule}}; }
+void record_entry_cancellation(State& state, const RuleId& rule) {
+  state.cancelled = {{{}, state.product, state.heard->key, rule}};
+}
 
 }  // namespace
 
@@ -77,8 +80,9 @@ void emit_deferral(const State& state, const RuleId& obstacle, Quantity target, 
 
 void retry_entry(const State& state, Quantity target, const Moment& moment, Outlet& out) {
   IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
-  const bool grows = is_growing(state) && held(state) != Quantity{} && !unwanted(state);
-  const bool will_convert = grows && state.auto_convert && state.foreign && state.pair && !state.resize->converted;
+  const bool adds_to_open_position = is_growing(state) && held(state) != Quantity{} && !unwanted(state);
+  const bool will_convert =
+      adds_to_open_position && state.auto_convert && state.foreign && state.pair && !state.resize->converted;
   Sized sized = size_entry(state, state.price, intent.virtual_capital, is_stale(*state.heard, moment), moment, will_convert);
   if (sign(held(state)) != state.heard->direction.value) {
     intent.close = -held(state);
@@ -86,7 +90,8 @@ void retry_entry(const State& state, Quantity target, const Moment& moment, Outl
   }
   intent.target = state.position;
   if (sized.rule.empty()) {
-    const Quantity missing = std::min(abs(sized.quantity), abs(grows ? sized.quantity : target)) - abs(state.position);
+    const Quantity missing =
+        std::min(abs(sized.quantity), abs(adds_to_open_position ? sized.quantity : target)) - abs(state.position);
     const Int128 lots = missing.units() / state.lot.units();
     sized.quantity = Quantity::from_units(lots * state.lot.units() * sign(state.position));
     if (lots <= 0) sized = {{}, rules::below_min_lot, "the rest of the entry is less than one lot at the current price"};
@@ -142,7 +147,8 @@ void defer_released_entry(const State& state, const RuleId& rule, std::string_vi
     defer_entry(state, rule, reason, state.position + rest, moment, out, cause);
 }
 
-// The expiry is never in the past, because a renewed order or a group's entry after a holiday may follow the signal's expiry.
+// The time at which the netting book drops the entry. It is never in the past, because a renewed order, or a group's entry after
+// a holiday, may be sent after the signal's expiry.
 Time expiry_in_book(const State& state, const Moment& moment) {
   return state.heard->has_window ? std::max(state.heard->expires_at.value_or(moment.now), moment.now) : Time{};
 }
@@ -164,7 +170,7 @@ bool resume_after_exit(const State& state, const Moment& moment, Outlet& out) {
 
 void end_pending_entry(State& state, const RuleId& rule, std::string reason) {
   if (state.pending && is_growing(state)) state.resize->obstacle = rule == rules::drift_assigned ? Code::ACCEPTED : rule;
-  if (state.pending || state.rolled_expiry) note_cancellation(state, rule);
+  if (state.pending || state.rolled_expiry) record_entry_cancellation(state, rule);
   if (state.pending || state.rolled_expiry) state.missed = Subscription::MissedEntry{rule, std::move(reason)};
   if (state.rolled_expiry) state.rolling = false;
   if (state.intent) state.intent->paused = false;
@@ -232,7 +238,7 @@ void renew_entry_after_split(const State& state, const Moment& moment, Outlet& o
 void Subscription::decide(const State& state, const EntriesDue& due, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
   if (due.product != state.product) return;
-  if (state.pending && has_lapsed(*state.heard, due, moment.now)) {
+  if (state.pending && has_entry_expired(*state.heard, due, moment.now)) {
     expire_entry(state, state.pending->obstacle, moment, out);
   } else if (state.pending) {
     if (enforce_loss_limit(state, moment, out)) return;
@@ -262,7 +268,7 @@ void Subscription::evolve(State& state, const EntriesDue& due) {
   state.lot = due.lot;
   if (state.quoted_at < due.at) state.quote.reset();
   if (!stages_entries(state) || closable(state, held(state)) || must_wait_for_exit(state) ||
-      has_lapsed(*state.heard, due, due.at))
+      has_entry_expired(*state.heard, due, due.at))
     return;
   state.pending.reset();
   state.stage = Stage::due;
@@ -281,7 +287,7 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
   // A later extension of the expiry, such as the wait for a quote, overrides the extension for a stock split.
   if (state.heard->expires_at < deferred.expires_at) state.heard->renewed = deferred.obstacle == Code::STOCK_SPLIT;
-  wishes::note_deferred_size(state, deferred);
+  wishes::record_deferred_size(state, deferred);
   state.heard->expires_at = deferred.expires_at;
   state.stage = Stage::none;
   ++state.failures[deferred.obstacle];
@@ -301,15 +307,16 @@ void Subscription::evolve(State& state, const EntryExpired& expired) {
 
 void Subscription::evolve(State& state, const EntriesCancelled& cancelled) {
   if (cancelled.rule == Code::DAILY_LOSS_PAUSE) {
-    const bool rests = state.entry && state.entry->type != OrderType::market;
-    if (rests && wishes::works(state) && wishes::opens(*state.intent) && !state.intent->cancelling) state.intent->paused = true;
+    const bool uses_resting_order = state.entry && state.entry->type != OrderType::market;
+    if (uses_resting_order && wishes::works(state) && wishes::opens(*state.intent) && !state.intent->cancelling)
+      state.intent->paused = true;
     return;
   }
   if (state.resize) wishes::note_in_resize(state, cancelled);
   const char* reason = cancelled.rule == rules::withdrawal ? rules::withdrawal_text
                                                            : "a halt, a flatten or a switched-off strategy cancelled the entry";
   if (state.stage != Stage::none || wishes::works(state)) state.missed = MissedEntry{cancelled.rule, reason};
-  if (state.stage != Stage::none) wishes::note_cancellation(state, cancelled.rule);
+  if (state.stage != Stage::none) wishes::record_entry_cancellation(state, cancelled.rule);
   if (wishes::works(state) && state.heard && state.heard->has_window && !held_flat(state)) state.intent->newer_signal = false;
   state.stage = Stage::none;
   wishes::end_pending_entry(state, cancelled.rule, reason);

@@ -25,6 +25,7 @@ bool precedes_stop(const State& state, const SignalReceived& signal) {
   return stopped && signal.direction == stopped->direction && signal.window && signal.window->from <= stopped->at;
 }
 
+// Adopts the stop level that was computed for this signal. A contract roll keeps the old stop's relative distance.
 void take_stop_level(State& state, const SignalReceived& signal, bool keeps_entry) {
   Subscription::Stop& stop = *state.stop;
   const std::optional<StopTerms> offered = std::exchange(stop.offered, {});
@@ -32,11 +33,11 @@ void take_stop_level(State& state, const SignalReceived& signal, bool keeps_entr
   if (signal.roll && signal.direction.value == 0) stop.rolled_from = state.price;
   if (!offered || offered->direction != signal.direction) return;
   stop.signalled_at = offered->decided_at;
-  const bool continues = stop.terms && stop.terms->direction == signal.direction;
-  if (continues && keeps_entry) return;
+  const bool same_direction = stop.terms && stop.terms->direction == signal.direction;
+  if (same_direction && keeps_entry) return;
   const std::optional<StopTerms> before = std::exchange(stop.terms, offered);
   stop.unreported = true;
-  if (!signal.roll || !continues || !before->level || stop.rolled_from == Price{} || signal.mark == Price{}) return;
+  if (!signal.roll || !same_direction || !before->level || stop.rolled_from == Price{} || signal.mark == Price{}) return;
   stop.terms->level = rolled_stop_level(*before->level, stop.rolled_from, signal.mark);
   stop.terms->opened_at = before->opened_at;
 }
@@ -48,6 +49,8 @@ void complete_stop_level(State& state, const IntentCreated& entry) {
   if (terms->level) state.stop->unreported = true;
 }
 
+// Reports a changed stop to the netting book, or requests a new entry if an entry signal is newer than the stop's trigger.
+// Returns whether it emitted an event.
 bool advance_stop(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Stop& stop = *state.stop;
   const SubscriptionId self(moment.self);
@@ -57,8 +60,8 @@ bool advance_stop(const State& state, const Moment& moment, Outlet& out) {
     return true;
   }
   if (stop.reopen_until < moment.now || works(state) || closable(state, held(state)) || state.withdrawal) return false;
-  const std::string occasion = std::string(self.text()) + ' ' + std::string(stop.stopped->key.text());
-  out(LateEntryRequested{IdempotencyKey("reopen-" + std::to_string(fingerprint_of(occasion))), self, state.source, state.product,
+  const std::string key_seed = std::string(self.text()) + ' ' + std::string(stop.stopped->key.text());
+  out(LateEntryRequested{IdempotencyKey("reopen-" + std::to_string(fingerprint_of(key_seed))), self, state.source, state.product,
                          Direction{}, *stop.reopen_until});
   return true;
 }

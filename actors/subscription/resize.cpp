@@ -73,7 +73,8 @@ bool advance_purchase(const State& state, const Moment& moment, Outlet& out) {
   return true;
 }
 
-// A position that no signal has opened has no stop ratio, so only its leverage bounds it.
+// The unsigned position that remains after the sale. A position that no signal opened has no stop ratio, so only the leverage
+// limit bounds it.
 Quantity size_to_keep(const State& state) {
   const Subscription::Resize& resize = *state.resize;
   if (resize.size) return *resize.size;
@@ -146,7 +147,8 @@ bool advance_sale(const State& state, const Moment& moment, Outlet& out) {
 
 }  // namespace
 
-// An unwanted position counts only while its exit is being retried. A busted trade or a drift may leave one without an exit.
+// Whether a resize must wait for another trade. A position that contradicts the latest signal counts only while its exit is being
+// retried, because a busted trade or a reconciliation break can leave such a position with no exit.
 bool is_busy(const State& state) {
   const bool retries_exit = state.flat_retries > 0 && unwanted(state) && closable(state, held(state));
   return works(state) || converting(state) || state.withdrawal || retries_exit;

@@ -98,20 +98,20 @@ void note_unfilled_in_resize(State& state, const IntentId& intent, const RuleId&
                              OrderCause cause) {
   Subscription::Resize& resize = *state.resize;
   const bool is_latest = state.intent && state.intent->number == intent.number;
-  const bool is_own =
+  const bool belongs_to_resize =
       is_conversion(state, intent) ? resize.converted : is_latest && (is_growing(state) || is_rebalance(*state.intent));
-  if (resize.phase != ResizePhase::attempted || !resize.obstacle.empty() || !is_own) return;
+  if (resize.phase != ResizePhase::attempted || !resize.obstacle.empty() || !belongs_to_resize) return;
   const EntryObstacle* obstacle = temporary_obstacle(rule, reason, cause);
   resize.obstacle = obstacle ? obstacle->code : rule;
 }
 
-// An entry that was sized after the request has used the new money already.
+// Updates the resize after a trade. A pending purchase is dropped if a later entry has already invested the new money.
 void note_trade_in_resize(State& state, int side_before) {
   Subscription::Resize& resize = *state.resize;
-  const bool has_turned = sign(held(state)) != side_before;
-  if (has_turned) resize.size.reset();
+  const bool direction_changed = sign(held(state)) != side_before;
+  if (direction_changed) resize.size.reset();
   const bool has_entered =
-      has_turned && held(state) != Quantity{} && state.intent && state.intent->number > resize.intents_before;
+      direction_changed && held(state) != Quantity{} && state.intent && state.intent->number > resize.intents_before;
   if (!is_resizing(state) || (has_entered && is_purchase(resize.kind) && !is_growing(state))) state.resize.reset();
 }
 

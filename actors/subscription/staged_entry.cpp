@@ -55,8 +55,8 @@ bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   const Money free = free_cash(state, state.position, state.price, std::min(state.terms.leverage_max, Ratio::whole(1)));
   const Money surplus = whole_units(std::min(free, state.cash), state.slot->minimum_unit).whole;
   if (surplus <= Money{}) return false;
-  const std::string occasion = std::to_string(state.intents) + ' ' + std::to_string(moment.now.ns) + ' ' + state.cash.text();
-  const IdempotencyKey key("group-" + std::to_string(fingerprint_of(occasion)));
+  const std::string key_seed = std::to_string(state.intents) + ' ' + std::to_string(moment.now.ns) + ' ' + state.cash.text();
+  const IdempotencyKey key("group-" + std::to_string(fingerprint_of(key_seed)));
   out(CapitalReleased{key, state.investor, SubscriptionId(moment.self), surplus, true, moment.now});
   return true;
 }
@@ -66,8 +66,9 @@ SlotStatus slot_status(const State& state, const Moment& moment) {
     // After a split or a settlement, the quantity of an open exit no longer matches the position.
     if (groups_await_delayed_exits(moment.rules) && !opens(*state.intent) && (state.ended || unwanted(state)))
       return SlotStatus::exiting;
-    const bool stays = opens(*state.intent) ? !state.intent->cancelling : state.position + outstanding(state) != Quantity{};
-    return stays ? SlotStatus::held : SlotStatus::exiting;
+    const bool keeps_position =
+        opens(*state.intent) ? !state.intent->cancelling : state.position + outstanding(state) != Quantity{};
+    return keeps_position ? SlotStatus::held : SlotStatus::exiting;
   }
   if (closable(state, held(state))) return unwanted(state) ? SlotStatus::exiting : SlotStatus::held;
   if (state.slot->granted && (state.stage != Stage::none || state.pending)) return SlotStatus::held;

@@ -114,44 +114,44 @@ void LotLedger::apply(const Message& event, LedgerChange& change, LotConversion&
     return;
   }
   if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) multipliers_[change.product] = change.multiplier;
-  if (change.intent) return trade(change);
+  if (change.intent) return apply_trade(change);
   if (change.converted) change.multiplier = multiplier(change.product);
-  if (change.reversal) return reverse(change);
+  if (change.reversal) return apply_reversal(change);
   Position& position = position_for(change);
   if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && converted->corrected_lot) {
     for (LotCheckpoint& kept : position.checkpoints.lot_checkpoints)
       convert_lots(kept.before, *converted, *change.converted, change.multiplier);
-    return convert(*converted, change, conversion);
+    return apply_conversion(*converted, change, conversion);
   }
   Lots before = position.lots;
   if (change.converted)
-    convert(std::get<PositionsConverted>(event), change, conversion);
+    apply_conversion(std::get<PositionsConverted>(event), change, conversion);
   else
-    trade(change);
+    apply_trade(change);
   keep_lots(position.checkpoints, change.execution, std::move(before), position.lots, change.cash + change.fee - change.realized,
             change.multiplier);
 }
 
-void LotLedger::trade(LedgerChange& change) {
-  Lots& held = position_for(change).lots;
+void LotLedger::apply_trade(LedgerChange& change) {
+  Lots& open_lots = position_for(change).lots;
   LotFill fill{change.quantity, change.price, change.multiplier, change.execution, change.at};
   Money cost = notional(fill.price, fill.quantity, fill.multiplier);
   if (matching_ == LotMatching::tax) fill.cost = cost += std::exchange(change.fee, {});
-  if (matching_ != LotMatching::subscription) change.matches = matches_of(held, fill);
+  if (matching_ != LotMatching::subscription) change.matches = matches_of(open_lots, fill);
   if (fill.quantity != Quantity{})
-    change.realized = take(held, fill);
-  else if (held.empty())
+    change.realized = take(open_lots, fill);
+  else if (open_lots.empty())
     change.realized = -cost;
   else if (cost != Money{})  // part of the order's minimum commission was reallocated
-    set_cost_basis(held.back(), cost_basis(held.back(), fill.multiplier) + cost, fill.multiplier);
+    set_cost_basis(open_lots.back(), cost_basis(open_lots.back(), fill.multiplier) + cost, fill.multiplier);
   change.basis = cost + change.realized;
 }
 
-void LotLedger::convert(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion) {
+void LotLedger::apply_conversion(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion) {
   const Multiplier size = change.multiplier;
-  Lots& held = position_for(change).lots;
-  const Money before = cost_basis(held, size);
-  if (!change.delivery) conversion = convert_lots(held, event, *change.converted, size, multiplier(event.into));
+  Lots& open_lots = position_for(change).lots;
+  const Money before = cost_basis(open_lots, size);
+  if (!change.delivery) conversion = convert_lots(open_lots, event, *change.converted, size, multiplier(event.into));
   if (change.delivery || change.converted->receiver.empty()) {
     change.realized = conversion.realized;
     change.matches = std::move(conversion.matches);
@@ -160,13 +160,13 @@ void LotLedger::convert(const PositionsConverted& event, LedgerChange& change, L
     const Lot& lot = conversion.delivered[i];
     const LotFill fill{lot.quantity, lot.price, size, lot.execution, lot.opened_at, cost_basis(lot, size)};
     if (matching_ == LotMatching::tax)
-      for (const TradeMatch& match : matches_of(held, fill)) change.matches.push_back(match);
-    change.realized += take(held, fill);
+      for (const TradeMatch& match : matches_of(open_lots, fill)) change.matches.push_back(match);
+    change.realized += take(open_lots, fill);
   }
-  change.basis = cost_basis(held, size) - before;
+  change.basis = cost_basis(open_lots, size) - before;
 }
 
-void LotLedger::reverse(LedgerChange& change) {
+void LotLedger::apply_reversal(LedgerChange& change) {
   Position& position = position_for(change);
   const Money before = cost_basis(position.lots, change.multiplier);
   change.realized =

@@ -47,9 +47,9 @@ class LotLedger {
 
  private:
   void apply(const Message& event, LedgerChange& change, LotConversion& conversion);
-  void trade(LedgerChange& change);
-  void convert(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion);
-  void reverse(LedgerChange& change);
+  void apply_trade(LedgerChange& change);
+  void apply_conversion(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion);
+  void apply_reversal(LedgerChange& change);
   Position& position_for(const LedgerChange& change);
 
   LotMatching matching_;
